@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks';
 import {
+  childNames,
+  childOf,
   type Field,
   fieldLabel,
   fieldText,
-  memberNames,
-  memberOf,
   pathText,
   printable,
   rawText,
@@ -46,17 +46,17 @@ function isBlank(value: unknown): boolean {
 
 /** Includes the members that the last event removed. */
 function namesOf({ field, before }: TreeProps): string[] {
-  const names = memberNames(field);
+  const names = childNames(field);
   if (before === undefined || (names.length === 0 && !isBlank(field.value))) return names;
-  return [...new Set([...names, ...memberNames(before)])];
+  return [...new Set([...names, ...childNames(before)])];
 }
 
 function Members(props: TreeProps) {
   const [shown, setShown] = useState(MEMBERS_AT_ONCE_MAX);
   const propsOf = (name: string) => ({
     ...props,
-    field: memberOf(props.field, name),
-    before: props.before && memberOf(props.before, name),
+    field: childOf(props.field, name),
+    before: props.before && childOf(props.before, name),
   });
   const names = namesOf(props).filter((name) => !isHidden(propsOf(name)));
   return (

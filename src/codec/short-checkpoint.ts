@@ -4,7 +4,7 @@
  *
  * Most partitions need only their log index, and these indexes are close to each other. They go into a compressed table.
  * A few cursors stay whole, in an ordinary checkpoint after a dot: those in the middle of a scan or a commit, and a
- * sample whose history marks reveal a store that was restored from an older copy. If the table is still too long, its
+ * sample whose term marks reveal a store that was restored from an older copy. If the table is still too long, its
  * indexes are rounded down. That repeats events after a resume, and never skips one.
  *
  * After a restore the table also has the inherited cursors, which can be as many as the old cluster had partitions.

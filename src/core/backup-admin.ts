@@ -6,7 +6,7 @@ import type { CallContext } from './customer-store.js';
 import { RingfoldError } from './errors.js';
 import type { KeyRange } from './key-range.js';
 import type { ModelSummary } from './model/model-summary.js';
-import type { HistoryMark, MarkedPosition } from './stream/history-marks.js';
+import type { MarkedPosition, TermMark } from './stream/history-marks.js';
 
 export interface BeginBackupRequest {
   /** The call fails if another cluster answers. */
@@ -67,7 +67,7 @@ export interface RowChunk {
 /** Describes all live rows of a part, including the rows that an incremental part leaves out. */
 export interface PartSummary {
   readonly kind: 'summary';
-  readonly marks: readonly HistoryMark[];
+  readonly marks: readonly TermMark[];
   /** This field and the next are 0 unless the partition was restored. */
   readonly restoredAtIndex: number;
   readonly indexBase: number;

@@ -96,7 +96,7 @@ export interface CallContext extends Budgeted {
 export interface AnswerRoom {
   /** Call it before building an answer. That work is wasted if the caller was just refused another one. */
   check(): void;
-  claim(sizeBytes: number): void;
+  charge(sizeBytes: number): void;
 }
 
 /** The events to append to one stream. */

@@ -22,13 +22,13 @@ export const SEGMENTS_AGGREGATE = '$segments';
 export const SEGMENT_DEFINITIONS_AGGREGATE = '$segment-definitions';
 
 /** In an identifier's hidden customer, it says whether the identifier is suppressed or blocked. */
-export const RULE_AGGREGATE = '$rule';
+export const RESTRICTION_AGGREGATE = '$rule';
 
 /** It holds the keys of the digests that name hidden customers. */
 export const DIGEST_KEYS_AGGREGATE = '$digest-keys';
 
 /** The aggregates that keep removed persons out. */
-export const SUPPRESSION_AGGREGATES: readonly string[] = [RULE_AGGREGATE, DIGEST_KEYS_AGGREGATE];
+export const SUPPRESSION_AGGREGATES: readonly string[] = [RESTRICTION_AGGREGATE, DIGEST_KEYS_AGGREGATE];
 
 /** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';

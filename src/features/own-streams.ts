@@ -76,12 +76,12 @@ type Found<Defined extends Aggregate> = Revised<StateOf<Defined>> | undefined;
 export interface CustomerStates {
   /** Whether the customer never had an event. Undefined if one call cannot tell. */
   readonly isBlank: boolean | undefined;
-  /** As `OwnStreams.get`. It asks the owner again only for a state that the first answer lacks. */
+  /** As `ReservedStreams.get`. It asks the owner again only for a state that the first answer lacks. */
   get<Defined extends Aggregate>(aggregate: Defined): Found<Defined> | Promise<Found<Defined>>;
 }
 
 /** Typed reads and conditional writes of reserved streams. */
-export class OwnStreams {
+export class ReservedStreams {
   readonly calls: FeatureCalls;
   private readonly random: Random;
   /** A node answers with the same bytes until a state changes, so its own states are parsed once. */

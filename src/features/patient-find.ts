@@ -7,7 +7,7 @@ const INDEX_WAIT_MS_MAX = 60_000;
 const RETRY_MS = 500;
 
 /** Returns calls whose `find` waits for an index that is being built. They are for a call that clients do not retry. */
-export function withPatientFind(calls: FeatureCalls, clock: Clock): FeatureCalls {
+export function waitingForIndexes(calls: FeatureCalls, clock: Clock): FeatureCalls {
   const find: FeatureCalls['find'] = async (request, context) => {
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + INDEX_WAIT_MS_MAX);
     for (;;) {

@@ -11,7 +11,7 @@ import {
   namedSalesIndex,
   refusalsIndex,
   removal,
-  rule,
+  restriction,
 } from './identity/aggregates.js';
 import { numbersIndex } from './identity/numbered-customers.js';
 import { statedTimes } from './profiles/stated-times.js';
@@ -22,7 +22,7 @@ import { deletionList } from './webhooks/deletion-list.js';
 const RESERVED: readonly Aggregate[] = [
   identity,
   claim,
-  rule,
+  restriction,
   removal,
   digestKeys,
   statedTimes,

@@ -9,11 +9,11 @@ import type { Reading } from './reading/reading.js';
 import type { Readings } from './reading/readings.js';
 
 /** What a decision about one customer depends on. */
-export interface Wanted<Facts> {
+export interface Wanted<Input> {
   /** The streams that it may append to. Their states come with the first call to the owner. */
   readonly aggregateTypes: readonly string[];
   /** It may run several times, so it must not write. */
-  read(reading: Reading): Promise<Facts>;
+  read(reading: Reading): Promise<Input>;
 }
 
 /** The events for one stream. Only a stream that was not read has `expected`. */
@@ -28,9 +28,9 @@ export interface Change
 
 export const NO_CHANGE: Change = { streams: [] };
 
-/** The facts about a customer at one moment. */
-export interface Snapshot<Facts> {
-  readonly facts: Facts;
+/** The input of a decision, read at one moment. */
+export interface Snapshot<Input> {
+  readonly input: Input;
   /** Returns undefined if one of the change's streams has changed since. @throws as `write` */
   write(change: Change): Promise<WriteResult | undefined>;
 }
@@ -48,15 +48,15 @@ export class Updates {
    * if another call was faster. `written` is undefined if the change had no streams.
    * @throws as `write`, but UNAVAILABLE in place of REVISION_CONFLICT
    */
-  update<Facts, Decision extends Change>(
+  update<Input, Decision extends Change>(
     customerId: string,
-    wanted: Wanted<Facts>,
-    decide: (facts: Facts) => Decision,
+    wanted: Wanted<Input>,
+    decide: (input: Input) => Decision,
     context: CallContext,
   ): Promise<{ decision: Decision; written?: WriteResult }> {
     return untilDecided('the customer', context, async () => {
       const snapshot = await this.read(customerId, wanted, context);
-      const decision = decide(snapshot.facts);
+      const decision = decide(snapshot.input);
       if (decision.streams.length === 0) return { decision };
       const written = await snapshot.write(decision);
       return written && { decision, written };
@@ -64,14 +64,14 @@ export class Updates {
   }
 
   /** The first step of `update`, for a decision about several customers. */
-  read<Facts>(customerId: string, wanted: Wanted<Facts>, context: CallContext): Promise<Snapshot<Facts>> {
-    const work = async (reading: Reading): Promise<Snapshot<Facts>> => {
+  read<Input>(customerId: string, wanted: Wanted<Input>, context: CallContext): Promise<Snapshot<Input>> {
+    const work = async (reading: Reading): Promise<Snapshot<Input>> => {
       reading.want(...wanted.aggregateTypes.map((aggregateType) => ({ aggregateType, withState: true })));
-      const facts = await wanted.read(reading);
+      const input = await wanted.read(reading);
       const revisions = new Map<string, number | undefined>();
       for (const type of wanted.aggregateTypes)
         revisions.set(type, (await reading.head(customerId, type))?.lastRevision);
-      return { facts, write: (change) => this.#write(customerId, revisions, change, context) };
+      return { input, write: (change) => this.#write(customerId, revisions, change, context) };
     };
     // A write checks only the revisions of the streams that it appends to, so all streams must be read at one moment.
     return untilDecided('the customer', context, async () => {

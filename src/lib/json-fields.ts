@@ -36,17 +36,17 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 /** Returns the keys of the children; none for a leaf. */
-export function memberNames({ value, path }: Field): string[] {
+export function childNames({ value, path }: Field): string[] {
   return isObject(value) && path.length < DEPTH_MAX ? Object.keys(value) : [];
 }
 
-export function memberOf({ value, path }: Field, name: string): Field {
+export function childOf({ value, path }: Field, name: string): Field {
   return { path: [...path, name], value: valueAt(value, name), parent: value };
 }
 
 export function leavesOf(field: Field): Field[] {
-  const names = memberNames(field);
-  return names.length === 0 ? [field] : names.flatMap((name) => leavesOf(memberOf(field, name)));
+  const names = childNames(field);
+  return names.length === 0 ? [field] : names.flatMap((name) => leavesOf(childOf(field, name)));
 }
 
 export function rawText(value: unknown): string {

@@ -12,7 +12,7 @@ import type { RemoteRows } from '../ports/remote-rows.js';
 import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports/storage.js';
 import { Journal } from './feed/change-journal.js';
 import { Tail } from './feed/tail.js';
-import { beingRestored, Restoration } from './restore/restoration.js';
+import { beingRestored, RestoreStatus } from './restore/restoration.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';
 import { type CustomerRecordCache, CustomerRows } from './rows/customer-rows.js';
 import { type CustomerAddress, SlotKeys } from './rows/keys.js';
@@ -59,7 +59,7 @@ export class PartitionCopy implements RowReader {
   readonly feedStepEventsMax: number;
   readonly customers: CustomerRows;
   readonly checkpoints: CheckpointRows;
-  readonly restoration: Restoration;
+  readonly restoration: RestoreStatus;
   readonly journal: Journal;
   /** The range that the copy had when it was opened. */
   openedRange: KeyRange;
@@ -92,7 +92,7 @@ export class PartitionCopy implements RowReader {
     this.feedStepEventsMax = environment.feedStepEventsMax ?? Number.POSITIVE_INFINITY;
     this.customers = new CustomerRows(storage, this.keys, digest, customerCache);
     this.checkpoints = new CheckpointRows(storage, this.keys);
-    this.restoration = new Restoration({ storage, keys: this.keys, finishedRestoreId });
+    this.restoration = new RestoreStatus({ storage, keys: this.keys, finishedRestoreId });
     this.tail = new Tail(tailSizeBytesMax, 0, clock.nowMs());
     this.journal = new Journal(this, environment.featureLevel);
     this.environment = environment;

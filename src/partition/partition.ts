@@ -13,7 +13,7 @@ import type { CallContext } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Cursor } from '../core/stream/cursor.js';
-import type { HistoryMarks } from '../core/stream/history-marks.js';
+import type { TermMarks } from '../core/stream/history-marks.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
 import type { Cancel } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -29,12 +29,12 @@ import type { Job, JobRunner } from './jobs.js';
 import { CustomerReads } from './read/customer-reads.js';
 import type { FoldCache } from './read/fold-cache.js';
 import { FoldedStatesJob } from './read/folded-states-job.js';
-import { Interests } from './read/interests.js';
+import { StateWatchers } from './read/interests.js';
 import { Lookups } from './read/lookup.js';
 import { type EncodeSessionToken, Positions } from './read/positions.js';
 import { Redactions } from './redaction/redactions.js';
 import { PartitionRestore } from './restore/partition-restore.js';
-import type { Restoration } from './restore/restoration.js';
+import type { RestoreStatus } from './restore/restoration.js';
 import { type RetentionEnvironment, RetentionJob } from './retention/retention-job.js';
 import { refuseOutdatedTruncations } from './retention/truncated-states.js';
 import type { SlotKeys } from './rows/keys.js';
@@ -78,12 +78,12 @@ export class Partition {
   readonly foundedRange: KeyRange | undefined;
   readonly copy: PartitionCopy;
   readonly keys: SlotKeys;
-  readonly restoration: Restoration;
+  readonly restoration: RestoreStatus;
   /** What the partition's log drives. */
   readonly machine: PartitionStateMachine;
   readonly splitting: Splitting;
   /** The watchers of this copy's states. */
-  readonly interests = new Interests();
+  readonly watchers = new StateWatchers();
 
   readonly reads: CustomerReads;
   readonly writes: CustomerWrites;
@@ -111,7 +111,7 @@ export class Partition {
     environment: PartitionEnvironment,
   ) {
     const { model, clock, digest, erasureRounds, logger } = environment;
-    const { interests, expiry } = this;
+    const { watchers, expiry } = this;
     const copy = new PartitionCopy(number, range, slot, environment);
     this.number = number;
     this.foundedRange = foundedRange;
@@ -136,7 +136,7 @@ export class Partition {
       published = copy.restoration.published;
     });
 
-    const splitting = new Splitting(copy, environment.splits, interests);
+    const splitting = new Splitting(copy, environment.splits, watchers);
     const eraser = new Eraser(digest, splitting, clock.monotonicMs());
     this.splitting = splitting;
     this.views = new ViewsJob(copy, lookups, environment);
@@ -147,7 +147,7 @@ export class Partition {
     this.machine = new PartitionStateMachine({
       copy,
       foldCache,
-      interests,
+      watchers,
       splitting,
       expiry,
       retention,
@@ -213,7 +213,7 @@ export class Partition {
   /** Another copy has taken this one's place, so its rows may be cleared at any time. */
   retire(reason: RingfoldError): void {
     this.copy.retire(reason);
-    this.interests.close();
+    this.watchers.close();
   }
 
   /** Runs one step of a backup's restore on this partition's leader. */
@@ -242,7 +242,7 @@ export class Partition {
     return this.copy.log.appliedIndex;
   }
 
-  get marks(): HistoryMarks {
+  get marks(): TermMarks {
     return this.copy.log.marks;
   }
 

@@ -1,7 +1,7 @@
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
 import type { Checkpoints } from '../core/stream/checkpoints.js';
-import type { HistoryMarks } from '../core/stream/history-marks.js';
+import type { TermMarks } from '../core/stream/history-marks.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
 import {
   type CustomerRecord,
@@ -231,7 +231,7 @@ export class PartitionScope implements RowReader {
     return this.copy.lastRedactionIndex;
   }
 
-  get marks(): HistoryMarks {
+  get marks(): TermMarks {
     return this.copy.log.marks;
   }
 

@@ -1,5 +1,5 @@
 import type { RingfoldError } from '../core/errors.js';
-import type { HistoryMarks } from '../core/stream/history-marks.js';
+import type { TermMarks } from '../core/stream/history-marks.js';
 import type { Cancel } from './clock.js';
 import type { RowHold } from './remote-rows.js';
 import type { RowBatch } from './storage.js';
@@ -28,8 +28,8 @@ export interface PartitionLog<Entry, Outcome> {
   readonly roomCount: number;
   /** The last index whose rows are durable and visible. */
   readonly appliedIndex: number;
-  /** The history marks of the applied entries. */
-  readonly marks: HistoryMarks;
+  /** The term marks of the applied entries. */
+  readonly marks: TermMarks;
   /** The state machine's `appendIdsUntilMs`, as it was stored with the rows that the log begins from. */
   readonly appendIdsUntilMs?: number | undefined;
   /**

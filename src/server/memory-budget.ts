@@ -252,7 +252,7 @@ export class ConnectionMemory implements AnswerRoom {
     if (this.wasRefusedInTurn) throw NO_ROOM;
   }
 
-  claim(sizeBytes: number): void {
+  charge(sizeBytes: number): void {
     if (sizeBytes <= SMALL_BYTES) return;
     const { own, all } = this;
     this.budget.resetAfterTurn(this);

@@ -24,7 +24,7 @@ import type { WriteKeyAdmin } from '../core/write-keys.js';
 import type { AccessReports } from '../features/access-report/access-reports.js';
 import type { Directory } from '../features/directory/directory.js';
 import { personOverview } from '../features/directory/person-overview.js';
-import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
+import { withRemovalCleanup } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
@@ -81,8 +81,8 @@ export function handlersOf({
   deletions,
 }: Services) {
   const redaction = {
-    streams: people.parts.streams,
-    updates: people.parts.updates,
+    streams: people.services.streams,
+    updates: people.services.updates,
     profiles: people.profiles.streams,
     model,
     redactOne: store.redact.bind(store),
@@ -101,13 +101,13 @@ export function handlersOf({
     }),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),
-    remove: forgettingRemoval(store, people),
+    remove: withRemovalCleanup(store, people),
     redact: (request, context) => redactWithCopies(redaction, request, context),
     getPerson: (request, context) => people.person(request, context),
     report: (request, context) => reporter.report(request, context),
     listOrders,
     listPersons: directory.listPersons,
-    getPersonOverview: personOverview(people.parts.readings),
+    getPersonOverview: personOverview(people.services.readings),
     search: directory.search,
     getAccessReport: accessReports,
     async getConsumerStates(request, context) {

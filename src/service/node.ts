@@ -282,7 +282,7 @@ export class RingfoldNode {
       },
       catalog,
     );
-    const { readings } = this.people.parts;
+    const { readings } = this.people.services;
     const { calls } = readings;
     const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
@@ -296,7 +296,7 @@ export class RingfoldNode {
       clock,
       logger,
       limits: DIRECTORY_LIMITS,
-      scan: new PersonScan(engine, local, ownerWatch, this.people.parts),
+      scan: new PersonScan(engine, local, ownerWatch, this.people.services),
     });
 
     // ---- the operator's calls

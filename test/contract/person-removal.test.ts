@@ -197,7 +197,7 @@ describe('an interrupted removal', () => {
   });
 
   const statusOf = async (customerId: string) =>
-    (await node.people.parts.streams.lookUp(customerId, identity.type, anyCall)).status;
+    (await node.people.services.streams.lookUp(customerId, identity.type, anyCall)).status;
 
   it('is found by every name of the person, and a repeat finishes it', async () => {
     let at = 0;
@@ -283,7 +283,7 @@ describe("other customers' identities", () => {
         type: 'linked' as const,
         data: { customerId, isAnonymous: true, atMs: 1, actor: '', by: 'anonymous', evidence: '' },
       }));
-      await node.people.parts.streams.append('ben', identity, { events, expected: ANY }, anyCall);
+      await node.people.services.streams.append('ben', identity, { events, expected: ANY }, anyCall);
     }
     await removePerson('ana.');
     expect(await eventsWith('ana.')).toEqual([]);
@@ -306,7 +306,7 @@ describe("other customers' identities", () => {
   it('lose a refusal that an earlier release has left, when the identifier is released', async () => {
     const email = 'ana@example.com';
     for (const customerId of ['ana', 'ben']) await identify({ customerId, email });
-    await node.people.parts.claims.suppress({ kind: 'email', value: email }, { atMs: 1 }, anyCall);
+    await node.people.services.claims.suppress({ kind: 'email', value: email }, { atMs: 1 }, anyCall);
     await node.store.remove({ customerId: 'ana' }, anyCall);
     expect(await eventsWith(email)).toHaveLength(1);
     await change('release', { email });

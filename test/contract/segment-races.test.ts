@@ -116,7 +116,7 @@ it('an event counts that arrives while an evaluation starts over for another cus
 
 describe('linked customers', () => {
   // A node runs the evaluations of a person in turn while it remembers who belongs to the person.
-  beforeEach(() => void Object.assign(node.people.parts.readings.cache, { set() {} }));
+  beforeEach(() => void Object.assign(node.people.services.readings.cache, { set() {} }));
 
   it('enter once if a link of another customer overtakes the entering', async () => {
     for (const id of ['ben', 'ana', 'guest']) await append(id, anOrder(id, 1));

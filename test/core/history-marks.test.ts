@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { HISTORY_MARKS_MAX, type HistoryMark, HistoryMarks } from '../../src/core/stream/history-marks.js';
+import { HISTORY_MARKS_MAX, type TermMark, TermMarks } from '../../src/core/stream/history-marks.js';
 
 /** Each term has ten entries; the first one begins at index 10. */
-const markOf = (term: number): HistoryMark => ({ firstIndex: term * 10, mark: term });
+const markOf = (term: number): TermMark => ({ firstIndex: term * 10, mark: term });
 const TERMS = HISTORY_MARKS_MAX + 50;
 
 /** What was written of them, as `add` says. */
-function marksOf(terms: number): { marks: HistoryMarks; stored: Map<number, number> } {
-  const marks = new HistoryMarks();
+function marksOf(terms: number): { marks: TermMarks; stored: Map<number, number> } {
+  const marks = new TermMarks();
   const stored = new Map<number, number>();
   for (let term = 1; term <= terms; term++) {
     const { firstIndex, mark } = markOf(term);
@@ -37,6 +37,6 @@ it('are the same when they are read again', () => {
   const { marks, stored } = marksOf(TERMS);
   expect(stored.size).toBe(HISTORY_MARKS_MAX);
   const rows = [...stored].sort(([one], [other]) => one - other);
-  const read = new HistoryMarks(rows.map(([firstIndex, mark]) => ({ firstIndex, mark })));
+  const read = new TermMarks(rows.map(([firstIndex, mark]) => ({ firstIndex, mark })));
   for (let index = 0; index <= TERMS * 10; index += 5) expect(read.at(index)).toBe(marks.at(index));
 });

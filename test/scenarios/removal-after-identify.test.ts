@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { identity } from '../../src/features/identity/aggregates.js';
-import { featureCalls, OwnStreams } from '../../src/features/own-streams.js';
+import { featureCalls, ReservedStreams } from '../../src/features/own-streams.js';
 import { Prng } from '../../src/lib/prng.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
@@ -16,7 +16,7 @@ test.each([false, true])(
     await cluster.start('a', 'b', 'c');
     const [{ node }] = await nodesByRole(cluster);
     const { identify } = peopleOf(() => node.store);
-    const streams = new OwnStreams(
+    const streams = new ReservedStreams(
       featureCalls(() => node.ownCalls),
       Prng.seeded(1),
     );

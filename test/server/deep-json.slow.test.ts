@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { parseRule } from '../../src/features/segments/rule.js';
+import { parsePredicate } from '../../src/features/segments/rule.js';
 import { run } from '../support/command-line.js';
 import { askHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';
@@ -55,5 +55,5 @@ describe.each([
 
 it('refuses a deeply nested operand in the text of a condition, as gRPC carries it', () => {
   const condition = `{"state":"tags","eq":${'['.repeat(4000)}${']'.repeat(4000)}}`;
-  expect(() => parseRule(condition, builtInModel)).toThrow('nested');
+  expect(() => parsePredicate(condition, builtInModel)).toThrow('nested');
 });

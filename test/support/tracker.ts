@@ -16,11 +16,11 @@ export function trackerOn(node: RingfoldNode, parts: Partial<TrackerParts> = {})
     keys,
     metrics,
     catalog: engine.catalog,
-    clock: people.parts.clock,
+    clock: people.services.clock,
     digest: sha256Digest,
     ...parts,
   };
   const calls = featureCalls(() => ({ ...store, ...parts.store }));
-  const sales = parts.store ? new SaleWriter({ ...all, calls, model: people.parts.model }) : node.sales;
+  const sales = parts.store ? new SaleWriter({ ...all, calls, model: people.services.model }) : node.sales;
   return new Tracker({ sales, ...all });
 }

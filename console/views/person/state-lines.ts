@@ -1,12 +1,12 @@
 /** Turns a state of any model into the lines of a card. */
 import {
+  childNames,
+  childOf,
   currencyOf,
   type Field,
   fieldLabel,
   fieldText,
   inWords,
-  memberNames,
-  memberOf,
   rawText,
 } from '../../format.js';
 
@@ -30,7 +30,7 @@ export function stateLines(state: unknown): StateLine[] {
 /** An amount with its currency takes one line, and so does a list of plain values. */
 function linesOf(field: Field, labels: readonly string[]): StateLine[] {
   const line = (text: string) => [{ name: inWords(labels.join(' ') || 'value'), path: field.path, text }];
-  const children = memberNames(field).map((name) => memberOf(field, name));
+  const children = childNames(field).map((name) => childOf(field, name));
   if (children.length === 0) return line(valueText(field));
   const isList = Array.isArray(field.value);
   if (isList && children.every(({ value }) => typeof value !== 'object'))

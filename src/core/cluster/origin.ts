@@ -1,6 +1,6 @@
 import type { KeyRange } from '../key-range.js';
 import { PartitionMap } from '../partition-map.js';
-import { FORGOTTEN_MARK, type HistoryMark } from '../stream/history-marks.js';
+import { FORGOTTEN_MARK, type TermMark } from '../stream/history-marks.js';
 
 /** A cluster that this one was restored from, directly or through others. Its checkpoints stay valid here. */
 export interface Origin {
@@ -25,7 +25,7 @@ export interface OriginPart extends KeyRange {
   /** The index of the rows that the partition itself got from a restore; 0 if there are none. */
   readonly restoredAtIndex: number;
   /** See `recentMarks`. */
-  readonly marks: readonly HistoryMark[];
+  readonly marks: readonly TermMark[];
 }
 
 /**
@@ -68,7 +68,7 @@ export function mapOfOrigin({ parts, foundedPartitionCount }: Origin): Partition
 }
 
 /** Returns the marks that an origin keeps for one partition: the first, which judges positions without one, and the newest. */
-export function recentMarks(marks: readonly HistoryMark[], partitionCount: number): HistoryMark[] {
+export function recentMarks(marks: readonly TermMark[], partitionCount: number): TermMark[] {
   const countMax = Math.max(PART_MARKS_MIN, Math.floor(ORIGIN_MARKS_MAX / partitionCount));
   if (marks.length <= countMax + 2) return [...marks];
   return [marks[0]!, { firstIndex: marks[1]!.firstIndex, mark: FORGOTTEN_MARK }, ...marks.slice(-countMax)];

@@ -13,7 +13,7 @@ export interface Cursor {
    * it, in the cursor that starts a subscription. No returned cursor has it.
    */
   appliedIndexMin?: number;
-  /** The history mark at `reachedIndex`. Absent in cursors from before marks existed. */
+  /** The term mark at `reachedIndex`. Absent in cursors from before marks existed. */
   mark?: number;
   /** The partition's range. Absent if it is still the range at the cluster's founding. */
   range?: KeyRange;

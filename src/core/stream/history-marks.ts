@@ -3,7 +3,7 @@
  * opened from a copy begins a new term with a new mark. A position from after the copy then has a mark that this
  * history lacks.
  */
-export interface HistoryMark {
+export interface TermMark {
   /** The index of the entry that carries the mark. */
   readonly firstIndex: number;
   /** 1 to 2^48 - 2, or `FORGOTTEN_MARK`. */
@@ -51,16 +51,16 @@ export interface ForgottenMarks {
   readonly lastIndex: number;
 }
 
-export class HistoryMarks {
+export class TermMarks {
   /** In the order of their indexes. */
-  private readonly marks: HistoryMark[];
+  private readonly marks: TermMark[];
 
-  constructor(marks: readonly HistoryMark[] = []) {
+  constructor(marks: readonly TermMark[] = []) {
     this.marks = [...marks];
   }
 
   /** Adds a mark. If there are too many, it returns which are forgotten. */
-  add(mark: HistoryMark): ForgottenMarks | undefined {
+  add(mark: TermMark): ForgottenMarks | undefined {
     this.marks.push(mark);
     if (this.marks.length <= HISTORY_MARKS_MAX) return undefined;
     // The first mark stays, because positions without a mark are judged by it. It must not seem to last until the next
@@ -72,7 +72,7 @@ export class HistoryMarks {
   }
 
   /** In the order of their indexes. */
-  get all(): readonly HistoryMark[] {
+  get all(): readonly TermMark[] {
     return this.marks;
   }
 

@@ -1,6 +1,6 @@
 import { encodeApplied } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { HistoryMarks } from '../../core/stream/history-marks.js';
+import { TermMarks } from '../../core/stream/history-marks.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/bytes.js';
 import { Queue } from '../../lib/queue.js';
@@ -60,7 +60,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   readonly keys: SlotKeys;
   readonly term: number;
   readonly mark: number;
-  readonly marks = new HistoryMarks();
+  readonly marks = new TermMarks();
   readonly appendIdsUntilMs: number;
   /** Keeps the rows that describe the whole partition, which are read at any time. */
   readonly resident: RowHold;

@@ -3,13 +3,13 @@ import { isUtf8 } from 'node:buffer';
 import { asBuffer, utf8Text } from '../../lib/bytes.js';
 import { parseKeepingDigits } from '../../lib/exact-json.js';
 import {
+  childNames,
+  childOf,
   currencyOf,
   type Field,
   fieldLabel,
   inWords,
   isTime,
-  memberNames,
-  memberOf,
   rawText,
 } from '../../lib/json-fields.js';
 import { momentText } from '../../lib/moment.js';
@@ -48,12 +48,12 @@ export function fields(value: unknown): Content {
 }
 
 function contentOf(field: Field): Content {
-  const children = memberNames(field).map((name) => memberOf(field, name));
+  const children = childNames(field).map((name) => childOf(field, name));
   if (children.length === 0) return leaf(field);
   if (Array.isArray(field.value))
     return html`<ul>${children.map((item) => html`<li>${contentOf(item)}</li>`)}</ul>`;
-  const amount = memberOf(field, 'amountMinor');
-  if (children.length === 2 && currencyOf(amount) && currencyOf(amount) === memberOf(field, 'currency').value)
+  const amount = childOf(field, 'amountMinor');
+  if (children.length === 2 && currencyOf(amount) && currencyOf(amount) === childOf(field, 'currency').value)
     return leaf(amount);
   return html`<dl>${children.map((child) => html`<dt>${inWords(fieldLabel(child))}</dt><dd>${contentOf(child)}</dd>`)}</dl>`;
 }

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { presumedKind } from '../identity/members.js';
 import type { Reading } from '../reading/reading.js';
-import { parseRule, type Rule } from '../segments/rule.js';
+import { type Predicate, parsePredicate } from '../segments/rule.js';
 import type { CallerParts, DirectoryParts, IdSource } from './parts.js';
 import { readRow } from './person-row.js';
 
@@ -13,7 +13,7 @@ export interface Audience {
   readonly key: string;
   readonly ids: IdSource;
   /** The segment's condition, whose consents decide which addresses are listed. */
-  readonly rule?: Rule | undefined;
+  readonly predicate?: Predicate | undefined;
   /** Whether a person who was counted earlier is still in the audience. */
   has(personId: string, reading: Reading): boolean | Promise<boolean>;
 }
@@ -47,7 +47,7 @@ export async function membersOf(
     // A segment that is deleted and defined again may have the same version.
     key: `${name} ${version} ${definedAtMs}`,
     // A failed segment lists nobody: the calls below say why.
-    rule: status === 'failed' ? undefined : parseRule(condition, model),
+    predicate: status === 'failed' ? undefined : parsePredicate(condition, model),
     async ids(pageToken, context) {
       const request = { name, limit: LIMITS.pageItemsMax, pageToken };
       const { members, nextPageToken } = await uncheckedCalls().listSegmentMembers(request, context);

@@ -28,7 +28,7 @@ const PLACES_AHEAD = 8000;
  * It checks no rights and is shared by all callers. No mask covers these figures, and the rows of a page are read again
  * as the caller.
  */
-export class Census {
+export class PersonCount {
   readonly startedAtMs: number;
   readonly persons = new PackedFigures();
   /** Never rejects. */

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { type Cancel, within } from '../../ports/clock.js';
-import { Census } from './census.js';
+import { PersonCount } from './census.js';
 import type { DirectoryParts, IdSource } from './parts.js';
 
 /** A count that is this quick is repeated for every first page, so a small cluster's list is always current. */
@@ -14,13 +14,13 @@ const UNUSED_MS_MAX = 60 * 60_000;
 
 interface List {
   /** The latest count that has ended. */
-  done?: Census;
-  running?: Census;
+  done?: PersonCount;
+  running?: PersonCount;
   cancelTimer?: Cancel;
 }
 
 /** The counts of one node, by what they cover. They cost nothing until somebody asks, and go when nobody does. */
-export class Censuses {
+export class PersonCountCache {
   private readonly parts: DirectoryParts;
   /** The least recently used first. */
   private readonly lists = new Map<string, List>();
@@ -39,7 +39,7 @@ export class Censuses {
     key: string,
     source: IdSource,
     recount: 'now' | 'if-old' | 'never',
-  ): Promise<{ census: Census; running: Census | undefined }> {
+  ): Promise<{ personCount: PersonCount; running: PersonCount | undefined }> {
     if (this.isClosed) throw new RingfoldError('CLOSED', 'the list of persons is closed');
     const list = this.use(key);
     if (recount === 'now' && list.running?.hasPaused) {
@@ -54,9 +54,9 @@ export class Censuses {
     const isDue = done === undefined || recount === 'now' || (recount === 'if-old' && this.isOld(done));
     const running = list.running ?? (isDue ? this.start(list, source) : undefined);
     if (running !== undefined && (done === undefined || wasQuick)) await this.waitFor(running);
-    const census = list.done ?? running ?? done!;
-    const error = census.end?.error;
-    if (error === undefined) return { census, running: list.running };
+    const personCount = list.done ?? running ?? done!;
+    const error = personCount.end?.error;
+    if (error === undefined) return { personCount, running: list.running };
     // Only the refusal of too many customers is worth remembering.
     if (error.code !== 'REQUEST_TOO_LARGE') list.done = undefined;
     throw error.code === 'CANCELLED'
@@ -70,25 +70,25 @@ export class Censuses {
     for (const key of this.lists.keys()) this.drop(key);
   }
 
-  private waitFor({ ended }: Census): Promise<unknown> {
+  private waitFor({ ended }: PersonCount): Promise<unknown> {
     return within(this.parts.clock, PATIENCE_MS, ended);
   }
 
-  private isOld({ end }: Census): boolean {
+  private isOld({ end }: PersonCount): boolean {
     const { atMs, durationMs } = end!;
     return durationMs < QUICK_MS || this.parts.clock.monotonicMs() - atMs > REUSE_FACTOR * durationMs;
   }
 
-  private start(list: List, source: IdSource): Census {
-    const census = new Census(this.parts, source);
-    list.running = census;
-    void census.ended.then(() => {
-      if (list.running !== census) return;
+  private start(list: List, source: IdSource): PersonCount {
+    const personCount = new PersonCount(this.parts, source);
+    list.running = personCount;
+    void personCount.ended.then(() => {
+      if (list.running !== personCount) return;
       list.running = undefined;
-      list.done = census;
+      list.done = personCount;
       this.makeRoom();
     });
-    return census;
+    return personCount;
   }
 
   private use(key: string): List {

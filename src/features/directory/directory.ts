@@ -9,7 +9,7 @@
 
 import type { Composite } from '../../api/calls.js';
 import type { ListPersonsRequest, PersonPage, SearchRequest, SearchResult } from '../../core/directory.js';
-import { Censuses } from './censuses.js';
+import { PersonCountCache } from './censuses.js';
 import { listPersons } from './list-persons.js';
 import type { DirectoryParts } from './parts.js';
 import { search } from './search.js';
@@ -18,19 +18,19 @@ import { search } from './search.js';
 export class Directory {
   readonly listPersons: Composite<ListPersonsRequest, PersonPage>;
   readonly search: Composite<SearchRequest, SearchResult>;
-  readonly #censuses: Censuses;
+  readonly #personCounts: PersonCountCache;
 
   constructor(parts: DirectoryParts) {
-    this.#censuses = new Censuses(parts);
+    this.#personCounts = new PersonCountCache(parts);
     this.listPersons = {
       compose: (calls, request, context) =>
-        listPersons({ ...parts, calls }, this.#censuses, request, context),
+        listPersons({ ...parts, calls }, this.#personCounts, request, context),
     };
     this.search = { compose: (calls, { text }, context) => search({ ...parts, calls }, text, context) };
   }
 
   /** Stops the counts and frees their memory. Later requests for the list fail with CLOSED. Idempotent. */
   close(): void {
-    this.#censuses.close();
+    this.#personCounts.close();
   }
 }

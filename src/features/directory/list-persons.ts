@@ -12,7 +12,7 @@ import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Reading } from '../reading/reading.js';
 import { type Audience, everybody, membersOf } from './audience.js';
-import type { Censuses } from './censuses.js';
+import type { PersonCountCache } from './censuses.js';
 import { withLastSeen } from './last-seen.js';
 import { withNetSales } from './net-sales.js';
 import type { Order, Place } from './order.js';
@@ -35,22 +35,22 @@ const PageToken = z.tuple([
 /** @throws UNAVAILABLE during the first count; REQUEST_TOO_LARGE for too many customers; INVALID_ARGUMENT */
 export async function listPersons(
   parts: CallerParts,
-  censuses: Censuses,
+  personCounts: PersonCountCache,
   { segment, recount, partial, limit, pageToken, ...asked }: ListPersonsRequest,
   context: CallContext,
 ): Promise<PersonPage> {
   const earlier = pageToken === undefined ? undefined : readToken(pageToken, asked);
   const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
   const audience = segment === undefined ? everybody(parts) : await membersOf(parts, segment, context);
-  let { census, running } = await censuses.get(audience.key, audience.ids, when);
+  let { personCount, running } = await personCounts.get(audience.key, audience.ids, when);
   // Another node may have served the first page. An older count would silently lack persons.
-  const isBehind = () => earlier !== undefined && census.startedAtMs < earlier.countedAtMs;
-  if (isBehind()) ({ census, running } = await censuses.get(audience.key, audience.ids, 'now'));
-  const isComplete = census.end !== undefined;
-  if ((!isComplete || isBehind()) && !partial) throw stillCounting((running ?? census).percent);
-  const { currencies } = census;
+  const isBehind = () => earlier !== undefined && personCount.startedAtMs < earlier.countedAtMs;
+  if (isBehind()) ({ personCount, running } = await personCounts.get(audience.key, audience.ids, 'now'));
+  const isComplete = personCount.end !== undefined;
+  if ((!isComplete || isBehind()) && !partial) throw stillCounting((running ?? personCount).percent);
+  const { currencies } = personCount;
   const order = { ...asked, currency: earlier?.currency ?? asked.currency ?? currencies[0] };
-  const places = await census.placesAfter(
+  const places = await personCount.placesAfter(
     earlier?.place,
     order,
     limit + 1,
@@ -62,10 +62,10 @@ export async function listPersons(
     // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
     nextPageToken:
       isComplete && readCount < places.length
-        ? tokenOf(order, places[readCount - 1]!, earlier?.countedAtMs ?? census.startedAtMs)
+        ? tokenOf(order, places[readCount - 1]!, earlier?.countedAtMs ?? personCount.startedAtMs)
         : undefined,
-    count: census.persons.length,
-    countedAtMs: isComplete ? census.startedAtMs : undefined,
+    count: personCount.persons.length,
+    countedAtMs: isComplete ? personCount.startedAtMs : undefined,
     countingPercent: running?.percent,
     currencies,
     currency: order.currency,
@@ -93,7 +93,7 @@ async function readRows(
   const read = ({ id }: Place) =>
     parts.readings.run(context, async (reading) => {
       const row = await withLastSeen(parts.model, reading, async () =>
-        (await audience.has(id, reading)) ? await readRow(parts, id, reading, audience.rule) : undefined,
+        (await audience.has(id, reading)) ? await readRow(parts, id, reading, audience.predicate) : undefined,
       );
       return row && withNetSales(row, (request) => listOrders(request, reading));
     });

@@ -10,7 +10,7 @@ import { momentText } from '../../lib/moment.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
 import type { Reading } from '../reading/reading.js';
 import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
-import type { Rule } from '../segments/rule.js';
+import type { Predicate } from '../segments/rule.js';
 import { netSalesInState } from './net-sales.js';
 import { type CallerParts, hasPersons } from './parts.js';
 
@@ -20,13 +20,13 @@ const CONTACT_LENGTH_MAX = 320;
 /**
  * Reads the person of a customer, as a row of the list. Returns undefined if the customer has no events any more. A person
  * whose state cannot be computed is still listed, so that somebody can open it.
- * @param rule the condition of the segment that is listed
+ * @param predicate the condition of the segment that is listed
  */
 export async function readRow(
   { calls, catalog }: Pick<CallerParts, 'calls' | 'catalog'>,
   customerId: string,
   context: Reading,
-  rule?: Rule,
+  predicate?: Predicate,
 ): Promise<ListedPerson | undefined> {
   try {
     const person = hasPersons(catalog)
@@ -34,7 +34,8 @@ export async function readRow(
       : await readAlone(calls, customerId, context);
     if (person.personId === '') return undefined;
     const row = rowOf(person);
-    const purposes = rule && person.customers.length > 1 ? purposesBehind(rule, stateOf(person)) : [];
+    const purposes =
+      predicate && person.customers.length > 1 ? purposesBehind(predicate, stateOf(person)) : [];
     if (purposes.length === 0) return row;
     const customers = person.customers.map(async (customer) => ({
       ...customer,

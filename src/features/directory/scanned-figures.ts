@@ -3,22 +3,22 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { headOf } from '../../core/stream/records.js';
-import type { IdentityParts } from '../identity/parts.js';
+import type { IdentityServices } from '../identity/parts.js';
 import { withPresumedLinks } from '../identity/presumed-links.js';
-import { unlinkedMember } from '../identity/unlinked-member.js';
+import { scannedIdentity } from '../identity/unlinked-member.js';
 import { lacksNetSales } from './net-sales.js';
 import { type Figures, figuresOf } from './order.js';
 import { figuresInState } from './person-row.js';
 
 /** Returns the figures of a customer that is a whole person. Undefined if its row must be read with `readRow`. */
 export async function scannedFigures(
-  parts: IdentityParts,
+  parts: IdentityServices,
   customer: ScannedCustomer,
   context: CallContext,
 ): Promise<Figures | undefined> {
   const { aggregates } = parts.model;
   const aggregate = aggregates.find(({ type }) => type === 'customer');
-  const identity = unlinkedMember(customer);
+  const identity = scannedIdentity(customer);
   if (!aggregate || !identity || !aggregates.some(({ type }) => headOf(customer, type))) return undefined;
   const folded = customer.folded(aggregate);
   if (folded === undefined) return undefined;
@@ -28,5 +28,5 @@ export async function scannedFigures(
   if (lacksNetSales(row)) return undefined;
   // This makes calls only for a customer with an email address as its id or identifier.
   const person = await withPresumedLinks(parts, [identity], context).catch(() => undefined);
-  return person?.members.length === 1 ? figuresOf(row) : undefined;
+  return person?.customers.length === 1 ? figuresOf(row) : undefined;
 }

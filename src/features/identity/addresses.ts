@@ -1,20 +1,20 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/people.js';
-import type { OwnStreams } from '../own-streams.js';
-import { type AdoptionParts, adopt } from './adopt.js';
+import type { ReservedStreams } from '../own-streams.js';
+import { type EnsureIdentityServices, ensureIdentity } from './adopt.js';
 import { identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
-import { areLinked, halfOf, type Member } from './members.js';
+import { areLinked, type CustomerIdentity, halfOf } from './members.js';
 import type { OwnAddresses } from './own-addresses.js';
 
 /** The link only records what stored data already implies, so segments treat it as a backfill. */
 export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
 
-interface Parts extends AdoptionParts {
+interface Services extends EnsureIdentityServices {
   readonly ownAddresses: OwnAddresses;
-  readonly streams: OwnStreams;
+  readonly streams: ReservedStreams;
   readonly links: Links;
 }
 
@@ -22,19 +22,19 @@ interface Parts extends AdoptionParts {
  * A customer whose id is an email address holds that address without a claim: see docs/reference/people.md. Imports
  * create such customers. Identifiers are in their normal form, and the keys of `HiddenIds` are loaded.
  */
-export class Addresses {
-  readonly #parts: Parts;
+export class EmailCustomerIds {
+  readonly #services: Services;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** Returns the customer that an identifier of any kind belongs to. It stores nothing. */
   async holder(
     identifier: Identifier,
     context: CallContext,
-    lookup = this.#parts.claims.lookUp(identifier, context),
-  ): Promise<Member | undefined> {
+    lookup = this.#services.claims.lookUp(identifier, context),
+  ): Promise<CustomerIdentity | undefined> {
     return (await lookup.holder()) ?? (await this.#holderById(identifier, context, lookup));
   }
 
@@ -43,26 +43,26 @@ export class Addresses {
     address: Identifier,
     context: CallContext,
     lookup: ClaimLookup,
-  ): Promise<Member | undefined> {
+  ): Promise<CustomerIdentity | undefined> {
     const holder = lookup.lacksHolderById ? undefined : await this.holderById(address, context);
     lookup.lacksHolderById = holder === undefined;
     return holder;
   }
 
   /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
-  async holderById(address: Identifier, context: CallContext): Promise<Member | undefined> {
-    const { members, claims } = this.#parts;
+  async holderById(address: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
+    const { identities, claims } = this.#services;
     const { kind, value } = address;
     if (kind !== EMAIL || !isAddressId(value) || !(await this.#profileAgrees(value, context)))
       return undefined;
-    const [member, ...rules] = await Promise.all([
-      members.read(value, context),
-      claims.ruleOf(address, context),
-      claims.ruleOf({ kind: CUSTOMER_ID, value }, context),
+    const [customer, ...restrictions] = await Promise.all([
+      identities.read(value, context),
+      claims.restrictionOf(address, context),
+      claims.restrictionOf({ kind: CUSTOMER_ID, value }, context),
     ]);
-    if (rules.some(({ isBlocked, removedAtMs }) => isBlocked || removedAtMs > member.removedAtMs))
+    if (restrictions.some(({ isBlocked, removedAtMs }) => isBlocked || removedAtMs > customer.removedAtMs))
       return undefined;
-    return (await this.#hasReleasedAddress(member, context)) ? undefined : member;
+    return (await this.#hasReleasedAddress(customer, context)) ? undefined : customer;
   }
 
   /**
@@ -73,21 +73,22 @@ export class Addresses {
   async settle(
     { kind, value }: Identifier,
     context: CallContext,
-    lookup = this.#parts.claims.lookUp({ kind, value }, context),
+    lookup = this.#services.claims.lookUp({ kind, value }, context),
   ): Promise<string[]> {
-    const { members, claims, links } = this.#parts;
+    const { identities, claims, links } = this.#services;
     const address = { kind, value };
     const claimant = await lookup.holder();
     if (claimant?.customerId === value) return [];
-    if (claimant && halfOf(claimant, value) && areLinked(claimant, await members.read(value, context)))
+    if (claimant && halfOf(claimant, value) && areLinked(claimant, await identities.read(value, context)))
       return [];
     const named = await this.#holderById(address, context, lookup);
     if (named === undefined) return [];
-    const rule = await claims.ruleOf(address, context);
-    if (rule.isBlocked || rule.removedAtMs > named.removedAtMs) return [];
+    const restriction = await claims.restrictionOf(address, context);
+    if (restriction.isBlocked || restriction.removedAtMs > named.removedAtMs) return [];
     lookup.invalidate();
-    await adopt(this.#parts, named, context);
-    const { customerId } = claimant ?? (await claims.take(address, rule, { customerId: value }, context));
+    await ensureIdentity(this.#services, named, context);
+    const { customerId } =
+      claimant ?? (await claims.take(address, restriction, { customerId: value }, context));
     if (customerId === value) return [];
     return (await links.join(customerId, value, SAME_ADDRESS, context)) === 'linked'
       ? [customerId, value]
@@ -96,7 +97,7 @@ export class Addresses {
 
   /** As `Claims.release`. Only a claim leaves a record of its release, so a holder without one gets it first. */
   async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
-    const { claims } = this.#parts;
+    const { claims } = this.#services;
     const claimantId = await claims.release(identifier, context);
     await this.settle(identifier, context);
     const namedId = await claims.release(identifier, context);
@@ -105,15 +106,18 @@ export class Addresses {
 
   /** Activity does not count, because a browser's key can store it under any id. */
   async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
-    const email = (await this.#parts.ownAddresses.inProfile(customerId, context))?.address;
+    const email = (await this.#services.ownAddresses.inProfile(customerId, context))?.address;
     return email === '' || email === customerId;
   }
 
   /** A release erases the value, so any released address may have been the customer's id. */
-  async #hasReleasedAddress({ customerId, revision }: Member, context: CallContext): Promise<boolean> {
+  async #hasReleasedAddress(
+    { customerId, revision }: CustomerIdentity,
+    context: CallContext,
+  ): Promise<boolean> {
     if (revision === undefined) return false;
     const claimIds = new Set<string>();
-    for await (const { type, data } of this.#parts.streams.events(customerId, identity, context)) {
+    for await (const { type, data } of this.#services.streams.events(customerId, identity, context)) {
       if (type === 'identifier-added' && data.kind === EMAIL) claimIds.add(data.claimId);
       if (type === 'identifier-released' && claimIds.has(data.claimId)) return true;
     }

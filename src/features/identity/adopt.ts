@@ -2,11 +2,11 @@ import type { CallContext } from '../../core/customer-store.js';
 import { hasGuards, writeGuarded } from '../../core/guarded-write.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Claims } from './claims.js';
-import { type Member, type Members, wasRemoved } from './members.js';
+import { type CustomerIdentities, type CustomerIdentity, wasRemoved } from './members.js';
 import { TakeBack } from './take-back.js';
 
-export interface AdoptionParts {
-  readonly members: Members;
+export interface EnsureIdentityServices {
+  readonly identities: CustomerIdentities;
   readonly claims: Claims;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
@@ -16,22 +16,22 @@ export interface AdoptionParts {
  * that came just before must not be undone by the new stream. A cluster without guards relies on the check afterwards.
  * @throws CUSTOMER_REMOVED
  */
-export async function adopt(
-  { members, claims, catalog }: AdoptionParts,
-  member: Member,
+export async function ensureIdentity(
+  { identities, claims, catalog }: EnsureIdentityServices,
+  customer: CustomerIdentity,
   context: CallContext,
-): Promise<Member> {
-  if (member.revision !== undefined) return member;
-  const isGone = async (one: Member) => (await members.presence(one, context)) !== 'found';
-  const beginning = { kind: member.kind, removedAtMs: 0, isIdentified: false };
+): Promise<CustomerIdentity> {
+  if (customer.revision !== undefined) return customer;
+  const isGone = async (one: CustomerIdentity) => (await identities.presence(one, context)) !== 'found';
+  const beginning = { kind: customer.kind, removedAtMs: 0, isIdentified: false };
   const takeBack = new TakeBack<true>();
   const adopting = writeGuarded(hasGuards(catalog), context, async (guards) => {
-    const begun = await members.begin(member, beginning, guards, context);
+    const begun = await identities.begin(customer, beginning, guards, context);
     if (begun !== undefined) takeBack.add(() => claims.takeBack(begun, context));
-    else if (await isGone(member)) throw wasRemoved(member.customerId);
+    else if (await isGone(customer)) throw wasRemoved(customer.customerId);
     return begun;
   });
   const adopted = await takeBack.after(adopting, async () => isGone(await adopting));
-  if (adopted === undefined) throw wasRemoved(member.customerId);
+  if (adopted === undefined) throw wasRemoved(customer.customerId);
   return adopted;
 }

@@ -144,7 +144,7 @@ export const claim = defineReserved({
   events: { claimed: { schema: claimed, fold: (_, { data }) => data } },
 });
 
-export interface Rule {
+export interface Restriction {
   /** When its person was removed. 0: never. */
   readonly removedAtMs: number;
   readonly isBlocked: boolean;
@@ -157,13 +157,13 @@ export interface Rule {
 const RECORD_IDS_MAX = 8;
 const { consentsMax } = CUSTOMER_STATE_LIMITS;
 
-export const NO_RULE: Rule = { removedAtMs: 0, isBlocked: false };
+export const NO_RESTRICTION: Restriction = { removedAtMs: 0, isBlocked: false };
 
 /** In an identifier's hidden customer: what may not be done with it. It outlives the claim. */
-export const rule = defineReserved({
+export const restriction = defineReserved({
   type: 'rule',
   stateVersion: 1,
-  initial: NO_RULE,
+  initial: NO_RESTRICTION,
   events: {
     suppressed: {
       schema: z.strictObject({ atMs: z.number(), recordId: z.string().optional() }),

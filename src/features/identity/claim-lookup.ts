@@ -1,6 +1,6 @@
 import type { Revised } from '../own-streams.js';
 import type { Claim } from './aggregates.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 
 export interface StoredClaim extends Revised<Claim> {
   readonly hiddenId: string;
@@ -9,7 +9,7 @@ export interface StoredClaim extends Revised<Claim> {
 interface ClaimReader {
   /** @param isFirst true until this call changes the claim, so an earlier read can be reused */
   claim(isFirst: boolean): Promise<StoredClaim | undefined>;
-  holder(claim: Claim, isFirst: boolean): Promise<Member | undefined>;
+  holder(claim: Claim, isFirst: boolean): Promise<CustomerIdentity | undefined>;
 }
 
 /** Reads an identifier's claim and its holder once, for all steps of a call. */
@@ -21,7 +21,7 @@ export class ClaimLookup {
   readonly #reader: ClaimReader;
   #isFirst = true;
   #claim: Promise<StoredClaim | undefined> | undefined;
-  #holder: Promise<Member | undefined> | undefined;
+  #holder: Promise<CustomerIdentity | undefined> | undefined;
 
   constructor(hiddenIds: readonly string[], reader: ClaimReader) {
     this.hiddenIds = hiddenIds;
@@ -34,7 +34,7 @@ export class ClaimLookup {
     return this.#claim;
   }
 
-  holder(): Promise<Member | undefined> {
+  holder(): Promise<CustomerIdentity | undefined> {
     this.#holder ??= this.claim().then(
       (stored) => stored && this.#reader.holder(stored.state, this.#isFirst),
     );
@@ -49,7 +49,7 @@ export class ClaimLookup {
   }
 
   /** Records the holder that this call has just given the identifier to. */
-  record(holder: Member): void {
+  record(holder: CustomerIdentity): void {
     this.#holder = Promise.resolve(holder);
   }
 }

@@ -8,16 +8,24 @@ import type { Random } from '../../ports/random.js';
 import {
   ANY,
   type CustomerStates,
-  type OwnStreams,
+  type ReservedStreams,
   type Revised,
   STREAM_EXISTS,
   unchanged,
 } from '../own-streams.js';
-import { type Beginning, type Claim, claim, identity, NO_RULE, type Rule, rule } from './aggregates.js';
+import {
+  type Beginning,
+  type Claim,
+  claim,
+  identity,
+  NO_RESTRICTION,
+  type Restriction,
+  restriction,
+} from './aggregates.js';
 import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { HiddenIds } from './hidden-ids.js';
 import { CUSTOMER_ID } from './identifiers.js';
-import type { Member, Members } from './members.js';
+import type { CustomerIdentities, CustomerIdentity } from './members.js';
 import { TakeBack } from './take-back.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
@@ -28,8 +36,8 @@ export interface Withdrawal {
   readonly atMs: number;
 }
 
-/** An identifier's rule under all keys. */
-export interface CheckedRule extends Required<Omit<Rule, 'withdrawals'>> {
+/** An identifier's restriction under all keys. */
+export interface CheckedRestriction extends Required<Omit<Restriction, 'withdrawals'>> {
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
 }
@@ -40,20 +48,25 @@ export interface CheckedRule extends Required<Omit<Rule, 'withdrawals'>> {
  * the keys of `HiddenIds` are loaded.
  */
 export class Claims {
-  private readonly streams: OwnStreams;
+  private readonly streams: ReservedStreams;
   private readonly hiddenIds: HiddenIds;
-  private readonly members: Members;
+  private readonly identities: CustomerIdentities;
   private readonly random: Random;
 
-  constructor(streams: OwnStreams, hiddenIds: HiddenIds, members: Members, random: Random) {
+  constructor(
+    streams: ReservedStreams,
+    hiddenIds: HiddenIds,
+    identities: CustomerIdentities,
+    random: Random,
+  ) {
     this.streams = streams;
     this.hiddenIds = hiddenIds;
-    this.members = members;
+    this.identities = identities;
     this.random = random;
   }
 
   /** Returns the identifier's holder. It writes nothing, so it ignores an unfinished claim. */
-  holder(identifier: Identifier, context: CallContext): Promise<Member | undefined> {
+  holder(identifier: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
     return this.lookUp(identifier, context).holder();
   }
 
@@ -66,21 +79,21 @@ export class Claims {
   }
 
   /**
-   * As `ruleOf` and `lookUp`, with one read for both.
+   * As `restrictionOf` and `lookUp`, with one read for both.
    * @param known a customer that the call reads anyway, and that may be the holder
    */
   async inspect(
     identifier: Identifier,
     context: CallContext,
-    known?: { readonly customerId: string; read(): Promise<Member> },
-  ): Promise<{ rule: CheckedRule; lookup: ClaimLookup }> {
+    known?: { readonly customerId: string; read(): Promise<CustomerIdentity> },
+  ): Promise<{ restriction: CheckedRestriction; lookup: ClaimLookup }> {
     const hiddenIds = this.hiddenIds.of(identifier);
     const read: CustomerStates[] = [];
-    const rules: (Revised<Rule> | undefined)[] = [];
+    const restrictions: (Revised<Restriction> | undefined)[] = [];
     for (const hiddenId of hiddenIds) {
-      const states = await this.streams.statesOf(hiddenId, [rule, claim], context);
+      const states = await this.streams.statesOf(hiddenId, [restriction, claim], context);
       read.push(states);
-      rules.push(await states.get(rule));
+      restrictions.push(await states.get(restriction));
     }
     const lookup = new ClaimLookup(hiddenIds, {
       claim: async (isFirst) => (await this.#claimsAt(hiddenIds, context, isFirst ? read : undefined))[0],
@@ -88,21 +101,21 @@ export class Claims {
         (isFirst && known?.customerId === staked.customerId && ifHolder(await known.read(), staked)) ||
         (await this.holderOf(staked, context)),
     });
-    return { rule: combined(rules), lookup };
+    return { restriction: combined(restrictions), lookup };
   }
 
   /**
    * Returns the identifier's holder, which is the claimant if the identifier was free.
-   * @param checked the rule that has allowed the claim
-   * @throws CUSTOMER_REMOVED if that rule has changed, or the claimant was removed
+   * @param checked the restriction that has allowed the claim
+   * @throws CUSTOMER_REMOVED if that restriction has changed, or the claimant was removed
    */
   take(
     identifier: Identifier,
-    checked: CheckedRule,
+    checked: CheckedRestriction,
     claimant: Claimant,
     context: CallContext,
     lookup = this.lookUp(identifier, context),
-  ): Promise<Member> {
+  ): Promise<CustomerIdentity> {
     return untilDecided('the identifier', context, async () => {
       const earlier = await lookup.claim();
       const current = await lookup.holder();
@@ -110,7 +123,7 @@ export class Claims {
       lookup.invalidate();
       const stored = earlier ?? (await this.stake(lookup, checked, claimant, context));
       if (stored === undefined) {
-        if ((await this.ruleOf(identifier, context)).revision !== checked.revision) throw overtaken();
+        if ((await this.restrictionOf(identifier, context)).revision !== checked.revision) throw overtaken();
         return undefined;
       }
       const holder = earlier
@@ -127,11 +140,12 @@ export class Claims {
   }
 
   /** Recreates the missing claims for a customer's identifiers, for example after an import of this customer alone. */
-  async restore(member: Member, context: CallContext): Promise<void> {
-    for (const { claimId, ...identifier } of member.identifiers) {
-      const checked = await this.ruleOf(identifier, context);
-      const holder = await this.take(identifier, checked, { customerId: member.customerId }, context);
-      if (holder.customerId !== member.customerId) await this.releaseAt(member.customerId, claimId, context);
+  async restore(customer: CustomerIdentity, context: CallContext): Promise<void> {
+    for (const { claimId, ...identifier } of customer.identifiers) {
+      const checked = await this.restrictionOf(identifier, context);
+      const holder = await this.take(identifier, checked, { customerId: customer.customerId }, context);
+      if (holder.customerId !== customer.customerId)
+        await this.releaseAt(customer.customerId, claimId, context);
     }
   }
 
@@ -153,7 +167,7 @@ export class Claims {
 
   /** Removes the claims of a customer that is being removed, because they name it. */
   async erase(
-    { customerId, identifiers }: Pick<Member, 'customerId' | 'identifiers'>,
+    { customerId, identifiers }: Pick<CustomerIdentity, 'customerId' | 'identifiers'>,
     context: CallContext,
   ): Promise<void> {
     await Promise.all(
@@ -166,32 +180,33 @@ export class Claims {
   }
 
   /** Removes the identity of a customer without data, and its claims. */
-  async takeBack(member: Member, context: CallContext): Promise<void> {
-    const { customerId, revision } = member;
+  async takeBack(customer: CustomerIdentity, context: CallContext): Promise<void> {
+    const { customerId, revision } = customer;
     // Another call may have stored events since. Without the identity, no retry and no removal would find them.
     // From feature level 8, the removal checks that again in its own entry.
     if (
       revision === undefined ||
-      (await this.members.presence({ ...member, isIdentified: false }, context)) === 'found'
+      (await this.identities.presence({ ...customer, isIdentified: false }, context)) === 'found'
     )
       return;
     try {
       await this.streams.remove(customerId, identity, revision, context);
     } finally {
       // A removal whose answer is lost may have taken effect, and no retry would find the claims.
-      if ((await this.members.read(customerId, context)).revision === undefined)
-        await this.erase(member, context);
+      if ((await this.identities.read(customerId, context)).revision === undefined)
+        await this.erase(customer, context);
     }
   }
 
-  ruleOf(identifier: Identifier, context: CallContext): Promise<CheckedRule> {
-    return this.ruleAt(this.hiddenIds.of(identifier), context);
+  restrictionOf(identifier: Identifier, context: CallContext): Promise<CheckedRestriction> {
+    return this.restrictionAt(this.hiddenIds.of(identifier), context);
   }
 
-  async ruleAt(hiddenIds: readonly string[], context: CallContext): Promise<CheckedRule> {
-    const rules: (Revised<Rule> | undefined)[] = [];
-    for (const hiddenId of hiddenIds) rules.push(await this.streams.get(hiddenId, rule, context));
-    return combined(rules);
+  async restrictionAt(hiddenIds: readonly string[], context: CallContext): Promise<CheckedRestriction> {
+    const restrictions: (Revised<Restriction> | undefined)[] = [];
+    for (const hiddenId of hiddenIds)
+      restrictions.push(await this.streams.get(hiddenId, restriction, context));
+    return combined(restrictions);
   }
 
   async suppress(
@@ -200,7 +215,12 @@ export class Claims {
     context: CallContext,
   ): Promise<void> {
     const events = [{ type: 'suppressed', data }] as const;
-    await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
+    await this.streams.append(
+      this.hiddenIds.of(identifier)[0]!,
+      restriction,
+      { events, expected: ANY },
+      context,
+    );
   }
 
   /** Keeps the withdrawals that are later than the identifier's removal. */
@@ -209,7 +229,7 @@ export class Claims {
     withdrawals: readonly Withdrawal[],
     context: CallContext,
   ): Promise<void> {
-    const { removedAtMs } = await this.ruleOf(identifier, context);
+    const { removedAtMs } = await this.restrictionOf(identifier, context);
     const kept = await this.withdrawalsOf(identifier, context);
     const events = withdrawals
       .filter(
@@ -218,14 +238,19 @@ export class Claims {
       )
       .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
     if (removedAtMs > 0 && events.length > 0)
-      await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
+      await this.streams.append(
+        this.hiddenIds.of(identifier)[0]!,
+        restriction,
+        { events, expected: ANY },
+        context,
+      );
   }
 
   async withdrawalsOf(identifier: Identifier, context: CallContext): Promise<Withdrawal[]> {
-    const rules = await Promise.all(
-      this.hiddenIds.of(identifier).map((id) => this.streams.get(id, rule, context)),
+    const restrictions = await Promise.all(
+      this.hiddenIds.of(identifier).map((id) => this.streams.get(id, restriction, context)),
     );
-    return rules.flatMap((found) =>
+    return restrictions.flatMap((found) =>
       Object.entries(found?.state.withdrawals ?? {}).flatMap(([purpose, atMs]) =>
         atMs > found!.state.removedAtMs ? { purpose, atMs } : [],
       ),
@@ -238,9 +263,9 @@ export class Claims {
       ? ({ type: 'blocked', data: identifier } as const)
       : ({ type: 'unblocked', data: {} } as const);
     for (const hiddenId of isBlocked ? hiddenIds.slice(0, 1) : hiddenIds) {
-      const { state } = (await this.streams.get(hiddenId, rule, context)) ?? { state: NO_RULE };
+      const { state } = (await this.streams.get(hiddenId, restriction, context)) ?? { state: NO_RESTRICTION };
       if (state.isBlocked !== isBlocked)
-        await this.streams.append(hiddenId, rule, { events: [event], expected: ANY }, context);
+        await this.streams.append(hiddenId, restriction, { events: [event], expected: ANY }, context);
     }
   }
 
@@ -261,18 +286,18 @@ export class Claims {
     return claims;
   }
 
-  private async holderOf(staked: Claim, context: CallContext): Promise<Member | undefined> {
-    return ifHolder(await this.members.read(staked.customerId, context), staked);
+  private async holderOf(staked: Claim, context: CallContext): Promise<CustomerIdentity | undefined> {
+    return ifHolder(await this.identities.read(staked.customerId, context), staked);
   }
 
-  /** Makes the first write of a claim. Returns undefined if another caller was first, or the rule has changed. */
-  async stake(lookup: ClaimLookup, checked: CheckedRule, claimant: Claimant, context: CallContext) {
+  /** Makes the first write of a claim. Returns undefined if another caller was first, or the restriction has changed. */
+  async stake(lookup: ClaimLookup, checked: CheckedRestriction, claimant: Claimant, context: CallContext) {
     const hiddenId = lookup.hiddenIds[0]!;
     const state: Claim = { ...claimant, claimId: uuidText(this.random.uuid()) };
     const change = {
       events: [{ type: 'claimed', data: state }],
       expected: unchanged(undefined),
-      guards: [{ aggregateType: rule.type, expected: unchanged(checked) }],
+      guards: [{ aggregateType: restriction.type, expected: unchanged(checked) }],
     } as const;
     const revision = await this.streams.append(hiddenId, claim, change, context);
     return revision === undefined ? undefined : { hiddenId, state, revision };
@@ -283,7 +308,7 @@ export class Claims {
     identifier: Identifier,
     stored: StoredClaim,
     context: CallContext,
-  ): Promise<Member | undefined> {
+  ): Promise<CustomerIdentity | undefined> {
     const holder = await this.complete(identifier, stored.state, context);
     if (holder === undefined) await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
     return holder;
@@ -294,7 +319,7 @@ export class Claims {
     identifier: Identifier,
     staked: Claim,
     context: CallContext,
-  ): Promise<Member | undefined> {
+  ): Promise<CustomerIdentity | undefined> {
     const { customerId, claimId, beginning } = staked;
     const revision = await this.addIdentifier(identifier, staked, context);
     if (beginning === undefined || revision === undefined) return await this.holderOf(staked, context);
@@ -332,7 +357,9 @@ export class Claims {
 
   /** The removal of a customer without events leaves nothing for a guard to see. Only its id is suppressed. */
   async #namesRemoved({ isNamed, customerId: value }: Claim, context: CallContext): Promise<boolean> {
-    return isNamed === true && (await this.ruleOf({ kind: CUSTOMER_ID, value }, context)).removedAtMs > 0;
+    return (
+      isNamed === true && (await this.restrictionOf({ kind: CUSTOMER_ID, value }, context)).removedAtMs > 0
+    );
   }
 
   private async addIdentifier(
@@ -374,21 +401,21 @@ export function unlessTooLate(thrown: unknown): undefined {
     throw thrown;
 }
 
-function ifHolder(member: Member, { claimId }: Claim): Member | undefined {
-  return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
+function ifHolder(customer: CustomerIdentity, { claimId }: Claim): CustomerIdentity | undefined {
+  return customer.identifiers.some((identifier) => identifier.claimId === claimId) ? customer : undefined;
 }
 
-/** @param rules one for each key */
-function combined(rules: readonly (Revised<Rule> | undefined)[]): CheckedRule {
-  let { removedAtMs, isBlocked } = NO_RULE;
+/** @param restrictions one for each key */
+function combined(restrictions: readonly (Revised<Restriction> | undefined)[]): CheckedRestriction {
+  let { removedAtMs, isBlocked } = NO_RESTRICTION;
   const recordIds: string[] = [];
-  for (const found of rules) {
+  for (const found of restrictions) {
     if (found === undefined) continue;
     removedAtMs = Math.max(removedAtMs, found.state.removedAtMs);
     isBlocked ||= found.state.isBlocked;
     recordIds.push(...(found.state.recordIds ?? []));
   }
-  return { removedAtMs, isBlocked, recordIds, revision: rules[0]?.revision };
+  return { removedAtMs, isBlocked, recordIds, revision: restrictions[0]?.revision };
 }
 
 function overtaken(): RingfoldError {

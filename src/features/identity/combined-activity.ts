@@ -42,10 +42,10 @@ function keepsLastData(
   return entry.firstAtMs === entry.lastAtMs || states.every((other) => other === own || isApart(other));
 }
 
-function sumOf(parts: readonly Counts[]) {
+function sumOf(services: readonly Counts[]) {
   return {
-    events: parts.reduce((sum, { events }) => sum + events, 0),
-    firstAtMs: Math.min(...parts.map(({ firstAtMs }) => firstAtMs!)),
-    lastAtMs: Math.max(...parts.map(({ lastAtMs }) => lastAtMs!)),
+    events: services.reduce((sum, { events }) => sum + events, 0),
+    firstAtMs: Math.min(...services.map(({ firstAtMs }) => firstAtMs!)),
+    lastAtMs: Math.max(...services.map(({ lastAtMs }) => lastAtMs!)),
   };
 }

@@ -3,7 +3,7 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { utf8Bytes } from '../../lib/bytes.js';
-import { type CustomerRules, isUnconfirmedProfile, outlineOf, uncountedEvents } from './merge-events.js';
+import { isUnconfirmedProfile, type MergeContext, outlineOf, uncountedEvents } from './merge-events.js';
 import type { MergedHistory } from './merged-history.js';
 import { visitSales } from './person-sales.js';
 
@@ -36,16 +36,16 @@ export class CountedHistory {
   }
 
   /** Applies the rules of the aggregate `customer`. */
-  static async ofCustomers(history: MergedHistory, aggregate: Aggregate, rules: CustomerRules) {
+  static async ofCustomers(history: MergedHistory, aggregate: Aggregate, mergeContext: MergeContext) {
     const counted = new CountedHistory(history);
     const outlines: FoldedEvent[] = [];
     const addOutline = (event: RecordedEvent) => {
-      if (isUnconfirmedProfile(event, rules)) counted.#skipped.set(event, true);
+      if (isUnconfirmedProfile(event, mergeContext)) counted.#skipped.set(event, true);
       const outline = outlineOf(event);
       if (outline !== undefined) outlines.push(outline);
     };
     await visitSales(history, (view) => counted.#addSale(view, aggregate), addOutline, 'exceptions');
-    for (const event of uncountedEvents(outlines, rules)) counted.#skipped.set(event, true);
+    for (const event of uncountedEvents(outlines, mergeContext)) counted.#skipped.set(event, true);
     return counted;
   }
 
@@ -57,7 +57,7 @@ export class CountedHistory {
   }
 
   /** Like `eventsFor`, without a voided `order-placed`. Only a fold needs that, because `order-voided` subtracts it. */
-  standingEventsFor(stored: RecordedEvent): RecordedEvent[] {
+  unvoidedEventsFor(stored: RecordedEvent): RecordedEvent[] {
     const events = this.eventsFor(stored);
     return this.#voided.get(stored) ? events.filter((event) => event !== stored) : events;
   }

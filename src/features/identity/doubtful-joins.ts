@@ -5,72 +5,73 @@ import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
 import { isByAlias, isStated } from './link-marks.js';
-import { areLinked, halfOf, type Member } from './members.js';
+import { areLinked, type CustomerIdentity, halfOf } from './members.js';
 import { numbersOf } from './numbered-customers.js';
 import { claimedAddresses } from './own-addresses.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { inOrder, isKnown, linksOf, pathBetween, reachableFrom } from './person-graph.js';
 import { provisionalLinksOf, sideOf } from './provisional-links.js';
 
 /** In each entry, `customerId` and `holderId` may be two people, and unlinking `customerId` from `value` parts them. */
-export async function doubtfulJoins(
-  parts: IdentityParts,
-  person: readonly Member[],
+export async function doubtfulLinks(
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
   const known = inOrder(person.filter(isKnown));
   return [
-    ...(await differentAddresses(parts, known, context)),
-    ...(await sharedContacts(parts, known, context)),
+    ...(await differentAddresses(services, known, context)),
+    ...(await sharedContacts(services, known, context)),
   ];
 }
 
-function hasPayerId({ identifiers }: Member): boolean {
+function hasPayerId({ identifiers }: CustomerIdentity): boolean {
   return identifiers.some(({ kind }) => vendorOfKind(kind).numbers === 'payer');
 }
 
-function isAccount(member: Member): boolean {
+function isAccount(customer: CustomerIdentity): boolean {
   return (
-    member.kind === 'account' ||
-    hasPayerId(member) ||
-    member.identifiers.some(({ kind }) => isAccountKind(kind))
+    customer.kind === 'account' ||
+    hasPayerId(customer) ||
+    customer.identifiers.some(({ kind }) => isAccountKind(kind))
   );
 }
 
 /** Whether the customer is linked by a vendor's customer number that only imported sales have stored under it. */
 async function isFoundBySales(
-  parts: IdentityParts,
-  { customerId, links }: Member,
+  services: IdentityServices,
+  { customerId, links }: CustomerIdentity,
   context: CallContext,
 ): Promise<boolean> {
   if (!links.some(({ by }) => hasUniqueNumbers(vendorOfKind(by)))) return false;
-  const numbers = await numbersOf(parts, customerId, context);
+  const numbers = await numbersOf(services, customerId, context);
   return numbers.length > 0 && numbers.every(({ origin }) => origin !== 'list');
 }
 
 async function differentAddresses(
-  parts: IdentityParts,
-  known: readonly Member[],
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
-  const accounts: Member[] = [];
-  for (const member of known)
-    if (isAccount(member) || (await isFoundBySales(parts, member, context))) accounts.push(member);
+  const accounts: CustomerIdentity[] = [];
+  for (const customer of known)
+    if (isAccount(customer) || (await isFoundBySales(services, customer, context))) accounts.push(customer);
   if (accounts.length < 2) return [];
-  const addresses = new Map<Member, Set<string>>();
-  for (const member of known) addresses.set(member, await addressesOf(parts, member, known, context));
-  const addressed = known.filter((member) => addresses.get(member)!.size > 0);
-  const agree = (one: Member, other: Member) =>
+  const addresses = new Map<CustomerIdentity, Set<string>>();
+  for (const customer of known)
+    addresses.set(customer, await addressesOf(services, customer, known, context));
+  const addressed = known.filter((customer) => addresses.get(customer)!.size > 0);
+  const agree = (one: CustomerIdentity, other: CustomerIdentity) =>
     !haveDifferentAddresses(addresses.get(one)!, addresses.get(other)!);
-  const groups: Member[][] = [];
-  for (const account of addressed.filter((member) => accounts.includes(member)))
+  const groups: CustomerIdentity[][] = [];
+  for (const account of addressed.filter((customer) => accounts.includes(customer)))
     if (!groups.flat().includes(account))
       groups.push(reachableFrom(account, addressed, agree, () => addressed));
   return groups.flatMap((group, at) => {
     const rival = groups.slice(0, at).find((earlier) => !isVouchedFor(group, earlier));
     if (rival === undefined) return [];
     const path = pathBetween(linksOf(known), group[0]!.customerId, rival[0]!.customerId);
-    const byId = new Map(group.map((member) => [member.customerId, member]));
+    const byId = new Map(group.map((customer) => [customer.customerId, customer]));
     const exit = path.findIndex((id) => !byId.has(id));
     return entryOf('different-addresses', byId.get(path[exit - 1]!)!, path[exit]!, rival[0]!);
   });
@@ -78,25 +79,25 @@ async function differentAddresses(
 
 /** Earlier releases gave a Stripe customer the addresses of its receipts too, so only its profile shows which are its own. */
 async function addressesOf(
-  { ownAddresses }: IdentityParts,
-  member: Member,
-  known: readonly Member[],
+  { ownAddresses }: IdentityServices,
+  customer: CustomerIdentity,
+  known: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<Set<string>> {
-  const stated = await ownAddresses.statedBy(member.customerId, context);
-  if (hasPayerId(member)) return new Set(stated);
-  const own = [...stated, ...claimedAddresses(member)];
+  const stated = await ownAddresses.statedBy(customer.customerId, context);
+  if (hasPayerId(customer)) return new Set(stated);
+  const own = [...stated, ...claimedAddresses(customer)];
   if (own.length > 0) return new Set(own);
   // An account that presents an address which has a holder gets only a link.
-  const holders = sideOf(member, known).filter((other) => halfOf(member, other.customerId)?.by === EMAIL);
+  const holders = sideOf(customer, known).filter((other) => halfOf(customer, other.customerId)?.by === EMAIL);
   return new Set(holders.flatMap(claimedAddresses));
 }
 
 /** Whether a caller has linked the two groups directly. An alias has an entry of its own. */
-function isVouchedFor(one: readonly Member[], other: readonly Member[]): boolean {
-  return one.some((member) =>
+function isVouchedFor(one: readonly CustomerIdentity[], other: readonly CustomerIdentity[]): boolean {
+  return one.some((customer) =>
     other.some((partner) => {
-      const half = areLinked(member, partner) ? halfOf(member, partner.customerId) : undefined;
+      const half = areLinked(customer, partner) ? halfOf(customer, partner.customerId) : undefined;
       return half !== undefined && (isStated(half) || isByAlias(half));
     }),
   );
@@ -104,31 +105,32 @@ function isVouchedFor(one: readonly Member[], other: readonly Member[]): boolean
 
 /** Lists the doubtful links by a shared contact. One account with one guest is the normal case, and is not listed. */
 async function sharedContacts(
-  parts: IdentityParts,
-  known: readonly Member[],
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
   const pairs = provisionalLinksOf(known);
   if (pairs.length === 0) return [];
-  const sides: Member[][] = [];
-  for (const member of known) if (!sides.flat().includes(member)) sides.push(sideOf(member, known));
-  const accounts: Member[] = [];
-  const guests: Member[] = [];
+  const sides: CustomerIdentity[][] = [];
+  for (const customer of known) if (!sides.flat().includes(customer)) sides.push(sideOf(customer, known));
+  const accounts: CustomerIdentity[] = [];
+  const guests: CustomerIdentity[] = [];
   for (const side of sides) {
     const account = side.find(isAccount);
     if (account !== undefined) accounts.push(account);
     // An import without `--identify` leaves a shop's account without an identifier.
-    else if (await hasImportedNumber(parts, side[0]!, context)) accounts.push(side[0]!);
-    else if ((await parts.members.presence({ ...side[0]!, isIdentified: false }, context)) === 'found')
+    else if (await hasImportedNumber(services, side[0]!, context)) accounts.push(side[0]!);
+    else if ((await services.identities.presence({ ...side[0]!, isIdentified: false }, context)) === 'found')
       guests.push(side[0]!);
   }
   const rivals = accounts.length < 2 ? guests : accounts;
   if (rivals.length < 2) return [];
   return pairs.flatMap((pair) => {
-    const isRival = (end: Member) => sideOf(end, known).some((member) => rivals.includes(member));
+    const isRival = (end: CustomerIdentity) =>
+      sideOf(end, known).some((customer) => rivals.includes(customer));
     const [near, far] = isRival(pair[1]) ? [pair[1], pair[0]] : pair;
     const own = sideOf(near, known);
-    const rival = rivals.find((member) => !own.includes(member))!;
+    const rival = rivals.find((customer) => !own.includes(customer))!;
     return own.includes(pair[0]) && own.includes(pair[1])
       ? []
       : entryOf('shared-contact', near, far.customerId, rival);
@@ -136,11 +138,11 @@ async function sharedContacts(
 }
 
 async function hasImportedNumber(
-  parts: IdentityParts,
-  { customerId }: Member,
+  services: IdentityServices,
+  { customerId }: CustomerIdentity,
   context: CallContext,
 ): Promise<boolean> {
-  return (await numbersOf(parts, customerId, context)).some(
+  return (await numbersOf(services, customerId, context)).some(
     ({ vendor, origin }) =>
       origin === 'list' || (vendorOf(vendor).numbers === 'account' && origin === 'sale'),
   );
@@ -148,16 +150,16 @@ async function hasImportedNumber(
 
 function entryOf(
   reason: ListedRefusal['reason'],
-  member: Member,
+  customer: CustomerIdentity,
   partnerId: string,
-  rival: Member,
+  rival: CustomerIdentity,
 ): ListedRefusal {
   return {
     kind: CUSTOMER_ID,
     value: partnerId,
     reason,
-    customerId: member.customerId,
+    customerId: customer.customerId,
     holderId: rival.customerId,
-    atMs: halfOf(member, partnerId)!.atMs,
+    atMs: halfOf(customer, partnerId)!.atMs,
   };
 }

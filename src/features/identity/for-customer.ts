@@ -31,7 +31,7 @@ export function forCustomers<Result>(
   context: CallContext,
   attempt: (round: GuardedRound) => Promise<Result | undefined>,
 ): Promise<Result> {
-  return writeGuarded(hasGuards(people.parts.catalog), context, (guards) =>
+  return writeGuarded(hasGuards(people.services.catalog), context, (guards) =>
     attempt(new GuardedRound(people, guards)),
   );
 }
@@ -81,7 +81,7 @@ export class GuardedRound {
     context: CallContext,
     work: (recipient: Recipient) => Promise<Result>,
   ): Promise<Result | 'suppressed'> {
-    const { calls } = this.#people.parts.streams;
+    const { calls } = this.#people.services.streams;
     const takeBack = new TakeBack<true>();
     const onStreamBegun = (customerId: string, aggregateType: string) =>
       takeBack.add(async () => calls.remove({ customerId, aggregateType }, context));

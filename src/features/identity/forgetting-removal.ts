@@ -9,7 +9,7 @@ import type { NodePeople } from './node-people.js';
  * without waiting for anything, so that it keeps its place among the customer's writes.
  * @param local the calls of this node, which owns the customer if the removal succeeds
  */
-export function forgettingRemoval(
+export function withRemovalCleanup(
   local: Pick<CustomerStore, 'get'> & { readonly remove: Submitter<RemoveRequest, RemoveResult> },
   people: NodePeople,
 ): Submitter<RemoveRequest, RemoveResult> {
@@ -34,7 +34,7 @@ export function forgettingRemoval(
         if (early !== undefined) await people.forget(customerId, stateOf(identity, early), context);
         if (late === undefined || late.revision === early?.revision) return;
         // If the customer has begun anew, the claims and links may be its new ones.
-        if ((await people.parts.members.read(customerId, inner)).revision === undefined)
+        if ((await people.services.identities.read(customerId, inner)).revision === undefined)
           await people.forget(customerId, stateOf(identity, late), context);
       };
       const finish = async (result: RemoveResult) => {

@@ -18,12 +18,12 @@ import { LINEARIZABLE } from '../own-streams.js';
 import { saleEventOf } from '../sale-event.js';
 import { normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { Member } from './members.js';
-import type { IdentityParts } from './parts.js';
+import type { CustomerIdentity } from './members.js';
+import type { IdentityServices } from './parts.js';
 
 /** Returns the ledger entries of a customer's latest sales, even if a sale has since moved to another customer. */
-export async function claimsHeldBy(
-  { streams, model }: IdentityParts,
+export async function entriesHeldBy(
+  { streams, model }: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<LedgerEntry[]> {
@@ -43,23 +43,23 @@ export async function claimsHeldBy(
 
 /** Returns the customers that can hold sales. */
 export async function withCustomerEvents(
-  { members, model }: IdentityParts,
-  person: readonly Member[],
+  { identities, model }: IdentityServices,
+  person: readonly CustomerIdentity[],
   context: CallContext,
-): Promise<Member[]> {
+): Promise<CustomerIdentity[]> {
   if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
   const statuses = await Promise.all(
-    person.map(({ customerId }) => members.statusOf(customerId, CUSTOMER, context)),
+    person.map(({ customerId }) => identities.statusOf(customerId, CUSTOMER, context)),
   );
   return person.filter((_, at) => statuses[at] === 'found');
 }
 
 export async function salesToSuppress(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<Identifier[]> {
-  const held = (await claimsHeldBy(parts, customerId, context)).filter(({ move }) => move !== 'out');
+  const held = (await entriesHeldBy(services, customerId, context)).filter(({ move }) => move !== 'out');
   return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
 }
 
@@ -68,14 +68,14 @@ export async function salesToSuppress(
  * @throws UNAVAILABLE while an index is unavailable
  */
 export async function holdersOfOrder(
-  parts: IdentityParts,
+  services: IdentityServices,
   order: string,
   context: CallContext,
 ): Promise<HolderSearch> {
-  const search = await candidatesForSale(parts, order, context);
+  const search = await candidatesForSale(services, order, context);
   const customerIds: string[] = [];
   for (const customerId of new Set(search.customerIds)) {
-    const held = (await claimsHeldBy(parts, customerId, context)).filter(({ move }) => move !== 'out');
+    const held = (await entriesHeldBy(services, customerId, context)).filter(({ move }) => move !== 'out');
     if (held.some((entry) => mayBeSameOrder(saleNameOf(entry), order))) customerIds.push(customerId);
   }
   return { ...search, customerIds };
@@ -83,7 +83,7 @@ export async function holdersOfOrder(
 
 /** Returns the customers who have had an order with the sale's number, or a payment with its id. */
 export function candidatesForSale(
-  { streams: { calls }, model, catalog }: IdentityParts,
+  { streams: { calls }, model, catalog }: IdentityServices,
   sale: string,
   context: CallContext,
 ): Promise<HolderSearch> {
@@ -92,14 +92,14 @@ export function candidatesForSale(
 
 /** Suppresses a sale that no customer holds, so that it is not stored later. Idempotent. */
 export async function suppressSale(
-  { hiddenIds, claims, catalog, clock }: IdentityParts,
+  { hiddenIds, claims, catalog, clock }: IdentityServices,
   sale: string,
   context: CallContext,
 ): Promise<void> {
   if (catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
   await hiddenIds.loadOrCreate(context);
   const name = recordIdentifier(sale);
-  if ((await claims.ruleOf(name, context)).removedAtMs === 0)
+  if ((await claims.restrictionOf(name, context)).removedAtMs === 0)
     await claims.suppress(name, { atMs: clock.nowMs() }, context);
 }
 

@@ -4,7 +4,7 @@ import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { InnerContext, type OwnStreams, type ReadCopies, unchanged } from '../own-streams.js';
+import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../own-streams.js';
 import { digestKeys } from './aggregates.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;
@@ -16,7 +16,7 @@ const DIGEST_LENGTH = 22;
 
 /** Names the hidden customer of an identifier by a keyed digest, so that no address is in a key or outlives a removal. */
 export class HiddenIds {
-  private readonly streams: OwnStreams;
+  private readonly streams: ReservedStreams;
   private readonly clock: Clock;
   private readonly random: Random;
   private readonly readCopies: ReadCopies | undefined;
@@ -24,7 +24,7 @@ export class HiddenIds {
   private refreshAtMs = 0;
   private refreshing: Promise<void> | undefined;
 
-  constructor(streams: OwnStreams, clock: Clock, random: Random, readCopies?: ReadCopies) {
+  constructor(streams: ReservedStreams, clock: Clock, random: Random, readCopies?: ReadCopies) {
     this.readCopies = readCopies;
     this.streams = streams;
     this.clock = clock;
@@ -54,7 +54,7 @@ export class HiddenIds {
     return this.keys.length;
   }
 
-  /** One id for each key. New claims and rules go to the first. */
+  /** One id for each key. New claims and restrictions go to the first. */
   of({ kind, value }: Identifier): string[] {
     return this.keys.map((key) => {
       const digest = createHmac('sha256', key).update(`${kind}\0${value}`).digest('base64url');

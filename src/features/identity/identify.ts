@@ -8,7 +8,7 @@ import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
-import type { CheckedRule, Claimant } from './claims.js';
+import type { CheckedRestriction, Claimant } from './claims.js';
 import { givenNames, namesNobody } from './given-names.js';
 import {
   ANONYMOUS,
@@ -30,9 +30,9 @@ import {
   type JoinOutcome,
   type LinkRecord,
 } from './links.js';
-import { areLinked, halfOf, type Member, type Members } from './members.js';
+import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf } from './members.js';
 import { createCustomer, type Stake } from './new-customer.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { isKnown } from './person-graph.js';
 import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
 import { Refusals } from './refusals.js';
@@ -41,14 +41,14 @@ import { TakeBack } from './take-back.js';
 
 const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
 
-/** An identifier that no guard has refused, with its rule. */
-type Usable = Identifier & CheckedRule & { readonly lookup: ClaimLookup };
+/** An identifier that no guard has refused, with its restriction. */
+type Usable = Identifier & CheckedRestriction & { readonly lookup: ClaimLookup };
 
 /**
  * The customer to which a new customer's first entry links it: an existing device, or one that a pending claim creates.
  */
 type Partner = { readonly name: Usable; readonly customerId: string } & (
-  | { readonly device: Member; readonly stake?: undefined }
+  | { readonly device: CustomerIdentity; readonly stake?: undefined }
   | { readonly stake: Stake }
 );
 
@@ -58,7 +58,7 @@ export class Identification {
   readonly joinedIds = new Set<string>();
   /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
-  private readonly parts: IdentityParts;
+  private readonly services: IdentityServices;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
   private readonly context: CallContext;
@@ -77,14 +77,19 @@ export class Identification {
   #isSubjectStale = false;
   /** Another caller has completed the claim by which this attempt has created the subject. */
   #isCreator = false;
-  #named: ReturnType<Members['inspect']> | undefined;
+  #named: ReturnType<CustomerIdentities['inspect']> | undefined;
 
-  constructor(parts: IdentityParts, request: IdentifyRequest, guards: RemovalGuards, context: CallContext) {
+  constructor(
+    services: IdentityServices,
+    request: IdentifyRequest,
+    guards: RemovalGuards,
+    context: CallContext,
+  ) {
     this.guards = guards;
-    this.parts = parts;
+    this.services = services;
     this.request = request;
     this.context = context;
-    this.#refusals = new Refusals(parts, this.#takeBack, context);
+    this.#refusals = new Refusals(services, this.#takeBack, context);
   }
 
   /** The names in the request that a removal has suppressed, except for devices. */
@@ -104,10 +109,10 @@ export class Identification {
   /** Returns the names that were suppressed after this attempt had checked them, if there are any. */
   private async suppressedSince(): Promise<Set<string> | false> {
     const names = this.checkedNames;
-    const rules = await Promise.all(
-      names.map((one) => this.parts.claims.ruleAt(one.lookup.hiddenIds, this.context)),
+    const restrictions = await Promise.all(
+      names.map((one) => this.services.claims.restrictionAt(one.lookup.hiddenIds, this.context)),
     );
-    const suppressed = names.filter((one, at) => rules[at]!.removedAtMs > one.removedAtMs);
+    const suppressed = names.filter((one, at) => restrictions[at]!.removedAtMs > one.removedAtMs);
     return suppressed.length > 0 && new Set(suppressed.map(nameOf));
   }
 
@@ -122,17 +127,17 @@ export class Identification {
       const isOnlyDevice = this.checkedNames.every(
         (one, at) => !suppressed.has(nameOf(one)) || (at > 0 && one.kind === ANONYMOUS),
       );
-      const member = await this.parts.members.read(customerId, this.context);
-      if (!isOnlyDevice || !isKnown(member)) await this.parts.claims.takeBack(member, this.context);
+      const customer = await this.services.identities.read(customerId, this.context);
+      if (!isOnlyDevice || !isKnown(customer)) await this.services.claims.takeBack(customer, this.context);
     });
   }
 
   private async attempt(): Promise<IdentifyResult | undefined> {
-    const { parts, request, context } = this;
+    const { services, request, context } = this;
     const { given, contact } = givenNames(request, this.marksLinks);
-    if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
-    else await parts.hiddenIds.loadOrCreate(context);
-    // This read travels together with those of the rules. Its failure counts only in a step that needs the answer.
+    if (request.isDryRun) this.hasKeys = await services.hiddenIds.load(context);
+    else await services.hiddenIds.loadOrCreate(context);
+    // This read travels together with those of the restrictions. Its failure counts only in a step that needs the answer.
     if (given[0]?.kind === CUSTOMER_ID && !isJunk(given[0])) this.#readNamed().catch(() => undefined);
     let usable = await this.screen(given);
     if (usable.length === 0) throw namesNobody(this.#refusals.all[0]);
@@ -152,7 +157,7 @@ export class Identification {
       this.#named = undefined;
       found = await this.find(naming);
     }
-    const isNew = found === undefined || (await parts.members.presence(found, context)) !== 'found';
+    const isNew = found === undefined || (await services.identities.presence(found, context)) !== 'found';
     // An existing customer who shares a removed person's address or device is somebody else. A new one may be that
     // person.
     const shared = others.filter((one) => one.kind !== ANONYMOUS && one.removedAtMs > 0);
@@ -173,9 +178,9 @@ export class Identification {
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
     }
     if (given.length === 1 && naming.kind === CUSTOMER_ID && !request.isPassive)
-      await parts.claims.restore(subject, context);
+      await services.claims.restore(subject, context);
     await this.#refusals.store(subject);
-    if (request.namedSale) await recordNamedSale(parts, subject, request.namedSale, context);
+    if (request.namedSale) await recordNamedSale(services, subject, request.namedSale, context);
     return this.result(
       (isNew && isCreated) || this.#isCreator ? 'created' : 'found',
       subject.customerId,
@@ -184,7 +189,7 @@ export class Identification {
   }
 
   /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
-  private mayBeNew(naming: Usable, found: Member | undefined): boolean {
+  private mayBeNew(naming: Usable, found: CustomerIdentity | undefined): boolean {
     const { isDryRun, isImported, namedSale } = this.request;
     if (isDryRun || isImported || namedSale || naming.kind === ANONYMOUS) return false;
     if (
@@ -201,14 +206,14 @@ export class Identification {
    * docs/internals/decisions/0043-links-have-two-halves.md.
    */
   private async create(naming: Usable, others: readonly Usable[]): Promise<IdentifyResult | undefined> {
-    const { parts, context } = this;
+    const { services, context } = this;
     const isNamed = naming.kind === CUSTOMER_ID;
     const claimant = isNamed ? this.#namedClaimant(naming) : this.newClaimant(naming);
     const { customerId, beginning } = claimant;
     const isBlank = !isNamed || (await this.#readNamed()).isBlank;
     if (isBlank === false) return undefined;
     // Any caller can complete a claim. So a claim may create a named customer only if that never had an event.
-    const takesName = isBlank && parts.catalog.featureLevel >= FEATURE_LEVELS.namedClaims;
+    const takesName = isBlank && services.catalog.featureLevel >= FEATURE_LEVELS.namedClaims;
     const name = isNamed ? others.find(({ kind }) => takesName && kind !== ANONYMOUS) : naming;
     const stake = name && (await this.#stake(name, claimant));
     if (!isNamed && stake === undefined) return undefined;
@@ -216,9 +221,9 @@ export class Identification {
     const partner = await this.#partnerAmong(rest, isBlank === true && !isAddressId(customerId));
     const isContact = partner !== undefined && partner.name === this.contact;
     const grounds = isContact ? CONTACT_GROUNDS : { by: ANONYMOUS, evidence: this.markOf({ links: [] }) };
-    const record = parts.links.recordOf(grounds, context);
+    const record = services.links.recordOf(grounds, context);
     const links = partner ? [{ customerId: partner.customerId, isAnonymous: !isContact, ...record }] : [];
-    let subject = await createCustomer(parts, { customerId, beginning, stake, links }, context);
+    let subject = await createCustomer(services, { customerId, beginning, stake, links }, context);
     if (subject === undefined) {
       // If the attempt ends early, `Claims.takeBack` finds only finished claims.
       const holder = await this.#finish(stake);
@@ -235,7 +240,7 @@ export class Identification {
       if (isContact) this.usesContact = true;
       else this.linked.push(partner.customerId);
     } else if (partner) {
-      await parts.links.withdraw(subject, partner.customerId, context);
+      await services.links.withdraw(subject, partner.customerId, context);
       await this.#finish(partner.stake);
       subject = { ...subject, links: [] };
       this.#isSubjectStale = true;
@@ -253,13 +258,13 @@ export class Identification {
     const { lookup } = identifier;
     if ((await lookup.claim()) !== undefined || (await this.find(identifier)) !== undefined) return undefined;
     lookup.invalidate();
-    const claim = await this.parts.claims.stake(lookup, identifier, claimant, this.context);
+    const claim = await this.services.claims.stake(lookup, identifier, claimant, this.context);
     if (claim !== undefined) this.markBegun(claimant.customerId);
     return claim && { identifier, claim };
   }
 
-  async #finish(stake: Stake | undefined): Promise<Member | undefined> {
-    return stake && (await this.parts.claims.finish(stake.identifier, stake.claim, this.context));
+  async #finish(stake: Stake | undefined): Promise<CustomerIdentity | undefined> {
+    return stake && (await this.services.claims.finish(stake.identifier, stake.claim, this.context));
   }
 
   /**
@@ -278,21 +283,21 @@ export class Identification {
   }
 
   /** Gives the partner its half. Returns false if another caller has changed or begun the partner. */
-  async #completeLink(subject: Member, partner: Partner, record: LinkRecord): Promise<boolean> {
-    const { parts, context } = this;
+  async #completeLink(subject: CustomerIdentity, partner: Partner, record: LinkRecord): Promise<boolean> {
+    const { services, context } = this;
     if (partner.stake !== undefined) {
       const { customerId, stake } = partner;
       const links = [{ customerId: subject.customerId, isAnonymous: false, ...record }];
       const beginning = stake.claim.state.beginning!;
-      return (await createCustomer(parts, { customerId, beginning, stake, links }, context)) !== undefined;
+      return (await createCustomer(services, { customerId, beginning, stake, links }, context)) !== undefined;
     }
-    const link = await parts.links.completeAt(partner.device, subject, record, context);
+    const link = await services.links.completeAt(partner.device, subject, record, context);
     if (link === undefined) partner.name.lookup.invalidate();
     else this.#recordDeviceLink(subject, link);
     return link !== undefined;
   }
 
-  #recordDeviceLink(subject: Member, { mayHaveProfile }: DeviceLink): void {
+  #recordDeviceLink(subject: CustomerIdentity, { mayHaveProfile }: DeviceLink): void {
     if (!mayHaveProfile) return;
     this.aloneAt = undefined;
     if (!this.request.isFromBrowser) this.joinedIds.add(subject.customerId);
@@ -304,52 +309,63 @@ export class Identification {
     const named =
       customerId === undefined
         ? undefined
-        : { customerId, read: async () => (await this.#readNamed()).member };
+        : { customerId, read: async () => (await this.#readNamed()).customer };
     const usable: Usable[] = [];
     const inspected = await Promise.all(
-      given.map((one) => (isJunk(one) ? undefined : this.parts.claims.inspect(one, this.context, named))),
+      given.map((one) => (isJunk(one) ? undefined : this.services.claims.inspect(one, this.context, named))),
     );
     for (const [at, identifier] of given.entries()) {
       const one = inspected[at];
-      if (one === undefined || one.rule.isBlocked)
+      if (one === undefined || one.restriction.isBlocked)
         this.#refusals.add(identifier, one === undefined ? 'junk' : 'blocked');
-      else usable.push({ kind: identifier.kind, value: identifier.value, lookup: one.lookup, ...one.rule });
+      else
+        usable.push({
+          kind: identifier.kind,
+          value: identifier.value,
+          lookup: one.lookup,
+          ...one.restriction,
+        });
     }
     return usable;
   }
 
-  private async find(identifier: Usable): Promise<Member | undefined> {
-    if (identifier.kind === CUSTOMER_ID) return (await this.#readNamed()).member;
-    return await this.parts.addresses.holder(identifier, this.context, identifier.lookup);
+  private async find(identifier: Usable): Promise<CustomerIdentity | undefined> {
+    if (identifier.kind === CUSTOMER_ID) return (await this.#readNamed()).customer;
+    return await this.services.addresses.holder(identifier, this.context, identifier.lookup);
   }
 
-  #readNamed(): ReturnType<Members['inspect']> {
-    this.#named ??= this.parts.members.inspect(this.request.customerId!, this.context);
+  #readNamed(): ReturnType<CustomerIdentities['inspect']> {
+    this.#named ??= this.services.identities.inspect(this.request.customerId!, this.context);
     return this.#named;
   }
 
   /** Whether the customer has nothing but its name, as after a call that failed before it could link the customer. */
-  private async isBare(member: Member, naming: Identifier): Promise<boolean> {
-    const { members } = this.parts;
+  private async isBare(customer: CustomerIdentity, naming: Identifier): Promise<boolean> {
+    const { identities } = this.services;
     return (
-      member.refusals.length + member.apart.length === 0 &&
-      member.identifiers.every((one) => isSameIdentifier(one, naming)) &&
-      (await members.walk(member, this.context)).length === 1 &&
-      (await members.presence({ ...member, isIdentified: false }, this.context)) !== 'found'
+      customer.refusals.length + customer.apart.length === 0 &&
+      customer.identifiers.every((one) => isSameIdentifier(one, naming)) &&
+      (await identities.walk(customer, this.context)).length === 1 &&
+      (await identities.presence({ ...customer, isIdentified: false }, this.context)) !== 'found'
     );
   }
 
   /** Makes sure that the customer which `naming` names has an identity. There is no subject if its guard has refused. */
-  private async establish(naming: Usable, found: Member | undefined, removedAtMs: number, isNew: boolean) {
+  private async establish(
+    naming: Usable,
+    found: CustomerIdentity | undefined,
+    removedAtMs: number,
+    isNew: boolean,
+  ) {
     if (found === undefined) return await this.holderOrNew({ ...naming, removedAtMs });
     if (found.isIdentified && found.removedAtMs === removedAtMs) return { subject: found, isCreated: false };
     const { isGuest, isPassive } = this.request;
     // Anybody can send a page view, so that must not turn an imported guest into an account.
     const keepsKind = naming.kind !== CUSTOMER_ID || (isPassive && !isNew);
     const kind = isGuest ? 'guest' : keepsKind ? found.kind : 'account';
-    const subject = await this.parts.members.begin(
+    const subject = await this.services.identities.begin(
       found,
-      { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.parts.clock.nowMs() : undefined },
+      { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.services.clock.nowMs() : undefined },
       this.guards,
       this.context,
     );
@@ -377,20 +393,20 @@ export class Identification {
 
   private newClaimant({ kind, removedAtMs }: Usable): Claimant & { beginning: Beginning } {
     const isDevice = kind === ANONYMOUS;
-    const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(this.parts.random.uuid()).toString('hex')}`;
+    const customerId = `${isDevice ? 'anon' : 'cus'}_${asBuffer(this.services.random.uuid()).toString('hex')}`;
     return { customerId, beginning: this.beginningOf(isDevice ? 'anonymous' : 'guest', removedAtMs) };
   }
 
   private beginningOf(kind: Beginning['kind'], removedAtMs: number): Beginning {
-    return { kind, sinceMs: Math.max(1, this.parts.clock.nowMs()), removedAtMs, isIdentified: true };
+    return { kind, sinceMs: Math.max(1, this.services.clock.nowMs()), removedAtMs, isIdentified: true };
   }
 
-  private take(identifier: Usable, claimant: Claimant): Promise<Member> {
+  private take(identifier: Usable, claimant: Claimant): Promise<CustomerIdentity> {
     const { kind, value } = identifier;
-    return this.parts.claims.take({ kind, value }, identifier, claimant, this.context, identifier.lookup);
+    return this.services.claims.take({ kind, value }, identifier, claimant, this.context, identifier.lookup);
   }
 
-  private async attachAll(subject: Member, identifiers: readonly Usable[]): Promise<void> {
+  private async attachAll(subject: CustomerIdentity, identifiers: readonly Usable[]): Promise<void> {
     await this.settleAddress(subject);
     const names = identifiers.filter(({ kind }) => kind !== ANONYMOUS);
     for (const identifier of names) await this.attach(subject, identifier);
@@ -401,27 +417,27 @@ export class Identification {
   }
 
   private get marksLinks(): boolean {
-    return this.parts.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
+    return this.services.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
   }
 
   /** If two calls add an address and a provisional link at once, at least one of them sees both here. */
-  private async endDisproved(subject: Member): Promise<void> {
+  private async endDisproved(subject: CustomerIdentity): Promise<void> {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // Store the refusals first, because a refused own address can disprove a link too.
       await this.#refusals.store(subject);
-      await endDisprovedLinks(this.parts, subject.customerId, this.context);
+      await endDisprovedLinks(this.services, subject.customerId, this.context);
     }
   }
 
   /** Whether the customer, or one that is linked to it without a provisional link, has an own address. */
   private async hasOwnAddress(customerId: string): Promise<boolean> {
-    const { members, ownAddresses } = this.parts;
-    const person = await members.walkKnown(await members.read(customerId, this.context), this.context);
+    const { identities, ownAddresses } = this.services;
+    const person = await identities.walkKnown(await identities.read(customerId, this.context), this.context);
     return await ownAddresses.existFor(sideOf(person[0]!, person), this.context);
   }
 
   /** Whether a suppressed contact keeps the data out. It does so only while the account has no own address. */
-  private async hasRemovedContact(found: Member | undefined): Promise<boolean> {
+  private async hasRemovedContact(found: CustomerIdentity | undefined): Promise<boolean> {
     const { contact } = this;
     if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found.customerId))))
       return false;
@@ -430,9 +446,9 @@ export class Identification {
   }
 
   /** Gives the contact to a separate guest and links that, so that the link can be ended if it proves wrong. */
-  private async attachContact(subject: Member, contact: Usable): Promise<void> {
+  private async attachContact(subject: CustomerIdentity, contact: Usable): Promise<void> {
     if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
-    await this.parts.addresses.settle(contact, this.context, contact.lookup);
+    await this.services.addresses.settle(contact, this.context, contact.lookup);
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
     // Check the limit here, because the link's guard would read the whole person for each further account.
     const isFull =
@@ -448,11 +464,11 @@ export class Identification {
   }
 
   /** The customer whose id is the address gets it before any link, so that it keeps the address after an unlink. */
-  private async settleAddress(subject: Member): Promise<void> {
+  private async settleAddress(subject: CustomerIdentity): Promise<void> {
     const { customerId } = subject;
     const address = this.usable.find(({ kind }) => kind === EMAIL);
     if (address === undefined || !this.isAfter(address.removedAtMs)) return;
-    const pair = await this.parts.addresses.settle(address, this.context, address.lookup);
+    const pair = await this.services.addresses.settle(address, this.context, address.lookup);
     if (pair.length > 0) this.joinedIds.add(pair[0]!);
     else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
     this.hasNewNames ||= pair.length > 0;
@@ -460,7 +476,7 @@ export class Identification {
   }
 
   /** Gives an identifier to the subject, or links the subject to the identifier's holder. */
-  private async attach(subject: Member, identifier: Usable): Promise<void> {
+  private async attach(subject: CustomerIdentity, identifier: Usable): Promise<void> {
     const { kind, removedAtMs } = identifier;
     if (!this.isAfter(removedAtMs)) return;
     const staysFree = removedAtMs > subject.removedAtMs && this.request.isPassive;
@@ -479,7 +495,11 @@ export class Identification {
     if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
   }
 
-  private async join(subject: Member, other: Member, evidence: Identifier): Promise<void> {
+  private async join(
+    subject: CustomerIdentity,
+    other: CustomerIdentity,
+    evidence: Identifier,
+  ): Promise<void> {
     const { kind } = evidence;
     let partner = other;
     let outcome = await this.link(subject, other, kind, this.markOf(other));
@@ -495,20 +515,30 @@ export class Identification {
   }
 
   /** Ends the provisional links that alone have made a guard refuse a stronger link. Returns whether there were any. */
-  private async makesWay(subject: Member, other: Member, by: string, outcome: JoinOutcome): Promise<boolean> {
+  private async makesWay(
+    subject: CustomerIdentity,
+    other: CustomerIdentity,
+    by: string,
+    outcome: JoinOutcome,
+  ): Promise<boolean> {
     const isContested = outcome === 'shared-identifier' || outcome === 'too-many-customers';
     if (!isContested || !this.marksLinks || by === PHONE) return false;
-    return await endLinksInTheWay(this.parts, [subject.customerId, other.customerId], by, this.context);
+    return await endLinksInTheWay(this.services, [subject.customerId, other.customerId], by, this.context);
   }
 
-  private async link(subject: Member, other: Member, by: string, evidence: string): Promise<JoinOutcome> {
+  private async link(
+    subject: CustomerIdentity,
+    other: CustomerIdentity,
+    by: string,
+    evidence: string,
+  ): Promise<JoinOutcome> {
     const grounds = { by, evidence, isImported: this.request.isImported };
     const isSettled =
       areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!, !isKnown(other));
     if (!isSettled && (await this.#linkAsRead(subject, other, grounds))) return 'linked';
     const outcome = isSettled
       ? 'unchanged'
-      : await this.parts.links.join(subject.customerId, other.customerId, grounds, this.context);
+      : await this.services.links.join(subject.customerId, other.customerId, grounds, this.context);
     // An existing link counts too, because an earlier try may have failed just after it. For devices that would cost
     // too much.
     const isNew = outcome === 'linked' || outcome === 'confirmed';
@@ -518,31 +548,34 @@ export class Identification {
     return outcome;
   }
 
-  async #linkAsRead(subject: Member, other: Member, grounds: Grounds): Promise<boolean> {
+  async #linkAsRead(subject: CustomerIdentity, other: CustomerIdentity, grounds: Grounds): Promise<boolean> {
     const isCurrent = !this.#isSubjectStale;
     this.#isSubjectStale = true;
     const link = isCurrent
-      ? await this.parts.links.joinAsRead(subject, other, grounds, this.context)
+      ? await this.services.links.joinAsRead(subject, other, grounds, this.context)
       : undefined;
     if (link !== undefined) this.#recordDeviceLink(subject, link);
     return link !== undefined;
   }
 
-  private markOf(other: Pick<Member, 'links'>): string {
+  private markOf(other: Pick<CustomerIdentity, 'links'>): string {
     if (this.request.isFromBrowser) return BROWSER_EVIDENCE;
     // A user who was logged in on the device before the guest came is another person.
     return this.request.isFromContext && !other.links.some(isByBrowser) ? CONTEXT_EVIDENCE : '';
   }
 
   /** Returns the guest who was the first to use the device, if nothing says that the account is somebody else. */
-  private async guestBehind(device: Member, account: Member): Promise<Member | undefined> {
-    const { members, ownAddresses } = this.parts;
+  private async guestBehind(
+    device: CustomerIdentity,
+    account: CustomerIdentity,
+  ): Promise<CustomerIdentity | undefined> {
+    const { identities, ownAddresses } = this.services;
     if (account.kind !== 'account' || this.request.isFromBrowser || !device.links.some(isByContext))
       return undefined;
     if (this.usable.some(({ kind }) => kind === EMAIL)) return undefined;
-    const [, ...owners] = await members.walkKnown(device, this.context);
+    const [, ...owners] = await identities.walkKnown(device, this.context);
     if (owners.some(({ kind }) => kind === 'account')) return undefined;
-    const person = await members.walkKnown(account, this.context);
+    const person = await identities.walkKnown(account, this.context);
     return (await ownAddresses.existFor(person, this.context)) ? undefined : owners[0];
   }
 
@@ -550,10 +583,12 @@ export class Identification {
    * Whether the customer may have a profile. Few devices do, and this check is cheaper than restating the person's
    * profile.
    */
-  private async mayHaveProfile(member: Member): Promise<boolean> {
-    if (isKnown(member)) return true;
+  private async mayHaveProfile(customer: CustomerIdentity): Promise<boolean> {
+    if (isKnown(customer)) return true;
     if (this.request.isFromBrowser) return false;
-    return (await this.parts.members.statusOf(member.customerId, 'customer', this.context)) === 'found';
+    return (
+      (await this.services.identities.statusOf(customer.customerId, 'customer', this.context)) === 'found'
+    );
   }
 
   private isAfter(removedAtMs: number): boolean {

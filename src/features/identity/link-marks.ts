@@ -2,7 +2,7 @@
 import { isProvisional } from '../../core/provisional-marks.js';
 import type { LinkHalf } from './aggregates.js';
 import { ANONYMOUS, PHONE } from './identifiers.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 
 export const BROWSER_EVIDENCE = 'only a browser says so';
 export const ALIAS_EVIDENCE = 'a tracked alias';
@@ -42,7 +42,7 @@ export function confirms(grounds: Grounds, half: Grounds, hasDevice: boolean): b
 }
 
 /** Returns the ids of the person's devices that only a browser has linked. */
-export function unconfirmedDeviceIds(person: readonly Member[]): string[] {
+export function unconfirmedDeviceIds(person: readonly CustomerIdentity[]): string[] {
   const ids = new Set(person.map(({ customerId }) => customerId));
   return person
     .filter(

@@ -7,11 +7,11 @@ import type { RefusalReason } from '../../core/people.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type OwnStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
+import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
 import { PHONE } from './identifiers.js';
 import { CONFIRMED_EVIDENCE, confirms, isByBrowser } from './link-marks.js';
-import { areLinked, halfOf, type Member, type Members, wasRemoved } from './members.js';
+import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf, wasRemoved } from './members.js';
 import { areKeptApart, haveRivalAccounts, isKnown, mayJoinByPhone, passedLimit } from './person-graph.js';
 
 const BACKOFF_MS_MAX = 128;
@@ -43,16 +43,16 @@ export type LinkRecord = Omit<LinkHalf, 'customerId' | 'isAnonymous'> & Pick<Gro
  * customer's removal ends it, and a crash leaves at most a half that nobody follows.
  */
 export class Links {
-  private readonly streams: OwnStreams;
-  private readonly members: Members;
+  private readonly streams: ReservedStreams;
+  private readonly identities: CustomerIdentities;
   private readonly clock: Clock;
   private readonly random: Random;
   /** Runs the joins of one customer in turn, because concurrent ones would only conflict. */
   readonly #joins = new KeyedQueue();
 
-  constructor(streams: OwnStreams, members: Members, clock: Clock, random: Random) {
+  constructor(streams: ReservedStreams, identities: CustomerIdentities, clock: Clock, random: Random) {
     this.streams = streams;
-    this.members = members;
+    this.identities = identities;
     this.clock = clock;
     this.random = random;
   }
@@ -71,32 +71,32 @@ export class Links {
    * linked them for any reason, and `join` must decide.
    */
   async joinAsRead(
-    member: Member,
-    device: Member,
+    customer: CustomerIdentity,
+    device: CustomerIdentity,
     grounds: Grounds,
     context: CallContext,
   ): Promise<DeviceLink | undefined> {
     // After another join, the revision would be out of date.
-    if (member.revision === undefined || !isFreeDevice(device) || this.#joins.isBusy(member.customerId))
+    if (customer.revision === undefined || !isFreeDevice(device) || this.#joins.isBusy(customer.customerId))
       return undefined;
     // Another call may be about to complete this half, and its link must not be withdrawn below.
-    if (halfOf(member, device.customerId) !== undefined) return undefined;
-    return await this.#joins.run(member.customerId, async () => {
-      if (verdictOf(await this.members.walkKnown(member, context), [device], grounds) !== undefined)
+    if (halfOf(customer, device.customerId) !== undefined) return undefined;
+    return await this.#joins.run(customer.customerId, async () => {
+      if (obstacleTo(await this.identities.walkKnown(customer, context), [device], grounds) !== undefined)
         return undefined;
       const record = { isImported: grounds.isImported, ...this.recordOf(grounds, context) };
-      const revision = await this.addHalf(member, device, record, context);
+      const revision = await this.addHalf(customer, device, record, context);
       if (revision === undefined) return undefined;
-      const link = await this.completeAt(device, member, record, context);
-      if (link === undefined) await this.withdraw({ ...member, revision }, device.customerId, context);
-      return link && (await this.stands(member, device, undefined, context)) ? link : undefined;
+      const link = await this.completeAt(device, customer, record, context);
+      if (link === undefined) await this.withdraw({ ...customer, revision }, device.customerId, context);
+      return link && (await this.stands(customer, device, undefined, context)) ? link : undefined;
     });
   }
 
   /** Makes the second write of a link. Returns undefined if the device has changed since it was read. */
   async completeAt(
-    device: Member,
-    other: Member,
+    device: CustomerIdentity,
+    other: CustomerIdentity,
     record: LinkRecord,
     context: CallContext,
   ): Promise<DeviceLink | undefined> {
@@ -108,14 +108,19 @@ export class Links {
   }
 
   /** Returns whether they were linked. `identify` does not join them again. */
-  async cut(one: Member, other: Member, evidence: string, context: CallContext): Promise<boolean> {
-    for (const [member, { customerId }] of [
+  async unlink(
+    one: CustomerIdentity,
+    other: CustomerIdentity,
+    evidence: string,
+    context: CallContext,
+  ): Promise<boolean> {
+    for (const [customer, { customerId }] of [
       [one, other],
       [other, one],
     ] as const)
-      if (halfOf(member, customerId) !== undefined)
+      if (halfOf(customer, customerId) !== undefined)
         await this.append(
-          member,
+          customer,
           { type: 'unlinked', data: { customerId, evidence } },
           STREAM_EXISTS,
           context,
@@ -127,7 +132,7 @@ export class Links {
    * Ends a link as it was read. The first write ends it, so a failure leaves only a half that nobody follows.
    * Returns false if the customer that goes first has changed.
    */
-  async end(one: Member, other: Member, context: CallContext): Promise<boolean> {
+  async end(one: CustomerIdentity, other: CustomerIdentity, context: CallContext): Promise<boolean> {
     // A half that is left counts against a limit, so the customer with more links goes first.
     const [first, second] = one.links.length > other.links.length ? [one, other] : [other, one];
     if ((await this.drop(first, second.customerId, unchanged(first), context)) === undefined) return false;
@@ -137,11 +142,11 @@ export class Links {
 
   /** Drops the halves that lead to a removed customer or a lost device, so that they no longer count against a limit. */
   async dropHalves(
-    { customerId, links }: Pick<Member, 'customerId' | 'links'>,
+    { customerId, links }: Pick<CustomerIdentity, 'customerId' | 'links'>,
     context: CallContext,
   ): Promise<void> {
     const drop = async ({ customerId: otherId, atMs }: LinkHalf) => {
-      const other = await this.members.read(otherId, context);
+      const other = await this.identities.read(otherId, context);
       // A later half belongs to a new link.
       if (halfOf(other, customerId)?.atMs === atMs)
         await this.drop(other, customerId, unchanged(other), context);
@@ -155,8 +160,8 @@ export class Links {
   }
 
   /** Drops a half that was never completed. A concurrent link writes that half again first, and so keeps it. */
-  async withdraw(member: Member, otherId: string, context: CallContext): Promise<void> {
-    await this.drop(member, otherId, unchanged(member), context);
+  async withdraw(customer: CustomerIdentity, otherId: string, context: CallContext): Promise<void> {
+    await this.drop(customer, otherId, unchanged(customer), context);
   }
 
   private joinNow(
@@ -173,19 +178,23 @@ export class Links {
       ]);
       if (areLinked(first, second)) return await this.confirm(first, second, grounds, context);
       const sides = await Promise.all([
-        this.members.walkKnown(first, context),
-        this.members.walkKnown(second, context),
+        this.identities.walkKnown(first, context),
+        this.identities.walkKnown(second, context),
       ]);
       const owner = isKnown(second) ? undefined : sides[1][1];
       if (owner !== undefined && sides[1].some(({ customerId }) => customerId === firstId))
         return await this.confirm(owner, second, grounds, context);
       const ownerYields =
         owner !== undefined && isByBrowser(halfOf(second, owner.customerId)!) && !isByBrowser(grounds);
-      const verdict = verdictOf(withoutHalf(sides[0], secondId), ownerYields ? [second] : sides[1], grounds);
-      if (verdict !== undefined) {
+      const obstacle = obstacleTo(
+        withoutHalf(sides[0], secondId),
+        ownerYields ? [second] : sides[1],
+        grounds,
+      );
+      if (obstacle !== undefined) {
         if (offeredAt !== undefined)
           await this.withdraw({ ...first, revision: offeredAt }, secondId, context);
-        return verdict;
+        return obstacle;
       }
       if (ownerYields) {
         if ((await this.drop(second, owner.customerId, unchanged(second), context)) !== undefined)
@@ -210,20 +219,25 @@ export class Links {
    * Replaces the weak evidence of an existing link by stronger grounds. Returns undefined if a customer has changed
    * meanwhile.
    */
-  private async confirm(first: Member, second: Member, grounds: Grounds, context: CallContext) {
+  private async confirm(
+    first: CustomerIdentity,
+    second: CustomerIdentity,
+    grounds: Grounds,
+    context: CallContext,
+  ) {
     const hasDevice = !isKnown(second);
     let outcome: JoinOutcome = 'unchanged';
-    for (const [member, other] of [
+    for (const [customer, other] of [
       [first, second],
       [second, first],
     ] as const) {
-      const half = halfOf(member, other.customerId)!;
+      const half = halfOf(customer, other.customerId)!;
       if (!confirms(grounds, half, hasDevice)) continue;
       const { isImported } = grounds;
       const evidence =
         grounds.evidence || (grounds.by === '' && half.by !== '' && !hasDevice ? CONFIRMED_EVIDENCE : '');
       const record = { by: half.by, atMs: half.atMs, actor: actorOf(context), evidence, isImported };
-      if ((await this.addHalf(member, other, record, context)) === undefined) return undefined;
+      if ((await this.addHalf(customer, other, record, context)) === undefined) return undefined;
       outcome = 'confirmed';
     }
     return outcome;
@@ -233,10 +247,14 @@ export class Links {
    * A device may still have its half of a link that has ended. The first write of a new link would complete it, and the
    * device's revision could not refuse a rival link.
    */
-  private async dropStaleHalf(device: Member, otherId: string, context: CallContext): Promise<void> {
+  private async dropStaleHalf(
+    device: CustomerIdentity,
+    otherId: string,
+    context: CallContext,
+  ): Promise<void> {
     // A device gets its half last. So reading the other customer after the device distinguishes a stale half from a
     // concurrent link.
-    if (!areLinked(device, await this.members.read(otherId, context)))
+    if (!areLinked(device, await this.identities.read(otherId, context)))
       await this.drop(device, otherId, unchanged(device), context);
   }
 
@@ -245,16 +263,16 @@ export class Links {
    * @param judged the customers that the guards have seen; undefined for a link that needs no guard
    */
   private async stands(
-    first: Member,
-    second: Member,
-    judged: readonly Member[] | undefined,
+    first: CustomerIdentity,
+    second: CustomerIdentity,
+    judged: readonly CustomerIdentity[] | undefined,
     context: CallContext,
   ) {
-    const now = await this.members.read(first.customerId, context);
+    const now = await this.identities.read(first.customerId, context);
     if (halfOf(now, second.customerId) === undefined) return false;
     if (judged === undefined || !isKnown(second)) return true;
     const seen = new Set(judged.map(({ customerId }) => customerId));
-    const newcomers = (await this.members.walkKnown(now, context)).filter(
+    const newcomers = (await this.identities.walkKnown(now, context)).filter(
       ({ customerId }) => !seen.has(customerId),
     );
     if (!haveRivalAccounts(newcomers, judged)) return true;
@@ -265,15 +283,15 @@ export class Links {
     return false;
   }
 
-  private async existing(customerId: string, context: CallContext): Promise<Member> {
-    const member = await this.members.read(customerId, context);
-    if (member.revision === undefined) throw wasRemoved(customerId);
-    return member;
+  private async existing(customerId: string, context: CallContext): Promise<CustomerIdentity> {
+    const customer = await this.identities.read(customerId, context);
+    if (customer.revision === undefined) throw wasRemoved(customerId);
+    return customer;
   }
 
   private addHalf(
-    member: Member,
-    other: Member,
+    customer: CustomerIdentity,
+    other: CustomerIdentity,
     { isImported, ...record }: LinkRecord,
     context: CallContext,
     guards?: readonly StreamGuard[],
@@ -281,19 +299,24 @@ export class Links {
     const data = { customerId: other.customerId, isAnonymous: !isKnown(other), ...record };
     const change = {
       events: [{ type: 'linked', data }] as const,
-      expected: unchanged(member),
+      expected: unchanged(customer),
       guards,
       isImported,
     };
-    return this.streams.append(member.customerId, identity, change, context);
+    return this.streams.append(customer.customerId, identity, change, context);
   }
 
-  private drop(member: Member, customerId: string, expected: ExpectedRevision, context: CallContext) {
-    return this.append(member, { type: 'link-dropped', data: { customerId } }, expected, context);
+  private drop(
+    customer: CustomerIdentity,
+    customerId: string,
+    expected: ExpectedRevision,
+    context: CallContext,
+  ) {
+    return this.append(customer, { type: 'link-dropped', data: { customerId } }, expected, context);
   }
 
   private append(
-    { customerId }: Member,
+    { customerId }: CustomerIdentity,
     event: EventOf<typeof identity>,
     expected: ExpectedRevision,
     context: CallContext,
@@ -303,8 +326,8 @@ export class Links {
 }
 
 /** Whether it is a device that is not linked, and that nobody has unlinked. */
-export function isFreeDevice(member: Member): boolean {
-  return !isKnown(member) && member.links.length + member.apart.length === 0;
+export function isFreeDevice(customer: CustomerIdentity): boolean {
+  return !isKnown(customer) && customer.links.length + customer.apart.length === 0;
 }
 
 function actorOf({ principal }: CallContext): string {
@@ -312,14 +335,14 @@ function actorOf({ principal }: CallContext): string {
 }
 
 /** The half of an earlier attempt must not count against a limit. */
-function withoutHalf([first, ...others]: readonly Member[], otherId: string): Member[] {
+function withoutHalf([first, ...others]: readonly CustomerIdentity[], otherId: string): CustomerIdentity[] {
   return [{ ...first!, links: first!.links.filter(({ customerId }) => customerId !== otherId) }, ...others];
 }
 
 /** Undefined if the link may be made. Each side begins with the customer to link. */
-export function verdictOf(
-  one: readonly Member[],
-  other: readonly Member[],
+export function obstacleTo(
+  one: readonly CustomerIdentity[],
+  other: readonly CustomerIdentity[],
   { by, yieldsToUnlink }: Grounds,
 ): JoinOutcome | undefined {
   const isDevice = !isKnown(other[0]!);

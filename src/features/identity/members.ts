@@ -5,58 +5,58 @@ import type { Model } from '../../core/model/model.js';
 import type { CustomerKind } from '../../core/people.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import type { Clock } from '../../ports/clock.js';
-import { ANY, type OwnStreams, type Revised } from '../own-streams.js';
+import { ANY, type ReservedStreams, type Revised } from '../own-streams.js';
 import type { Presence } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 /** A customer with its `$identity` state. */
-export interface Member extends IdentityState {
+export interface CustomerIdentity extends IdentityState {
   readonly customerId: string;
   /** Undefined if the customer has no such stream. */
   readonly revision: number | undefined;
 }
 
 /** Reads customers' identities, and follows their links. */
-export class Members {
-  private readonly streams: OwnStreams;
+export class CustomerIdentities {
+  private readonly streams: ReservedStreams;
   readonly #readings: Readings;
   private readonly model: Model;
   private readonly clock: Clock;
 
-  constructor(streams: OwnStreams, readings: Readings, model: Model, clock: Clock) {
+  constructor(streams: ReservedStreams, readings: Readings, model: Model, clock: Clock) {
     this.#readings = readings;
     this.streams = streams;
     this.model = model;
     this.clock = clock;
   }
 
-  async read(customerId: string, context: CallContext): Promise<Member> {
-    return memberOf(customerId, await this.streams.get(customerId, identity, context));
+  async read(customerId: string, context: CallContext): Promise<CustomerIdentity> {
+    return identityOf(customerId, await this.streams.get(customerId, identity, context));
   }
 
   /** As `read`. The same call to the owner may show that the customer never had an event. */
   async inspect(
     customerId: string,
     context: CallContext,
-  ): Promise<{ member: Member; isBlank: boolean | undefined }> {
+  ): Promise<{ customer: CustomerIdentity; isBlank: boolean | undefined }> {
     const states = await this.streams.statesOf(customerId, [identity], context);
-    return { member: memberOf(customerId, await states.get(identity)), isBlank: states.isBlank };
+    return { customer: identityOf(customerId, await states.get(identity)), isBlank: states.isBlank };
   }
 
   /** Returns the person of `start`, nearest customers first. */
-  walk(start: Member, context: CallContext): Promise<Member[]> {
+  walk(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
     return this.follow(start, () => true, context);
   }
 
   /** Like `walk`, but it follows no links to anonymous customers, because those lead to nobody else. */
-  walkKnown(start: Member, context: CallContext): Promise<Member[]> {
+  walkKnown(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
     return this.follow(start, ({ isAnonymous }) => !isAnonymous, context);
   }
 
   /** Whether the customer has events or was identified. */
-  async presence({ customerId, isIdentified }: Member, context: CallContext): Promise<Presence> {
+  async presence({ customerId, isIdentified }: CustomerIdentity, context: CallContext): Promise<Presence> {
     if (isIdentified) return 'found';
     const [ofIdentity, ...others] = await this.#readings.glance(context, (reading) =>
       Promise.all([identity, ...this.model.aggregates].map(({ type }) => reading.presence(customerId, type))),
@@ -71,13 +71,13 @@ export class Members {
    * @param beginning without `sinceMs`, the customer's first event gives it
    */
   async begin(
-    member: Member,
+    customer: CustomerIdentity,
     beginning: Omit<Beginning, 'sinceMs'> & { sinceMs?: number | undefined },
     guards: RemovalGuards,
     context: CallContext,
-  ): Promise<Member | undefined> {
-    const { customerId } = member;
-    const sinceMs = member.sinceMs || beginning.sinceMs || (await this.firstSeenMs(customerId, context));
+  ): Promise<CustomerIdentity | undefined> {
+    const { customerId } = customer;
+    const sinceMs = customer.sinceMs || beginning.sinceMs || (await this.firstSeenMs(customerId, context));
     const events = [{ type: 'began', data: { ...beginning, sinceMs } }] as const;
     const change = { events, expected: ANY, notRemovedAfter: guards.of(customerId) };
     try {
@@ -90,22 +90,22 @@ export class Members {
   }
 
   private async follow(
-    start: Member,
+    start: CustomerIdentity,
     isWanted: (half: LinkHalf) => boolean,
     context: CallContext,
-  ): Promise<Member[]> {
-    const members = new Map([[start.customerId, start]]);
+  ): Promise<CustomerIdentity[]> {
+    const customers = new Map([[start.customerId, start]]);
     for (let level = [start]; level.length > 0; ) {
       const halves = level.flatMap(({ links }) => links.filter(isWanted));
-      const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !members.has(id)));
-      if (members.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
+      const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !customers.has(id)));
+      if (customers.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
       const candidates = await Promise.all([...ids].map((id) => this.read(id, context)));
       level = candidates.filter((candidate) =>
-        candidate.links.some(({ customerId }) => areLinked(candidate, members.get(customerId))),
+        candidate.links.some(({ customerId }) => areLinked(candidate, customers.get(customerId))),
       );
-      for (const member of level) members.set(member.customerId, member);
+      for (const customer of level) customers.set(customer.customerId, customer);
     }
-    return [...members.values()];
+    return [...customers.values()];
   }
 
   statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<Presence> {
@@ -129,7 +129,7 @@ export class Members {
   }
 }
 
-function memberOf(customerId: string, found: Revised<IdentityState> | undefined): Member {
+function identityOf(customerId: string, found: Revised<IdentityState> | undefined): CustomerIdentity {
   const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
     found?.state ?? identity.initial;
   return {
@@ -158,18 +158,18 @@ export function wasRemoved(customerId: string): RingfoldError {
   );
 }
 
-function tooLarge({ customerId }: Member): RingfoldError {
+function tooLarge({ customerId }: CustomerIdentity): RingfoldError {
   const message =
     `customer ${JSON.stringify(customerId)} is linked to more than ${IDENTITY_LIMITS.walkedCustomersMax} customers: ` +
     'unlink some of them';
   return new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
-export function halfOf({ links }: Member, otherId: string): LinkHalf | undefined {
+export function halfOf({ links }: CustomerIdentity, otherId: string): LinkHalf | undefined {
   return links.find(({ customerId }) => customerId === otherId);
 }
 
-export function areLinked(one: Member, other: Member | undefined): boolean {
+export function areLinked(one: CustomerIdentity, other: CustomerIdentity | undefined): boolean {
   return (
     other !== undefined &&
     halfOf(one, other.customerId) !== undefined &&

@@ -13,23 +13,23 @@ import { findAll } from '../own-streams.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
 import { areLinked } from './members.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 
 const SEARCHES_AT_ONCE_MAX = 64;
 
 /** Returns the customers whose identities may mention one of these customer ids or identifiers. */
 export async function findMentions(
-  parts: IdentityParts,
+  services: IdentityServices,
   names: readonly Identifier[],
   context: CallContext,
 ): Promise<string[]> {
   const searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
   let scanned: Promise<string[]> | undefined;
   const find = (name: Identifier) =>
-    findInIndex(parts, name, context).catch((thrown) => {
+    findInIndex(services, name, context).catch((thrown) => {
       // A leader of an earlier release has no index of refusals.
       if (name.kind === CUSTOMER_ID || RingfoldError.from(thrown).code !== 'MODEL_OUTDATED') throw thrown;
-      scanned ??= scanRefusals(parts, names, context);
+      scanned ??= scanRefusals(services, names, context);
       return scanned;
     });
   const found = await Promise.all(names.map((name) => searches.run(() => find(name))));
@@ -37,7 +37,7 @@ export async function findMentions(
 }
 
 async function scanRefusals(
-  { streams }: IdentityParts,
+  { streams }: IdentityServices,
   names: readonly Identifier[],
   context: CallContext,
 ): Promise<string[]> {
@@ -63,7 +63,7 @@ async function scanRefusals(
 }
 
 async function findInIndex(
-  { streams }: IdentityParts,
+  { streams }: IdentityServices,
   { kind, value }: Identifier,
   context: CallContext,
 ): Promise<string[]> {
@@ -81,14 +81,14 @@ async function findInIndex(
 
 /** @param names as `nameOf` writes them */
 export async function redactMentions(
-  { streams, members }: IdentityParts,
+  { streams, identities }: IdentityServices,
   customerId: string,
   names: ReadonlySet<string>,
   context: CallContext,
 ): Promise<void> {
   // The person may have begun anew, and have been linked again.
   const isLinkedTo = async (otherId: string) =>
-    areLinked(await members.read(customerId, context), await members.read(otherId, context));
+    areLinked(await identities.read(customerId, context), await identities.read(otherId, context));
   const mentions: { revision: number; field: string }[] = [];
   try {
     for await (const { type, revision, data } of streams.events(customerId, identity, context)) {

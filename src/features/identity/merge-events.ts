@@ -6,7 +6,7 @@ import { entryKindOf } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 
 /** Raise it when the same events give a person another state or other orders. Segments are then built again. */
-export const MERGE_RULES_VERSION = 2;
+export const MERGE_VERSION = 2;
 
 /** A stream that retains only its latest events has no history to merge. */
 export function isMerged({ type, merge, retain }: Aggregate): boolean {
@@ -71,7 +71,7 @@ export function sharedTopicOf({ aggregateType, type }: RecordedEvent): SharedTop
   return CONSENT_EVENTS.includes(type) ? 'consents' : undefined;
 }
 
-export interface CustomerRules {
+export interface MergeContext {
   readonly customerIds: ReadonlySet<string>;
   /** All known customers are closed. */
   readonly isClosed: boolean;
@@ -89,8 +89,11 @@ const PROFILE_EVENTS = [
 ];
 
 /** Whether the event is a change of a profile that may be a stranger's. */
-export function isUnconfirmedProfile({ customerId, type }: RecordedEvent, rules: CustomerRules): boolean {
-  return rules.unconfirmedIds.has(customerId) && PROFILE_EVENTS.includes(type);
+export function isUnconfirmedProfile(
+  { customerId, type }: RecordedEvent,
+  mergeContext: MergeContext,
+): boolean {
+  return mergeContext.unconfirmedIds.has(customerId) && PROFILE_EVENTS.includes(type);
 }
 
 /** Returns what `uncountedEvents` needs of an event, or undefined for a type that always counts and affects no other. */
@@ -104,7 +107,7 @@ export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
 }
 
 /** Returns the closings, merges and consents that do not count for the person. @param events from `outlineOf` */
-export function uncountedEvents(events: readonly MergedEvent[], rules: CustomerRules): MergedEvent[] {
+export function uncountedEvents(events: readonly MergedEvent[], mergeContext: MergeContext): MergedEvent[] {
   const withdrawers = new Map<unknown, Set<string>>();
   for (const { type, data, customerId } of events) {
     if (type !== 'consent-withdrawn') continue;
@@ -113,8 +116,8 @@ export function uncountedEvents(events: readonly MergedEvent[], rules: CustomerR
   }
   const counts = (event: MergedEvent) => {
     const { type, data, customerId } = event;
-    if (type === 'closed') return rules.isClosed;
-    if (type === 'merged-into') return !rules.customerIds.has(Object(data).customerId);
+    if (type === 'closed') return mergeContext.isClosed;
+    if (type === 'merged-into') return !mergeContext.customerIds.has(Object(data).customerId);
     if (type !== 'consent-given' || !isUndatedImport(event)) return true;
     return [...(withdrawers.get(Object(data).purpose) ?? [])].every((id) => id === customerId);
   };

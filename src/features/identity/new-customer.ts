@@ -5,8 +5,8 @@ import { unchanged } from '../own-streams.js';
 import { type Beginning, identity, type LinkHalf } from './aggregates.js';
 import type { StoredClaim } from './claim-lookup.js';
 import { completionOf, unlessTooLate } from './claims.js';
-import type { Member } from './members.js';
-import type { IdentityParts } from './parts.js';
+import type { CustomerIdentity } from './members.js';
+import type { IdentityServices } from './parts.js';
 
 /** A claim that this call has written but not completed. Completing it creates its customer. */
 export interface Stake {
@@ -26,10 +26,10 @@ interface NewCustomer {
  * events or was ever removed, or if another caller has completed the claim.
  */
 export async function createCustomer(
-  { streams, model }: IdentityParts,
+  { streams, model }: IdentityServices,
   { customerId, beginning, stake, links }: NewCustomer,
   context: CallContext,
-): Promise<Member | undefined> {
+): Promise<CustomerIdentity | undefined> {
   const completion = stake && completionOf(stake.identifier, stake.claim.state);
   const events = [
     ...(completion?.events ?? [{ type: 'began', data: beginning } as const]),

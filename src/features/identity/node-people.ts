@@ -43,23 +43,23 @@ import { InnerContext } from '../own-streams.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
 import type { Reading } from '../reading/reading.js';
-import { adopt } from './adopt.js';
+import { ensureIdentity } from './adopt.js';
 import { type IdentityState, identity } from './aggregates.js';
 import type { Withdrawal } from './claims.js';
-import { doubtfulJoins } from './doubtful-joins.js';
+import { doubtfulLinks } from './doubtful-joins.js';
 import { recordIdentifier } from './held-sales.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { unconfirmedDeviceIds } from './link-marks.js';
 import { isJoined, type JoinOutcome } from './links.js';
-import { type Member, wasRemoved } from './members.js';
+import { type CustomerIdentity, wasRemoved } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import type { FirstWrite } from './own-addresses.js';
-import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
+import { type IdentityEnvironment, type IdentityServices, identityServices } from './parts.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import { customerIdOf, type PersonMembers, readPerson } from './person-reading.js';
+import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { relatedCustomers } from './related-customers.js';
@@ -73,26 +73,26 @@ const EVENT_BYTES = 400;
 
 /** The calls about people. Any node can answer them, because they only use other calls. */
 export class NodePeople implements People {
-  readonly parts: IdentityParts;
+  readonly services: IdentityServices;
   readonly histories: PersonHistories;
   readonly profiles: ProfileWriter;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
-    this.parts = identityParts(environment, catalog);
+    this.services = identityServices(environment, catalog);
     this.catalog = catalog;
-    this.histories = new PersonHistories(this.parts);
+    this.histories = new PersonHistories(this.services);
     const settleLinks = async (id: string, context: CallContext) => {
-      const person = await readPerson(this.parts, id, context);
-      await storePresumedLinks(this.parts, person, context).catch((thrown) => {
+      const person = await readPerson(this.services, id, context);
+      await storePresumedLinks(this.services, person, context).catch((thrown) => {
         if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
       });
     };
     this.profiles = new ProfileWriter({
       ...environment,
-      calls: this.parts.readings.calls,
+      calls: this.services.readings.calls,
       catalog,
-      updates: this.parts.updates,
+      updates: this.services.updates,
       personOf: (id, context) => this.#profiledPerson(id, context),
       settleLinks,
     });
@@ -100,13 +100,13 @@ export class NodePeople implements People {
 
   /** The customers need not be read at one moment, because a concurrent link restates the person's profile itself. */
   #profiledPerson(customerId: string, context: CallContext): Promise<ProfiledPerson> {
-    return this.parts.readings.glance(context, async (reading) => {
+    return this.services.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
-      const members = await this.membersOf(customerId, reading);
-      const unconfirmedIds = new Set(unconfirmedDeviceIds(members));
-      const confirmed = members.filter((member) => !unconfirmedIds.has(member.customerId));
+      const customers = await this.identitiesOf(customerId, reading);
+      const unconfirmedIds = new Set(unconfirmedDeviceIds(customers));
+      const confirmed = customers.filter((customer) => !unconfirmedIds.has(customer.customerId));
       const profiledIds = confirmed.length < 2 ? [] : await idsWithProfile(confirmed, reading);
-      return { customerIds: confirmed.map((member) => member.customerId), profiledIds };
+      return { customerIds: confirmed.map((customer) => customer.customerId), profiledIds };
     });
   }
 
@@ -121,7 +121,7 @@ export class NodePeople implements People {
   ): Promise<{ identified: IdentifyResult } & Pick<Recipient, 'aloneAt'>> {
     const context = await this.writing(caller);
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
-      const identification = new Identification(this.parts, request, guards, context);
+      const identification = new Identification(this.services, request, guards, context);
       const result = await identification.run();
       for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
       if (result === undefined) return undefined;
@@ -154,18 +154,18 @@ export class NodePeople implements People {
     const { customerId, usesContact } = identified;
     const address = buyerAddressOf(request, identified);
     if (address === undefined) return;
-    const isAdded = await this.parts.ownAddresses.complete(customerId, address, context, { firstWrite });
+    const isAdded = await this.services.ownAddresses.complete(customerId, address, context, { firstWrite });
     if (isAdded && usesContact) await this.checkContact(customerId, address, context);
   }
 
   /** Call it after a contact was put into a profile, because the link to it may have ended since `identify`. */
   async checkContact(customerId: string, contact: string, context: CallContext): Promise<void> {
-    const { ownAddresses, addresses, members } = this.parts;
+    const { ownAddresses, addresses, identities } = this.services;
     const address = { kind: EMAIL, value: contact };
-    const person = await members.walkKnown(await members.read(customerId, context), context);
+    const person = await identities.walkKnown(await identities.read(customerId, context), context);
     if (person.some(({ identifiers }) => identifiers.some((one) => isSameIdentifier(one, address)))) return;
     const holder = await addresses.holder(address, context);
-    if (!person.some((member) => member.customerId === holder?.customerId))
+    if (!person.some((customer) => customer.customerId === holder?.customerId))
       await ownAddresses.retract(person, new Set([contact]), context);
   }
 
@@ -180,7 +180,7 @@ export class NodePeople implements People {
       ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),
       ...identifiers.map(normalized),
     ];
-    for (const name of names) await this.parts.claims.keepWithdrawals(name, withdrawals, context);
+    for (const name of names) await this.services.claims.keepWithdrawals(name, withdrawals, context);
   }
 
   async #applyWithdrawals(
@@ -189,7 +189,7 @@ export class NodePeople implements People {
     guards: RemovalGuards,
     context: CallContext,
   ): Promise<void> {
-    const withdrawals = await this.parts.claims.withdrawalsOf(name, context);
+    const withdrawals = await this.services.claims.withdrawalsOf(name, context);
     if (withdrawals.length === 0) return;
     const consents = withdrawals.map((withdrawal) => ({ ...withdrawal, isGiven: false }));
     const statement = { profile: {}, consents, asOfMs: consents[0]!.atMs, isDated: true };
@@ -202,27 +202,31 @@ export class NodePeople implements People {
 
   /** Whether a removal has suppressed one of the names of a record. */
   async isRecordRemoved(names: readonly string[], context: CallContext): Promise<boolean> {
-    const { hiddenIds, claims } = this.parts;
+    const { hiddenIds, claims } = this.services;
     const hasRecords = this.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
     if (names.length === 0 || !hasRecords || !(await hiddenIds.load(context))) return false;
-    const rules = await Promise.all(names.map((name) => claims.ruleOf(recordIdentifier(name), context)));
-    return rules.some(({ removedAtMs }) => removedAtMs > 0);
+    const restrictions = await Promise.all(
+      names.map((name) => claims.restrictionOf(recordIdentifier(name), context)),
+    );
+    return restrictions.some(({ removedAtMs }) => removedAtMs > 0);
   }
 
   async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
-    const { members, links } = this.parts;
+    const { identities, links } = this.services;
     const context = await this.writing(caller);
     const pair = await this.pairOf(request, context);
     if (!pair.some(isKnown))
       throw invalidArgument('both customers are anonymous: link each of them to a known customer');
-    for (const member of pair) await this.checkPresent(member, context);
-    const one = await adopt(this.parts, pair[0], context);
-    const other = await adopt(this.parts, pair[1], context);
+    for (const customer of pair) await this.checkPresent(customer, context);
+    const one = await ensureIdentity(this.services, pair[0], context);
+    const other = await ensureIdentity(this.services, pair[1], context);
     const [ofOne, ofOther] = await Promise.all([
-      members.walkKnown(one, context),
-      members.walkKnown(other, context),
+      identities.walkKnown(one, context),
+      identities.walkKnown(other, context),
     ]);
-    const isNew = !ofOne.some(({ customerId }) => ofOther.some((member) => member.customerId === customerId));
+    const isNew = !ofOne.some(({ customerId }) =>
+      ofOther.some((customer) => customer.customerId === customerId),
+    );
     // Read before linking, so that the call fails without effect if the person would have too many events.
     const sharedOrders = isNew ? await this.histories.sharedOrders(ofOne, ofOther, context) : [];
     // Order the two by id, so that link(a, b) and link(b, a) write to the same stream first.
@@ -237,10 +241,10 @@ export class NodePeople implements People {
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
     // The link may give a side of a provisional link its first own address.
     if (provisionalLinksOf([...ofOne, ...ofOther]).length > 0)
-      await endDisprovedLinks(this.parts, first.customerId, context);
+      await endDisprovedLinks(this.services, first.customerId, context);
     await this.profiles.restate(first.customerId, context);
-    const person = await this.membersOf(request.customerId, context);
-    const doubts = await doubtfulJoins(this.parts, person, context);
+    const person = await this.identitiesOf(request.customerId, context);
+    const doubts = await doubtfulLinks(this.services, person, context);
     const warnings = doubts.filter(({ reason }) => reason === 'different-addresses').map(differenceText);
     return {
       isChanged: outcome === 'linked',
@@ -254,41 +258,42 @@ export class NodePeople implements People {
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
     const context = await this.writing(caller);
     // A presumed link must be stored before it can be unlinked.
-    await storePresumedLinkOf(this.parts, await this.pairOf(request, context), context);
+    await storePresumedLinkOf(this.services, await this.pairOf(request, context), context);
     const pair = await this.pairOf(request, context);
-    for (const [at, member] of pair.entries()) {
-      const links = member.links.filter(({ customerId }) => customerId === pair[1 - at]!.customerId);
-      await retractContactOf(this.parts, { ...member, links }, context);
+    for (const [at, customer] of pair.entries()) {
+      const links = customer.links.filter(({ customerId }) => customerId === pair[1 - at]!.customerId);
+      await retractContactOf(this.services, { ...customer, links }, context);
     }
-    const isChanged = await this.parts.links.cut(...pair, request.evidence, context);
+    const isChanged = await this.services.links.unlink(...pair, request.evidence, context);
     // A misspelt id must not look like two customers that are apart.
     if (!isChanged)
-      for (const member of pair)
-        if ((await this.parts.members.presence(member, context)) === 'not_found') throw nobody(member);
-    const person = await this.membersOf(request.customerId, context);
+      for (const customer of pair)
+        if ((await this.services.identities.presence(customer, context)) === 'not_found')
+          throw nobody(customer);
+    const person = await this.identitiesOf(request.customerId, context);
     const remainingPath = pathBetween(linksOf(person), request.customerId, request.otherId);
     return { isChanged, personId: person[0]!.customerId, sharedOrders: [], remainingPath, warnings: [] };
   }
 
   /** A person whose removal is not finished is found by all its names, so that the same command can finish it. */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
-    const person = await this.parts.readings.run(caller, (reading) => this.#personIn(request, reading));
-    caller.room?.claim(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
+    const person = await this.services.readings.run(caller, (reading) => this.#personIn(request, reading));
+    caller.room?.charge(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
     if (person === NOBODY || !request.withRelated) return person;
     const context = new InnerContext(caller);
-    const members = await this.membersOf(person.personId, context);
-    return { ...person, relatedIds: await relatedCustomers(this.parts, members, context) };
+    const customers = await this.identitiesOf(person.personId, context);
+    return { ...person, relatedIds: await relatedCustomers(this.services, customers, context) };
   }
 
   async #personIn({ who, aggregateType }: PersonRequest, reading: Reading): Promise<Person> {
-    const aggregate = this.parts.model.aggregate(aggregateType);
+    const aggregate = this.services.model.aggregate(aggregateType);
     reading.want({ aggregateType, withState: true });
-    const withStateOf = async (person: PersonMembers) =>
+    const withStateOf = async (person: LinkedCustomers) =>
       withState(person.outline, await this.histories.state(person, aggregate, reading));
     const person = await this.find(who, reading, aggregateType);
     if (person !== undefined) return await withStateOf(person);
     const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
-    const personId = await unfinishedRemovalOf(this.parts, name, reading);
+    const personId = await unfinishedRemovalOf(this.services, name, reading);
     if (personId === undefined) return NOBODY;
     const rest = await this.find(personId, reading, aggregateType);
     const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
@@ -303,20 +308,24 @@ export class NodePeople implements People {
     who: PersonRequest['who'],
     reading: Reading,
     aggregateType?: string,
-  ): Promise<PersonMembers | undefined> {
+  ): Promise<LinkedCustomers | undefined> {
     if (!this.hasLevel) await this.writing(reading);
-    const customerId = await customerIdOf(this.parts, who, reading);
+    const customerId = await customerIdOf(this.services, who, reading);
     if (customerId === undefined) return undefined;
-    const { person, exists } = await readPerson(this.parts, customerId, reading);
+    const { person, exists } = await readPerson(this.services, customerId, reading);
     return exists || (aggregateType && (await reading.head(customerId, aggregateType))) ? person : undefined;
   }
 
   async *readPerson(request: ReadRequest, caller: CallContext): AsyncIterable<ReadBatch> {
     const { customerId, aggregateType, asStored, direction, limit } = request;
     if (request.fromRevision !== undefined || request.toRevision !== undefined) throw noRevisions();
-    this.parts.model.aggregate(aggregateType);
-    const history = await this.parts.readings.run(caller, async (reading) =>
-      this.histories.events(await this.membersOf(customerId, reading), { aggregateType, asStored }, reading),
+    this.services.model.aggregate(aggregateType);
+    const history = await this.services.readings.run(caller, async (reading) =>
+      this.histories.events(
+        await this.identitiesOf(customerId, reading),
+        { aggregateType, asStored },
+        reading,
+      ),
     );
     let left = limit;
     for await (const page of history.pages(direction)) {
@@ -333,8 +342,8 @@ export class NodePeople implements People {
 
   async explainPerson(request: ExplainRequest, caller: CallContext): Promise<Explanation> {
     if (request.atRevision !== undefined) throw noRevisions();
-    return await this.parts.readings.run(caller, async (reading) =>
-      this.histories.explain(await this.membersOf(request.customerId, reading), request, reading),
+    return await this.services.readings.run(caller, async (reading) =>
+      this.histories.explain(await this.identitiesOf(request.customerId, reading), request, reading),
     );
   }
 
@@ -342,65 +351,65 @@ export class NodePeople implements People {
     { action, identifier: given }: IdentifierChange,
     caller: CallContext,
   ): Promise<IdentifierChangeResult> {
-    const { hiddenIds, claims, addresses } = this.parts;
+    const { hiddenIds, claims, addresses } = this.services;
     const identifier = normalized(given);
     if (identifier.value === '') throw invalidArgument(`the ${identifier.kind} identifier is empty`);
     const context = await this.writing(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
     // A removal by an earlier release has left the refusals of the person's identifiers.
-    if (action === 'release' && (await claims.ruleOf(identifier, context)).removedAtMs > 0)
-      for (const customerId of await findMentions(this.parts, [identifier], context))
-        await redactMentions(this.parts, customerId, new Set([nameOf(identifier)]), context);
+    if (action === 'release' && (await claims.restrictionOf(identifier, context)).removedAtMs > 0)
+      for (const customerId of await findMentions(this.services, [identifier], context))
+        await redactMentions(this.services, customerId, new Set([nameOf(identifier)]), context);
     return {
       releasedFrom: (action === 'unblock' ? undefined : await addresses.release(identifier, context)) ?? '',
     };
   }
 
   listRefusals(_: object, caller: CallContext): AsyncIterable<readonly ListedRefusal[]> {
-    return this.hasLevel ? listRefusals(this.parts, new InnerContext(caller)) : nothing();
+    return this.hasLevel ? listRefusals(this.services, new InnerContext(caller)) : nothing();
   }
 
   async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
     const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
-    return await removePerson(this.parts, request, isRecorded, await this.writing(caller));
+    return await removePerson(this.services, request, isRecorded, await this.writing(caller));
   }
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
   async customersOf(who: PersonRequest['who'], context: CallContext): Promise<string[]> {
-    const person = await this.parts.readings.run(context, (reading) => this.find(who, reading));
-    return person?.members.map(({ customerId }) => customerId) ?? [];
+    const person = await this.services.readings.run(context, (reading) => this.find(who, reading));
+    return person?.customers.map(({ customerId }) => customerId) ?? [];
   }
 
   /** Returns the id of the one customer that has this id or identifier, whatever it is linked to. */
   holderOf(who: PersonRequest['who'], context: CallContext): Promise<string | undefined> {
-    return this.parts.readings.run(context, async (reading) =>
+    return this.services.readings.run(context, async (reading) =>
       (await this.find(who, reading)) === undefined
         ? undefined
-        : await customerIdOf(this.parts, who, reading),
+        : await customerIdOf(this.services, who, reading),
     );
   }
 
   /** Whether the name has belonged to a removed person, or is the id of a removed customer. */
   async wasRemoved(name: Identifier, caller: CallContext): Promise<boolean> {
-    const { hiddenIds, claims, members } = this.parts;
+    const { hiddenIds, claims, identities } = this.services;
     const context = new InnerContext(caller);
     await hiddenIds.load(context);
-    if ((await claims.ruleOf(name, context)).removedAtMs > 0) return true;
+    if ((await claims.restrictionOf(name, context)).removedAtMs > 0) return true;
     if (name.kind !== CUSTOMER_ID) return false;
-    return (await members.presence(await members.read(name.value, context), context)) === 'removed';
+    return (await identities.presence(await identities.read(name.value, context), context)) === 'removed';
   }
 
   /** Clears what still names a customer after its removal. Its identifiers and links have ended with the removal itself. */
   async forget(customerId: string, state: IdentityState, caller: CallContext): Promise<void> {
-    const { hiddenIds, claims, links } = this.parts;
+    const { hiddenIds, claims, links } = this.services;
     const context = new InnerContext(caller);
     await hiddenIds.load(context);
     await Promise.all([
       claims.erase({ customerId, ...state }, context),
       links.dropHalves({ customerId, ...state }, context),
-      retractContactOf(this.parts, { customerId, ...state }, context),
+      retractContactOf(this.services, { customerId, ...state }, context),
     ]);
   }
 
@@ -415,15 +424,15 @@ export class NodePeople implements People {
     return new InnerContext(caller);
   }
 
-  private async membersOf(customerId: string, context: CallContext): Promise<readonly Member[]> {
+  private async identitiesOf(customerId: string, context: CallContext): Promise<readonly CustomerIdentity[]> {
     if (!this.hasLevel) await this.writing(context);
-    return (await readPerson(this.parts, customerId, context)).person.members;
+    return (await readPerson(this.services, customerId, context)).person.customers;
   }
 
   private pairOf(
     { customerId, otherId, evidence }: LinkRequest,
     context: CallContext,
-  ): Promise<[Member, Member]> {
+  ): Promise<[CustomerIdentity, CustomerIdentity]> {
     for (const id of [customerId, otherId]) {
       checkCustomerId(id);
       checkOrdinary(id);
@@ -434,13 +443,14 @@ export class NodePeople implements People {
       throw invalidArgument(
         `the evidence has ${evidence.length} characters, at most ${IDENTITY_LIMITS.evidenceLengthMax} are allowed`,
       );
-    const { members } = this.parts;
-    return Promise.all([members.read(customerId, context), members.read(otherId, context)]);
+    const { identities } = this.services;
+    return Promise.all([identities.read(customerId, context), identities.read(otherId, context)]);
   }
 
-  private async checkPresent(member: Member, context: CallContext): Promise<void> {
-    const presence = await this.parts.members.presence(member, context);
-    if (presence !== 'found') throw presence === 'removed' ? wasRemoved(member.customerId) : nobody(member);
+  private async checkPresent(customer: CustomerIdentity, context: CallContext): Promise<void> {
+    const presence = await this.services.identities.presence(customer, context);
+    if (presence !== 'found')
+      throw presence === 'removed' ? wasRemoved(customer.customerId) : nobody(customer);
   }
 }
 
@@ -472,7 +482,7 @@ function withState(outline: PersonOutline, { state, stateVersion, ownStates }: P
 
 async function* nothing(): AsyncIterable<never> {}
 
-function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError {
+function refusedLink(reason: JoinOutcome, { customerId }: CustomerIdentity): RingfoldError {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
   if (reason === 'unlinked')
     return invalidArgument('somebody has unlinked these customers: only `link` joins them again');
@@ -491,7 +501,7 @@ function differenceText({ customerId, holderId, value }: ListedRefusal): string 
   return `${one} and ${other} are one person now, but have different email addresses. If they are two people, unlink ${one} from ${partner}`;
 }
 
-function nobody({ customerId }: Member): RingfoldError {
+function nobody({ customerId }: CustomerIdentity): RingfoldError {
   const advice = /[=@]/.test(customerId)
     ? 'a link needs a customer id, which `ringfold person` shows'
     : 'check the id';

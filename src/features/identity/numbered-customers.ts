@@ -16,8 +16,8 @@ import {
 import { plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
 import { shortSha256 } from '../../lib/sha256.js';
 import { findAll } from '../own-streams.js';
-import type { Member } from './members.js';
-import type { IdentityParts } from './parts.js';
+import type { CustomerIdentity } from './members.js';
+import type { IdentityServices } from './parts.js';
 
 const SEPARATOR = '\t';
 
@@ -48,7 +48,7 @@ export function identifierOf(number: VendorNumber): Identifier | undefined {
 }
 
 /** Returns the numbers that a customer has as identifiers. */
-export function vendorNumbersOf({ identifiers }: Member): VendorNumber[] {
+export function vendorNumbersOf({ identifiers }: CustomerIdentity): VendorNumber[] {
   return identifiers.flatMap(({ kind, value }) => {
     const vendor = kind.split('-')[0]!;
     const number = vendorNumber(vendor, kind.slice(vendor.length + 1), plainNumber(value));
@@ -58,7 +58,7 @@ export function vendorNumbersOf({ identifiers }: Member): VendorNumber[] {
 
 /** Yields the entries of one number, or all of them in the order of their numbers. @throws UNAVAILABLE */
 export async function* numberedCustomers(
-  { streams, model, catalog }: IdentityParts,
+  { streams, model, catalog }: IdentityServices,
   wanted: VendorNumber | undefined,
   context: CallContext,
 ): AsyncIterable<NumberedCustomer> {
@@ -75,12 +75,12 @@ export async function* numberedCustomers(
  * have had a contact, so it counts only if the number and its customer have no other.
  */
 export async function customersOfNumber(
-  parts: IdentityParts,
+  services: IdentityServices,
   wanted: VendorNumber,
   context: CallContext,
 ): Promise<string[]> {
   const idsByOrigin = { list: new Set<string>(), sale: new Set<string>(), contact: new Set<string>() };
-  for await (const { origin, customerId } of numberedCustomers(parts, wanted, context))
+  for await (const { origin, customerId } of numberedCustomers(services, wanted, context))
     idsByOrigin[origin].add(customerId);
   const { list, sale } = idsByOrigin;
   if (list.size > 0 || sale.size !== 1) return [...list];
@@ -90,12 +90,12 @@ export async function customersOfNumber(
     other.vendor === wanted.vendor &&
     other.shop === wanted.shop &&
     other.number !== wanted.number;
-  return (await numbersOf(parts, customerId!, context)).some(isRival) ? [] : [customerId!];
+  return (await numbersOf(services, customerId!, context)).some(isRival) ? [] : [customerId!];
 }
 
 /** Reads a customer's numbers from its events. */
 export async function numbersOf(
-  { streams, model }: IdentityParts,
+  { streams, model }: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<(ImportedNumber & { readonly atMs: number })[]> {

@@ -13,13 +13,13 @@ import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { type CustomerParts, currentCustomer } from '../current-customer.js';
-import type { OwnStreams } from '../own-streams.js';
+import type { ReservedStreams } from '../own-streams.js';
 import { type Change, NO_CHANGE, type Updates } from '../updates.js';
 import { EMAIL, isAddressId } from './identifiers.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 
-interface Parts extends CustomerParts {
-  readonly streams: OwnStreams;
+interface Services extends CustomerParts {
+  readonly streams: ReservedStreams;
   readonly updates: Updates;
 }
 
@@ -41,34 +41,36 @@ interface ProfileAddress {
 export function claimedAddresses({
   customerId,
   identifiers,
-}: Pick<Member, 'customerId' | 'identifiers'>): string[] {
+}: Pick<CustomerIdentity, 'customerId' | 'identifiers'>): string[] {
   const claimed = identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => value);
   return isAddressId(customerId) && !claimed.includes(customerId) ? [...claimed, customerId] : claimed;
 }
 
 /** The email addresses that customers have themselves, as opposed to the contacts on their sales. All are in normal form. */
 export class OwnAddresses {
-  readonly #parts: Parts;
+  readonly #services: Services;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(services: Services) {
+    this.#services = services;
   }
 
   /** Whether one of the customers has an own address. It reads no history. */
-  async existFor(members: readonly Member[], context: CallContext): Promise<boolean> {
-    if (members.some((member) => presentedAddresses(member).length > 0)) return true;
-    const profiles = await Promise.all(members.map(({ customerId }) => this.inProfile(customerId, context)));
+  async existFor(customers: readonly CustomerIdentity[], context: CallContext): Promise<boolean> {
+    if (customers.some((customer) => presentedAddresses(customer).length > 0)) return true;
+    const profiles = await Promise.all(
+      customers.map(({ customerId }) => this.inProfile(customerId, context)),
+    );
     return profiles.some(
       (profile) => profile !== undefined && !profile.isStandIn && !isJunkEmail(profile.address),
     );
   }
 
   /** Returns every own address that one of the customers has or had. */
-  async everOf(members: readonly Member[], context: CallContext): Promise<Set<string>> {
-    const stated = await Promise.all(members.map(({ customerId }) => this.statedBy(customerId, context)));
+  async everOf(customers: readonly CustomerIdentity[], context: CallContext): Promise<Set<string>> {
+    const stated = await Promise.all(customers.map(({ customerId }) => this.statedBy(customerId, context)));
     // An import can name a customer by a sale's contact, while its profile has the account's own address.
-    const presented = members.flatMap((member, at) =>
-      presentedAddresses(stated[at]!.length === 0 ? member : { ...member, customerId: '' }),
+    const presented = customers.flatMap((customer, at) =>
+      presentedAddresses(stated[at]!.length === 0 ? customer : { ...customer, customerId: '' }),
     );
     return new Set([...stated.flat(), ...presented]);
   }
@@ -85,7 +87,7 @@ export class OwnAddresses {
     context: CallContext,
   ): Promise<Omit<ProfileAddress, 'revision'> | undefined> {
     try {
-      const state = await currentCustomer(this.#parts, customerId, context);
+      const state = await currentCustomer(this.#services, customerId, context);
       if (state === undefined) return undefined;
       // A model file may have replaced the aggregate, so the state can be anything.
       const { profile, email } = Object(state);
@@ -107,12 +109,12 @@ export class OwnAddresses {
     context: CallContext,
     { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
   ): Promise<boolean> {
-    const { updates } = this.#parts;
+    const { updates } = this.#services;
     const events = this.standInEvents(email);
     if (events.length === 0) return false;
     const wanted = {
       aggregateTypes: [CUSTOMER],
-      read: (reading: CallContext) => currentCustomer(this.#parts, customerId, reading),
+      read: (reading: CallContext) => currentCustomer(this.#services, customerId, reading),
     };
     const decide = (state: Partial<CustomerState> | undefined): Change => {
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
@@ -133,7 +135,7 @@ export class OwnAddresses {
   /** Returns the event that `complete` appends, or none if the model or the address does not allow it. */
   standInEvents(email: string): ProposedEvent[] {
     const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
-    if (!isUsable || !hasBuiltInFields(this.#parts.model.aggregate(CUSTOMER))) return [];
+    if (!isUsable || !hasBuiltInFields(this.#services.model.aggregate(CUSTOMER))) return [];
     const data = utf8Bytes(JSON.stringify({ email }));
     return [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
   }
@@ -142,7 +144,11 @@ export class OwnAddresses {
    * Erases these contacts from the profile of the side's first customer, and stores the side's own address instead, if
    * it has one.
    */
-  async retract(side: readonly Member[], contacts: ReadonlySet<string>, context: CallContext): Promise<void> {
+  async retract(
+    side: readonly CustomerIdentity[],
+    contacts: ReadonlySet<string>,
+    context: CallContext,
+  ): Promise<void> {
     const { customerId } = side[0]!;
     const standIns = (await this.#historyOf(customerId, context)).filter(
       ({ address, isStandIn }) => isStandIn && contacts.has(address),
@@ -151,7 +157,7 @@ export class OwnAddresses {
     const [own] = await this.everOf(side, context);
     if (own !== undefined) await this.complete(customerId, own, context, { replaced: contacts });
     for (const { revision } of standIns)
-      await this.#parts.streams.redact(
+      await this.#services.streams.redact(
         customerId,
         customerAggregate,
         revision,
@@ -162,7 +168,7 @@ export class OwnAddresses {
   }
 
   async #historyOf(customerId: string, context: CallContext): Promise<ProfileAddress[]> {
-    const { model, streams } = this.#parts;
+    const { model, streams } = this.#services;
     const history: ProfileAddress[] = [];
     if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return history;
     for await (const event of streams.events(customerId, customerAggregate, context)) {
@@ -178,9 +184,9 @@ export class OwnAddresses {
 }
 
 /** An address that another account holds is still the customer's own. */
-function presentedAddresses(member: Member): string[] {
-  const refused = member.refusals.filter(
+function presentedAddresses(customer: CustomerIdentity): string[] {
+  const refused = customer.refusals.filter(
     ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',
   );
-  return [...claimedAddresses(member), ...refused.map(({ value }) => value)];
+  return [...claimedAddresses(customer), ...refused.map(({ value }) => value)];
 }

@@ -1,13 +1,13 @@
 import type { Catalog } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
-import { OwnStreams, type ReadCopies } from '../own-streams.js';
+import { type ReadCopies, ReservedStreams } from '../own-streams.js';
 import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
 import { Updates } from '../updates.js';
-import { Addresses } from './addresses.js';
+import { EmailCustomerIds } from './addresses.js';
 import { Claims } from './claims.js';
 import { HiddenIds } from './hidden-ids.js';
 import { Links } from './links.js';
-import { Members } from './members.js';
+import { CustomerIdentities } from './members.js';
 import { OwnAddresses } from './own-addresses.js';
 
 export interface IdentityEnvironment extends ReadingsEnvironment {
@@ -17,18 +17,18 @@ export interface IdentityEnvironment extends ReadingsEnvironment {
 }
 
 /** What the calls about people share on one node. */
-export type IdentityParts = ReturnType<typeof identityParts>;
+export type IdentityServices = ReturnType<typeof identityServices>;
 
-export function identityParts(environment: IdentityEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+export function identityServices(environment: IdentityEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
   const { readCopies, model, clock, random } = environment;
   const readings = new Readings(environment, catalog);
   const { calls } = readings;
   const updates = new Updates(readings);
-  const streams = new OwnStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
+  const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
-  const members = new Members(streams, readings, model, clock);
-  const claims = new Claims(streams, hiddenIds, members, random);
-  const links = new Links(streams, members, clock, random);
+  const identities = new CustomerIdentities(streams, readings, model, clock);
+  const claims = new Claims(streams, hiddenIds, identities, random);
+  const links = new Links(streams, identities, clock, random);
   const ownAddresses = new OwnAddresses({ calls, model, streams, updates });
   return {
     model,
@@ -39,10 +39,10 @@ export function identityParts(environment: IdentityEnvironment, catalog: Pick<Ca
     updates,
     streams,
     hiddenIds,
-    members,
+    identities,
     claims,
     links,
     ownAddresses,
-    addresses: new Addresses({ ownAddresses, streams, members, claims, links, catalog }),
+    addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
   };
 }

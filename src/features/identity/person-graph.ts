@@ -3,15 +3,15 @@ import type { Link, Person, RefusalReason } from '../../core/people.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { areLinked, halfOf, type Member } from './members.js';
+import { areLinked, type CustomerIdentity, halfOf } from './members.js';
 
-export function isKnown({ kind }: Member): boolean {
+export function isKnown({ kind }: CustomerIdentity): boolean {
   return kind !== 'anonymous';
 }
 
 /** Known customers first, each group by age. The first gives the person its id. */
-export function inOrder(members: readonly Member[]): Member[] {
-  return members.toSorted(
+export function inOrder(customers: readonly CustomerIdentity[]): CustomerIdentity[] {
+  return customers.toSorted(
     (one, other) =>
       Number(isKnown(other)) - Number(isKnown(one)) ||
       one.sinceMs - other.sinceMs ||
@@ -22,23 +22,23 @@ export function inOrder(members: readonly Member[]): Member[] {
 /** A person without any state. */
 export type PersonOutline = Omit<Person, 'state' | 'stateVersion'>;
 
-/** @param members as `inOrder` sorts them */
-export function outlineOf(members: readonly Member[]): PersonOutline {
-  const outlines = members.map(({ customerId, kind, identifiers }) => ({
+/** @param customers as `inOrder` sorts them */
+export function outlineOf(customers: readonly CustomerIdentity[]): PersonOutline {
+  const outlines = customers.map(({ customerId, kind, identifiers }) => ({
     customerId,
     kind,
     identifiers: identifiers.map(({ kind, value }) => ({ kind, value })),
     state: NO_BYTES,
   }));
-  const links = members.length === 1 ? [] : linksOf(members);
-  const conflicts = members.length === 1 ? [] : conflictsOf(members, links);
-  return { personId: members[0]!.customerId, customers: outlines, links, conflicts };
+  const links = customers.length === 1 ? [] : linksOf(customers);
+  const conflicts = customers.length === 1 ? [] : conflictsOf(customers, links);
+  return { personId: customers[0]!.customerId, customers: outlines, links, conflicts };
 }
 
 /** Each link once, as the earlier of its two customers has it. */
-export function linksOf(members: readonly Member[]): Link[] {
-  const later = new Map(members.map((member) => [member.customerId, member]));
-  return members.flatMap(({ customerId, links }) => {
+export function linksOf(customers: readonly CustomerIdentity[]): Link[] {
+  const later = new Map(customers.map((customer) => [customer.customerId, customer]));
+  return customers.flatMap(({ customerId, links }) => {
     later.delete(customerId);
     return links.flatMap(({ customerId: otherId, actor, atMs, by, evidence }) => {
       const other = later.get(otherId);
@@ -65,30 +65,33 @@ export function pathBetween(links: readonly Link[], fromId: string, toId: string
  * @param candidatesOf returns a customer's possible partners. Default: its linked customers.
  */
 export function reachableFrom(
-  start: Member,
-  members: readonly Member[],
-  joins: (one: Member, other: Member) => boolean,
-  candidatesOf?: (member: Member) => readonly Member[],
-): Member[] {
-  const byId = new Map(members.map((member) => [member.customerId, member]));
-  const linkedTo = (member: Member) =>
-    member.links
+  start: CustomerIdentity,
+  customers: readonly CustomerIdentity[],
+  joins: (one: CustomerIdentity, other: CustomerIdentity) => boolean,
+  candidatesOf?: (customer: CustomerIdentity) => readonly CustomerIdentity[],
+): CustomerIdentity[] {
+  const byId = new Map(customers.map((customer) => [customer.customerId, customer]));
+  const linkedTo = (customer: CustomerIdentity) =>
+    customer.links
       .flatMap(({ customerId }) => byId.get(customerId) ?? [])
-      .filter((other) => areLinked(member, other));
+      .filter((other) => areLinked(customer, other));
   const reached = new Set([start]);
-  for (const member of reached)
-    for (const other of (candidatesOf ?? linkedTo)(member))
-      if (!reached.has(other) && joins(member, other)) reached.add(other);
+  for (const customer of reached)
+    for (const other of (candidatesOf ?? linkedTo)(customer))
+      if (!reached.has(other) && joins(customer, other)) reached.add(other);
   return [...reached];
 }
 
 /** @param known the known customers of a person, whose halves name its anonymous ones */
-function anonymousCount(known: readonly Member[]): number {
+function anonymousCount(known: readonly CustomerIdentity[]): number {
   return known.reduce((sum, { links }) => sum + links.filter(({ isAnonymous }) => isAnonymous).length, 0);
 }
 
-/** The limit that joining two persons would pass. Each is given as `Members.walkKnown` returns it. */
-export function passedLimit(one: readonly Member[], other: readonly Member[]): RefusalReason | undefined {
+/** The limit that joining two persons would pass. Each is given as `CustomerIdentities.walkKnown` returns it. */
+export function passedLimit(
+  one: readonly CustomerIdentity[],
+  other: readonly CustomerIdentity[],
+): RefusalReason | undefined {
   const all = [...one, ...other];
   const known = all.filter(isKnown);
   if (other.some(isKnown) && known.length > IDENTITY_LIMITS.knownCustomersMax) return 'too-many-customers';
@@ -97,12 +100,15 @@ export function passedLimit(one: readonly Member[], other: readonly Member[]): R
 }
 
 /** Whether both have an account in the same system, which then knows them as two people. */
-export function haveRivalAccounts(one: readonly Member[], other: readonly Member[]): boolean {
+export function haveRivalAccounts(
+  one: readonly CustomerIdentity[],
+  other: readonly CustomerIdentity[],
+): boolean {
   const kinds = new Set(one.flatMap(accountKindsOf));
   return other.flatMap(accountKindsOf).some((kind) => kinds.has(kind));
 }
 
-function accountKindsOf({ kind, identifiers }: Member): string[] {
+function accountKindsOf({ kind, identifiers }: CustomerIdentity): string[] {
   const kinds = identifiers.map((identifier) => identifier.kind).filter(isAccountKind);
   return kind === 'account' ? [CUSTOMER_ID, ...kinds] : kinds;
 }
@@ -111,23 +117,28 @@ function accountKindsOf({ kind, identifiers }: Member): string[] {
  * A family shares its phone number. So a number joins a person with an email address only to a guest who has nothing else,
  * and not to an account, whose own address may arrive later.
  */
-export function mayJoinByPhone(one: readonly Member[], other: readonly Member[]): boolean {
+export function mayJoinByPhone(
+  one: readonly CustomerIdentity[],
+  other: readonly CustomerIdentity[],
+): boolean {
   return ![...one, ...other].some(hasAddress) || one.every(isOnlyPhone) || other.every(isOnlyPhone);
 }
 
-function hasAddress({ customerId, identifiers }: Member): boolean {
+function hasAddress({ customerId, identifiers }: CustomerIdentity): boolean {
   return customerId.includes('@') || identifiers.some(({ kind }) => kind === EMAIL);
 }
 
-function isOnlyPhone(member: Member): boolean {
+function isOnlyPhone(customer: CustomerIdentity): boolean {
   return (
-    member.kind !== 'account' && !hasAddress(member) && member.identifiers.every(({ kind }) => kind === PHONE)
+    customer.kind !== 'account' &&
+    !hasAddress(customer) &&
+    customer.identifiers.every(({ kind }) => kind === PHONE)
   );
 }
 
 /** Whether somebody has unlinked a customer of one person from a customer of the other. */
-export function areKeptApart(one: readonly Member[], other: readonly Member[]): boolean {
-  const isApart = (from: readonly Member[], to: readonly Member[]) => {
+export function areKeptApart(one: readonly CustomerIdentity[], other: readonly CustomerIdentity[]): boolean {
+  const isApart = (from: readonly CustomerIdentity[], to: readonly CustomerIdentity[]) => {
     const unlinked = new Set(from.flatMap(({ apart }) => apart));
     const devices = to.flatMap(({ links }) => links.filter(({ isAnonymous }) => isAnonymous));
     return [...to, ...devices].some(({ customerId }) => unlinked.has(customerId));
@@ -136,13 +147,13 @@ export function areKeptApart(one: readonly Member[], other: readonly Member[]): 
 }
 
 /** The guards that concurrent links have passed. */
-export function conflictsOf(members: readonly Member[], links: readonly Link[]): string[] {
+export function conflictsOf(customers: readonly CustomerIdentity[], links: readonly Link[]): string[] {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
-  const known = members.filter(isKnown);
+  const known = customers.filter(isKnown);
   const conflicts: string[] = [];
   if (known.length > knownCustomersMax)
     conflicts.push(`it has ${known.length} known customers, more than ${knownCustomersMax}: unlink some`);
-  if (members.length - known.length > anonymousCustomersMax)
+  if (customers.length - known.length > anonymousCustomersMax)
     conflicts.push(`it has more than ${anonymousCustomersMax} anonymous customers: unlink some`);
   const accounts = known.filter(({ kind }) => kind === 'account');
   if (accounts.length < 2) return conflicts;

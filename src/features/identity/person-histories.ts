@@ -27,13 +27,13 @@ import type { Reading } from '../reading/reading.js';
 import { combinedActivity } from './combined-activity.js';
 import { CountedHistory } from './counted-history.js';
 import { unconfirmedDeviceIds } from './link-marks.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 import { comparableTimes, isMerged } from './merge-events.js';
 import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { canContinue, foldPerson, type PersonFold } from './person-fold.js';
 import { isKnown } from './person-graph.js';
-import type { PersonMembers } from './person-reading.js';
+import type { LinkedCustomers } from './person-reading.js';
 import { sharedOrderIds, visitViews } from './person-sales.js';
 
 /** Roughly the memory of one customer's entry in a cached state. */
@@ -67,17 +67,17 @@ interface Merge extends Omit<PersonFold, 'state'> {
 
 /** Reads and folds the events of a person's customers together. */
 export class PersonHistories {
-  readonly #parts: IdentityParts;
+  readonly #services: IdentityServices;
   readonly #permits = new Semaphore(HISTORIES_AT_ONCE_MAX);
   /** Long histories have their own queue, so that they do not delay other persons. */
   readonly #longPermit = new Semaphore(1);
 
-  constructor(parts: IdentityParts) {
-    this.#parts = parts;
+  constructor(services: IdentityServices) {
+    this.#services = services;
   }
 
   state(
-    person: PersonMembers,
+    person: LinkedCustomers,
     aggregate: Aggregate,
     reading: Reading,
     asOf?: GetRequest['asOf'],
@@ -85,7 +85,7 @@ export class PersonHistories {
     if (asOf !== undefined) return this.#fold(person, aggregate, reading, asOf);
     const how = person.derivation(`state ${aggregate.type}`, memoryOf);
     return reading.derive(how, async (part) => {
-      await part.heads(person.members, aggregate.type);
+      await part.heads(person.customers, aggregate.type);
       const continued = async () => {
         const earlier = await part.earlier(how);
         return earlier && (await this.#continued(earlier, person, aggregate, part));
@@ -99,44 +99,51 @@ export class PersonHistories {
 
   /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
   async counted(
-    members: readonly Member[],
+    customers: readonly CustomerIdentity[],
     aggregate: Aggregate,
     reading: Reading,
     asOf?: GetRequest['asOf'],
   ) {
-    const found = await lookUp(members, aggregate, reading, asOf);
+    const found = await lookUp(customers, aggregate, reading, asOf);
     if (found.size < 2 || !isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
       return undefined;
     return await this.#withHistory(upTo(found, aggregate), reading, (history) =>
-      countedOf(history, members, closedIdsOf(found, aggregate), aggregate),
+      countedOf(history, customers, closedIdsOf(found, aggregate), aggregate),
     );
   }
 
   /** All events in order of occurrence, copies included. */
   async events(
-    members: readonly Member[],
+    customers: readonly CustomerIdentity[],
     stream: { aggregateType: string; asStored?: boolean },
     reading: Reading,
   ) {
-    const ranges = [...(await reading.heads(members, stream.aggregateType)).keys()].map((customerId) => ({
+    const ranges = [...(await reading.heads(customers, stream.aggregateType)).keys()].map((customerId) => ({
       customerId,
     }));
     return await this.#withHistory({ ...stream, customers: ranges }, reading, async (history) => history);
   }
 
   /** @throws as the call `explain`; INVALID_ARGUMENT if the streams are not merged */
-  async explain(members: readonly Member[], request: ExplainRequest, reading: Reading): Promise<Explanation> {
-    const { model, clock } = this.#parts;
+  async explain(
+    customers: readonly CustomerIdentity[],
+    request: ExplainRequest,
+    reading: Reading,
+  ): Promise<Explanation> {
+    const { model, clock } = this.#services;
     const aggregate = model.aggregate(request.aggregateType);
-    const found = await lookUp(members, aggregate, reading);
-    if (found.size === 0 || (isOneHistory(members, found) && (members.length === 1 || isMerged(aggregate)))) {
+    const found = await lookUp(customers, aggregate, reading);
+    if (
+      found.size === 0 ||
+      (isOneHistory(customers, found) && (customers.length === 1 || isMerged(aggregate)))
+    ) {
       const [customerId = request.customerId] = found.keys();
       return await reading.explain({ ...request, customerId });
     }
     if (!isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
       throw noPersonState(aggregate);
     return await this.#withHistory(upTo(found, aggregate), reading, async (history) => {
-      const counted = await countedOf(history, members, closedIdsOf(found, aggregate), aggregate);
+      const counted = await countedOf(history, customers, closedIdsOf(found, aggregate), aggregate);
       const { value, places } = await new TimeSlice(clock, reading).run(
         eventsBehind(new PartialFold(aggregate, await parseAll(counted, aggregate), request.path)),
       );
@@ -168,16 +175,16 @@ export class PersonHistories {
 
   /** Visits the sales of one or more customers. Call it within `inTurn`. */
   async visitSales(
-    members: readonly Member[],
+    customers: readonly CustomerIdentity[],
     onView: (view: SalesView) => void,
     reading: Reading,
     asOf?: GetRequest['asOf'],
   ): Promise<void> {
-    const { model, clock } = this.#parts;
+    const { model, clock } = this.#services;
     const aggregate = model.aggregate(CUSTOMER);
     const ranges = asOf
-      ? upTo(await lookUp(members, aggregate, reading, asOf), aggregate).customers
-      : [...(await reading.heads(members, CUSTOMER)).keys()].map((customerId) => ({ customerId }));
+      ? upTo(await lookUp(customers, aggregate, reading, asOf), aggregate).customers
+      : [...(await reading.heads(customers, CUSTOMER)).keys()].map((customerId) => ({ customerId }));
     const loader = new LedgerLoader('outlines');
     const slice = new TimeSlice(clock, reading);
     for (const range of ranges) await loader.load(reading, range, slice);
@@ -185,37 +192,41 @@ export class PersonHistories {
   }
 
   /** The ids of the orders that both groups of customers have. */
-  sharedOrders(one: readonly Member[], other: readonly Member[], context: CallContext): Promise<string[]> {
+  sharedOrders(
+    one: readonly CustomerIdentity[],
+    other: readonly CustomerIdentity[],
+    context: CallContext,
+  ): Promise<string[]> {
     const idsOfOne = new Set(one.map(({ customerId }) => customerId));
     const request = { customers: [...one, ...other], aggregateType: CUSTOMER };
-    return this.#parts.readings.glance(context, (reading) =>
+    return this.#services.readings.glance(context, (reading) =>
       this.#withHistory(request, reading, (history) => sharedOrderIds(history, idsOfOne)),
     );
   }
 
   /** @param cache lets the calls that wait for a long merge share its result */
   async #fold(
-    { members, basis }: PersonMembers,
+    { customers, basis }: LinkedCustomers,
     aggregate: Aggregate,
     reading: Reading,
     asOf?: GetRequest['asOf'],
     cache?: { continued(): Promise<CachedState | undefined>; keep(state: CachedState): void },
   ): Promise<CachedState> {
     const { type, stateVersion } = aggregate;
-    const found = await lookUp(members, aggregate, reading, asOf);
+    const found = await lookUp(customers, aggregate, reading, asOf);
     const [first] = found.values();
     if (first === undefined) return { basis, state: NO_BYTES, stateVersion };
-    if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found)))
+    if (customers.length === 1 || (isMerged(aggregate) && isOneHistory(customers, found)))
       return { basis, state: unshared(first.state), stateVersion: first.stateVersion };
     const combined = isMerged(aggregate) ? combinedState(found, aggregate) : undefined;
     if (combined !== undefined) return { basis, ...combined };
     if (!isMerged(aggregate) || (await isTruncated(found, aggregate, reading)))
       return { basis, ...unmerged(found) };
     const closedIds = closedIdsOf(found, aggregate);
-    const heads = await reading.heads(members, type);
+    const heads = await reading.heads(customers, type);
     const fold = async (history: MergedHistory) => {
       const { state, ...merge } = await foldPerson(
-        await countedOf(history, members, closedIds, aggregate),
+        await countedOf(history, customers, closedIds, aggregate),
         aggregate,
       );
       const folded = { basis, state, stateVersion, merge: { ...merge, heads, closedIds } };
@@ -228,13 +239,13 @@ export class PersonHistories {
   /** Adds the new events to a cached state. Undefined if that takes a fold from the start. */
   async #continued(
     earlier: CachedState,
-    { members }: PersonMembers,
+    { customers }: LinkedCustomers,
     aggregate: Aggregate,
     reading: Reading,
   ): Promise<CachedState | undefined> {
     if (earlier.merge === undefined) return undefined;
     const fold = { ...earlier.merge, state: earlier.state };
-    const heads = await reading.heads(members, aggregate.type);
+    const heads = await reading.heads(customers, aggregate.type);
     const ranges = [...heads].flatMap(([customerId, { lastRevision }]) => {
       const folded = fold.heads.get(customerId)?.lastRevision;
       return folded === lastRevision
@@ -245,12 +256,12 @@ export class PersonHistories {
     const grown = await lookUp(ranges, aggregate, reading);
     if (await isTruncated(grown, aggregate, reading)) return undefined;
     const closedIds = [...fold.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
-    if (isClosed(members, closedIds) !== isClosed(members, fold.closedIds)) return undefined;
+    if (isClosed(customers, closedIds) !== isClosed(customers, fold.closedIds)) return undefined;
     return await this.#permits.run(async () => {
       const request = { customers: ranges, aggregateType: aggregate.type };
-      const added = await MergedHistory.ifShort(this.#parts.clock, request, reading);
+      const added = await MergedHistory.ifShort(this.#services.clock, request, reading);
       if (added === undefined || !(await canContinue(fold, added))) return undefined;
-      const counted = await countedOf(added, members, closedIds, aggregate);
+      const counted = await countedOf(added, customers, closedIds, aggregate);
       const { state, ...merge } = await foldPerson(counted, aggregate, fold);
       return { ...earlier, state, merge: { ...merge, heads, closedIds } };
     });
@@ -263,7 +274,7 @@ export class PersonHistories {
     work: (history: MergedHistory) => Promise<Result>,
     reuse?: () => Promise<Result | undefined>,
   ): Promise<Result> {
-    const { clock } = this.#parts;
+    const { clock } = this.#services;
     const done = await this.#permits.run(async () => {
       const history = await MergedHistory.ifShort(clock, request, reading);
       return history && { result: await work(history) };
@@ -318,8 +329,8 @@ function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRe
  * Whether a single stream's state is the person's state. With a second known customer, closing the first would not
  * close the person.
  */
-function isOneHistory(members: readonly Member[], found: ReadonlyMap<string, Found>): boolean {
-  return found.size === 1 && members.filter(isKnown).every(({ customerId }) => found.has(customerId));
+function isOneHistory(customers: readonly CustomerIdentity[], found: ReadonlyMap<string, Found>): boolean {
+  return found.size === 1 && customers.filter(isKnown).every(({ customerId }) => found.has(customerId));
 }
 
 function combinedState(found: ReadonlyMap<string, Found>, aggregate: Aggregate): PersonState | undefined {
@@ -333,20 +344,20 @@ function combinedState(found: ReadonlyMap<string, Found>, aggregate: Aggregate):
 
 async function countedOf(
   history: MergedHistory,
-  members: readonly Member[],
+  customers: readonly CustomerIdentity[],
   closedIds: readonly string[],
   aggregate: Aggregate,
 ) {
   if (aggregate.type !== 'customer') return new CountedHistory(history);
   return await CountedHistory.ofCustomers(history, aggregate, {
-    customerIds: new Set(members.map(({ customerId }) => customerId)),
-    isClosed: isClosed(members, closedIds),
-    unconfirmedIds: new Set(unconfirmedDeviceIds(members)),
+    customerIds: new Set(customers.map(({ customerId }) => customerId)),
+    isClosed: isClosed(customers, closedIds),
+    unconfirmedIds: new Set(unconfirmedDeviceIds(customers)),
   });
 }
 
-function isClosed(members: readonly Member[], closedIds: readonly string[]): boolean {
-  return members.filter(isKnown).every(({ customerId }) => closedIds.includes(customerId));
+function isClosed(customers: readonly CustomerIdentity[], closedIds: readonly string[]): boolean {
+  return customers.filter(isKnown).every(({ customerId }) => closedIds.includes(customerId));
 }
 
 function closedIdsOf(found: ReadonlyMap<string, Found>, { type }: Aggregate): string[] {

@@ -6,44 +6,44 @@ import type { PersonRequest } from '../../core/people.js';
 import type { Derivation, Reading } from '../reading/reading.js';
 import { CUSTOMER_ID, normalized } from './identifiers.js';
 import { unconfirmedDeviceIds } from './link-marks.js';
-import type { Member } from './members.js';
-import type { IdentityParts } from './parts.js';
+import type { CustomerIdentity } from './members.js';
+import type { IdentityServices } from './parts.js';
 import { inOrder, isKnown, outlineOf, type PersonOutline } from './person-graph.js';
 import { hasUnmatchedAddress, isAsStored, type PresumedPerson, withPresumedLinks } from './presumed-links.js';
 
 /** Roughly the memory of a customer in a walk, and of each of its identifiers, links and refusals besides their texts. */
-const MEMORY_BYTES = { member: 800, item: 400 };
+const MEMORY_BYTES = { customer: 800, item: 400 };
 
 /** Customers that are read together. */
-export class PersonMembers {
+export class LinkedCustomers {
   /** Known customers first, each group by age. The first gives the person its id. */
-  readonly members: readonly Member[];
+  readonly customers: readonly CustomerIdentity[];
   /** Names the person in the keys of cached results. Undefined: nothing about these customers is cached. */
   readonly cacheKey: string | undefined;
   #outline: PersonOutline | undefined;
   #basis: string | undefined;
 
   /** @param cachedAs the kind of links that were followed. Without it, no result about these customers is cached. */
-  constructor(members: readonly Member[], cachedAs?: 'stored' | 'presumed') {
-    this.members = members.length === 1 ? members : inOrder(members);
+  constructor(customers: readonly CustomerIdentity[], cachedAs?: 'stored' | 'presumed') {
+    this.customers = customers.length === 1 ? customers : inOrder(customers);
     this.cacheKey = cachedAs && `${cachedAs} ${this.personId}`;
   }
 
   get personId(): string {
-    return this.members[0]!.customerId;
+    return this.customers[0]!.customerId;
   }
 
   get outline(): PersonOutline {
-    this.#outline ??= outlineOf(this.members);
+    this.#outline ??= outlineOf(this.customers);
     return this.#outline;
   }
 
   /** Everything besides their events that results about these customers depend on. */
   get basis(): string {
-    const { members } = this;
+    const { customers } = this;
     this.#basis ??= JSON.stringify([
-      members.map((member) => [member.customerId, isKnown(member)]),
-      unconfirmedDeviceIds(members),
+      customers.map((customer) => [customer.customerId, isKnown(customer)]),
+      unconfirmedDeviceIds(customers),
     ]);
     return this.#basis;
   }
@@ -64,8 +64,8 @@ export class PersonMembers {
 
 export interface StoredPerson {
   /** The customer that was asked for comes first, then the nearest ones. */
-  readonly walked: Member[];
-  readonly person: PersonMembers;
+  readonly walked: CustomerIdentity[];
+  readonly person: LinkedCustomers;
   /** Whether one of the customers has events or was identified. */
   readonly exists: boolean;
   /** The first stream of the first customer that has events. A person without one is in no segment. */
@@ -74,7 +74,7 @@ export interface StoredPerson {
 
 export interface PersonReading extends PresumedPerson {
   /** The person, including the customers that presumed links add. */
-  readonly person: PersonMembers;
+  readonly person: LinkedCustomers;
   readonly exists: boolean;
   /** The number of digest keys when the result was computed. Undefined if it does not depend on them. */
   readonly keyCount: number | undefined;
@@ -82,7 +82,7 @@ export interface PersonReading extends PresumedPerson {
 
 /** Returns the customers that stored links join to this one. */
 export function storedPerson(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<StoredPerson> {
@@ -91,44 +91,46 @@ export function storedPerson(
     bytesOf: ({ walked, exists }) => (exists ? memoryOf(walked) : undefined),
   };
   const walk = async (part: Reading): Promise<StoredPerson> => {
-    const start = await parts.members.read(customerId, part);
-    const walked = start.links.length === 0 ? [start] : await parts.members.walk(start, part);
-    const person = new PersonMembers(walked, 'stored');
+    const start = await services.identities.read(customerId, part);
+    const walked = start.links.length === 0 ? [start] : await services.identities.walk(start, part);
+    const person = new LinkedCustomers(walked, 'stored');
     const hasEvents = async (id: string, type: string) => (await part.presence(id, type)) === 'found';
-    const firstStream = await firstStreamOf(parts.model, person.members, hasEvents);
+    const firstStream = await firstStreamOf(services.model, person.customers, hasEvents);
     return { walked, person, firstStream, exists: walked.length > 1 || start.isIdentified || !!firstStream };
   };
-  return parts.readings.run(context, (reading) => reading.derive(how, walk));
+  return services.readings.run(context, (reading) => reading.derive(how, walk));
 }
 
 /** Returns a customer's person, with the links that are only presumed. A customer that does not exist is alone in it. */
 export function readPerson(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<PersonReading> {
-  const { hiddenIds } = parts;
+  const { hiddenIds } = services;
   const how: Derivation<PersonReading> = {
     key: `person ${customerId}`,
     fits: ({ keyCount }) => keyCount === undefined || keyCount === hiddenIds.keyCount,
-    bytesOf: ({ members, exists }) => (exists ? memoryOf(members) : undefined),
+    bytesOf: ({ customers, exists }) => (exists ? memoryOf(customers) : undefined),
   };
   const presume = async (part: Reading): Promise<PersonReading> => {
-    const stored = await storedPerson(parts, customerId, part);
+    const stored = await storedPerson(services, customerId, part);
     const usesKeys = hasUnmatchedAddress(stored.walked);
     if (usesKeys) await hiddenIds.load(part);
     const keyCount = hiddenIds.keyCount;
-    const presumed = await withPresumedLinks(parts, stored.walked, part);
+    const presumed = await withPresumedLinks(services, stored.walked, part);
     const isStored = isAsStored(presumed);
-    const { members } = presumed;
+    const { customers } = presumed;
     return {
       ...presumed,
-      person: isStored ? stored.person : new PersonMembers(members, 'presumed'),
-      exists: isStored ? stored.exists : members.length > 1 || (await isPresent(parts, members[0]!, part)),
+      person: isStored ? stored.person : new LinkedCustomers(customers, 'presumed'),
+      exists: isStored
+        ? stored.exists
+        : customers.length > 1 || (await isPresent(services, customers[0]!, part)),
       keyCount: usesKeys || !isStored ? keyCount : undefined,
     };
   };
-  return parts.readings.run(context, async (reading) => {
+  return services.readings.run(context, async (reading) => {
     const read = await reading.derive(how, presume);
     if (read.keyCount === undefined) return read;
     // An import may have added a key, under which a claim then appears.
@@ -139,7 +141,7 @@ export function readPerson(
 
 /** Returns the id of the customer that has this id or identifier. It need not exist. */
 export async function customerIdOf(
-  { hiddenIds, addresses }: IdentityParts,
+  { hiddenIds, addresses }: IdentityServices,
   who: PersonRequest['who'],
   reading: Reading,
 ): Promise<string | undefined> {
@@ -157,26 +159,30 @@ export async function customerIdOf(
   return await (hiddenIds.keyCount === 0 ? find(reading) : reading.derive(how, find));
 }
 
-async function isPresent({ members }: IdentityParts, member: Member, reading: Reading): Promise<boolean> {
-  return (await members.presence(member, reading)) === 'found';
+async function isPresent(
+  { identities }: IdentityServices,
+  customer: CustomerIdentity,
+  reading: Reading,
+): Promise<boolean> {
+  return (await identities.presence(customer, reading)) === 'found';
 }
 
 export async function firstStreamOf(
   { aggregates }: Model,
-  members: readonly Member[],
+  customers: readonly CustomerIdentity[],
   hasEvents: (customerId: string, aggregateType: string) => Promise<boolean>,
 ): Promise<StoredPerson['firstStream']> {
-  for (const { customerId } of members)
+  for (const { customerId } of customers)
     for (const { type: aggregateType } of aggregates)
       if (await hasEvents(customerId, aggregateType)) return { customerId, aggregateType };
   return undefined;
 }
 
-function memoryOf(members: readonly Member[]): number {
+function memoryOf(customers: readonly CustomerIdentity[]): number {
   let sizeBytes = 0;
-  for (const { identifiers, links, apart, refusals } of members) {
+  for (const { identifiers, links, apart, refusals } of customers) {
     const itemCount = identifiers.length + links.length + apart.length + refusals.length;
-    sizeBytes += MEMORY_BYTES.member + MEMORY_BYTES.item * itemCount;
+    sizeBytes += MEMORY_BYTES.customer + MEMORY_BYTES.item * itemCount;
     for (const { evidence } of links) sizeBytes += 2 * evidence.length;
   }
   return sizeBytes;

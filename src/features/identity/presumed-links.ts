@@ -6,15 +6,15 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { SAME_ADDRESS } from './addresses.js';
 import { EMAIL, isAddressId } from './identifiers.js';
-import { verdictOf } from './links.js';
-import type { Member } from './members.js';
-import type { IdentityParts } from './parts.js';
+import { obstacleTo } from './links.js';
+import type { CustomerIdentity } from './members.js';
+import type { IdentityServices } from './parts.js';
 import { isKnown, reachableFrom } from './person-graph.js';
 import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-links.js';
 
 export interface PresumedPerson {
   /** They have the halves of the presumed links too. */
-  readonly members: Member[];
+  readonly customers: CustomerIdentity[];
   /** The address behind each presumed link. */
   readonly addresses: readonly string[];
   /** The provisional links that are presumed to have ended. */
@@ -27,76 +27,81 @@ export function isAsStored({ addresses, disproved }: PresumedPerson): boolean {
 
 /**
  * Adds the customers behind presumed links. It stores nothing.
- * @param walked as `Members.walk` returns them
+ * @param walked as `CustomerIdentities.walk` returns them
  */
 export async function withPresumedLinks(
-  parts: IdentityParts,
-  walked: Member[],
+  services: IdentityServices,
+  walked: CustomerIdentity[],
   context: CallContext,
 ): Promise<PresumedPerson> {
-  const disproved = await disprovedLinksOf(parts, walked, context);
+  const disproved = await disprovedLinksOf(services, walked, context);
   const stored = disproved.length === 0 ? walked : withoutLinks(walked, disproved);
-  const person = new Map(stored.map((member) => [member.customerId, member]));
+  const person = new Map(stored.map((customer) => [customer.customerId, customer]));
   const addresses: string[] = [];
   const groups = [stored];
   for (const group of groups) {
     for (const [ownId, address] of unmatchedAddresses(group)) {
-      const other = await counterpart(parts, ownId, address, context);
+      const other = await counterpart(services, ownId, address, context);
       if (other === undefined || person.has(other.customerId)) continue;
-      const others = await parts.members.walk(other, context);
+      const others = await services.identities.walk(other, context);
       if (!mayJoin(group, others)) continue;
       // Two presumed links exclude each other. Choosing one would give each customer another person.
-      if (!mayJoin([...person.values()], others)) return { members: stored, addresses: [], disproved };
-      for (const member of others) person.set(member.customerId, member);
-      for (const member of await asLinked(parts, [person.get(ownId)!, other], context))
-        person.set(member.customerId, member);
+      if (!mayJoin([...person.values()], others)) return { customers: stored, addresses: [], disproved };
+      for (const customer of others) person.set(customer.customerId, customer);
+      for (const customer of await asLinked(services, [person.get(ownId)!, other], context))
+        person.set(customer.customerId, customer);
       groups.push(others);
       addresses.push(address);
     }
   }
-  return { members: [...person.values()], addresses, disproved };
+  return { customers: [...person.values()], addresses, disproved };
 }
 
 /** Returns the customers that are still connected to the first one once these links are left out. */
-function withoutLinks(person: readonly Member[], pairs: readonly Pair[]): Member[] {
-  const members = person.map((member) => {
+function withoutLinks(person: readonly CustomerIdentity[], pairs: readonly Pair[]): CustomerIdentity[] {
+  const customers = person.map((customer) => {
     const partnerIds = pairs
-      .filter((pair) => pair.includes(member))
+      .filter((pair) => pair.includes(customer))
       .flatMap((pair) => pair.map(({ customerId }) => customerId));
-    return { ...member, links: member.links.filter(({ customerId }) => !partnerIds.includes(customerId)) };
+    return {
+      ...customer,
+      links: customer.links.filter(({ customerId }) => !partnerIds.includes(customerId)),
+    };
   });
-  return reachableFrom(members[0]!, members, () => true);
+  return reachableFrom(customers[0]!, customers, () => true);
 }
 
 /** @throws CUSTOMER_REMOVED */
 export async function storePresumedLinks(
-  parts: IdentityParts,
+  services: IdentityServices,
   { addresses, disproved }: PresumedPerson,
   context: CallContext,
 ): Promise<void> {
-  for (const [{ customerId }] of disproved) await endDisprovedLinks(parts, customerId, context);
-  for (const value of addresses) await parts.addresses.settle({ kind: EMAIL, value }, context);
+  for (const [{ customerId }] of disproved) await endDisprovedLinks(services, customerId, context);
+  for (const value of addresses) await services.addresses.settle({ kind: EMAIL, value }, context);
 }
 
 /** As `storePresumedLinks`, for the link between two customers. */
 export async function storePresumedLinkOf(
-  parts: IdentityParts,
-  pair: readonly Member[],
+  services: IdentityServices,
+  pair: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<void> {
-  await parts.hiddenIds.load(context);
+  await services.hiddenIds.load(context);
   for (const identifier of pair.flatMap(({ identifiers }) => identifiers))
     if (pair.some(({ customerId }) => customerId === identifier.value))
-      await parts.addresses.settle(identifier, context);
+      await services.addresses.settle(identifier, context);
 }
 
 /** Whether the result of `withPresumedLinks` depends on the keys of `HiddenIds`. */
-export function hasUnmatchedAddress(group: readonly Member[]): boolean {
+export function hasUnmatchedAddress(group: readonly CustomerIdentity[]): boolean {
   return unmatchedAddresses(group).length > 0;
 }
 
 /** Returns the addresses that the customers have either as an id or as a claim, but not as both. */
-function unmatchedAddresses(group: readonly Member[]): (readonly [customerId: string, address: string])[] {
+function unmatchedAddresses(
+  group: readonly CustomerIdentity[],
+): (readonly [customerId: string, address: string])[] {
   const ids = new Set(group.map(({ customerId }) => customerId).filter(isAddressId));
   const claimed = group.flatMap(({ customerId, identifiers }) =>
     identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => [customerId, value] as const),
@@ -111,11 +116,11 @@ function unmatchedAddresses(group: readonly Member[]): (readonly [customerId: st
  * that id.
  */
 async function counterpart(
-  { hiddenIds, claims, addresses }: IdentityParts,
+  { hiddenIds, claims, addresses }: IdentityServices,
   ownId: string,
   value: string,
   context: CallContext,
-): Promise<Member | undefined> {
+): Promise<CustomerIdentity | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
   const address = { kind: EMAIL, value };
   // Most addresses have no counterpart, so each branch looks for it first.
@@ -127,8 +132,8 @@ async function counterpart(
   return named && (await claims.holder(address, context))?.customerId === ownId ? named : undefined;
 }
 
-function mayJoin(one: readonly Member[], other: readonly Member[]): boolean {
-  return verdictOf(one.filter(isKnown), other.filter(isKnown), SAME_ADDRESS) === undefined;
+function mayJoin(one: readonly CustomerIdentity[], other: readonly CustomerIdentity[]): boolean {
+  return obstacleTo(one.filter(isKnown), other.filter(isKnown), SAME_ADDRESS) === undefined;
 }
 
 /**
@@ -136,17 +141,17 @@ function mayJoin(one: readonly Member[], other: readonly Member[]): boolean {
  * same.
  */
 async function asLinked(
-  { members }: IdentityParts,
-  pair: readonly [Member, Member],
+  { identities }: IdentityServices,
+  pair: readonly [CustomerIdentity, CustomerIdentity],
   context: CallContext,
-): Promise<Member[]> {
+): Promise<CustomerIdentity[]> {
   const timesMs = await Promise.all(
-    pair.map(({ customerId, sinceMs }) => sinceMs || members.firstSeenMs(customerId, context)),
+    pair.map(({ customerId, sinceMs }) => sinceMs || identities.firstSeenMs(customerId, context)),
   );
   const half = { by: EMAIL, evidence: '', actor: '', isAnonymous: false, atMs: Math.max(...timesMs) };
-  return pair.map((member, at) => {
+  return pair.map((customer, at) => {
     const { customerId } = pair[1 - at]!;
-    const links = member.links.filter((link) => link.customerId !== customerId);
-    return { ...member, sinceMs: timesMs[at]!, links: [...links, { ...half, customerId }] };
+    const links = customer.links.filter((link) => link.customerId !== customerId);
+    return { ...customer, sinceMs: timesMs[at]!, links: [...links, { ...half, customerId }] };
   });
 }

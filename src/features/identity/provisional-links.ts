@@ -5,25 +5,25 @@ import type { CallContext } from '../../core/customer-store.js';
 import { isByContact, isProvisional } from '../../core/provisional-marks.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { verdictOf } from './links.js';
-import { areLinked, halfOf, type Member } from './members.js';
+import { obstacleTo } from './links.js';
+import { areLinked, type CustomerIdentity, halfOf } from './members.js';
 import { claimedAddresses } from './own-addresses.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { haveRivalAccounts, isKnown, reachableFrom } from './person-graph.js';
 
-export type Pair = readonly [Member, Member];
+export type Pair = readonly [CustomerIdentity, CustomerIdentity];
 
 /** An interrupted confirmation leaves one mark, and the link then stays provisional until the retry. */
-function areProvisionallyLinked(one: Member, other: Member): boolean {
+function areProvisionallyLinked(one: CustomerIdentity, other: CustomerIdentity): boolean {
   return (
     areLinked(one, other) &&
     (isProvisional(halfOf(one, other.customerId)!) || isProvisional(halfOf(other, one.customerId)!))
   );
 }
 
-export function provisionalLinksOf(person: readonly Member[]): Pair[] {
+export function provisionalLinksOf(person: readonly CustomerIdentity[]): Pair[] {
   if (!person.some(({ links }) => links.some(isProvisional))) return [];
-  const later = new Map(person.filter(isKnown).map((member) => [member.customerId, member]));
+  const later = new Map(person.filter(isKnown).map((customer) => [customer.customerId, customer]));
   return [...later.values()].flatMap((one) => {
     later.delete(one.customerId);
     const partners = one.links.flatMap(({ customerId }) => later.get(customerId) ?? []);
@@ -32,14 +32,14 @@ export function provisionalLinksOf(person: readonly Member[]): Pair[] {
 }
 
 /** Returns `start`, and then the known customers that it reaches without a provisional link. */
-export function sideOf(start: Member, person: readonly Member[]): Member[] {
+export function sideOf(start: CustomerIdentity, person: readonly CustomerIdentity[]): CustomerIdentity[] {
   return reachableFrom(start, person.filter(isKnown), (one, other) => !areProvisionallyLinked(one, other));
 }
 
 /** Returns the provisional links whose sides have own addresses, and never had one in common. It stores nothing. */
 export async function disprovedLinksOf(
-  { ownAddresses }: IdentityParts,
-  person: readonly Member[],
+  { ownAddresses }: IdentityServices,
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<Pair[]> {
   const checks = provisionalLinksOf(person).map(async (pair) => {
@@ -58,11 +58,11 @@ export async function disprovedLinksOf(
 
 /** Ends the disproved links of a customer's person. Returns once a reading shows none. */
 export async function endDisprovedLinks(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<void> {
-  await endEach(parts, [customerId], ([person]) => disprovedLinksOf(parts, person!, context), context);
+  await endEach(services, [customerId], ([person]) => disprovedLinksOf(services, person!, context), context);
 }
 
 /**
@@ -70,23 +70,23 @@ export async function endDisprovedLinks(
  * the guard would have refused them instead. Returns whether there were any.
  */
 export function endLinksInTheWay(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerIds: readonly [string, string],
   by: string,
   context: CallContext,
 ): Promise<boolean> {
-  return endEach(parts, customerIds, async ([one, other]) => linksInTheWay([one!, other!], by), context);
+  return endEach(services, customerIds, async ([one, other]) => linksInTheWay([one!, other!], by), context);
 }
 
 /** @param persons each begins with the customer to link */
-function linksInTheWay(persons: readonly [Member[], Member[]], by: string): Pair[] {
+function linksInTheWay(persons: readonly [CustomerIdentity[], CustomerIdentity[]], by: string): Pair[] {
   const grounds = { by, evidence: '' };
   const [one, other] = [sideOf(persons[0][0]!, persons[0]), sideOf(persons[1][0]!, persons[1])];
-  if (verdictOf(one, other, grounds) !== undefined) return [];
-  const isTooLarge = verdictOf(...persons, grounds) === 'too-many-customers';
+  if (obstacleTo(one, other, grounds) !== undefined) return [];
+  const isTooLarge = obstacleTo(...persons, grounds) === 'too-many-customers';
   return persons.flatMap((person, at) => {
     const [own, strangers] = [at === 0 ? one : other, persons[1 - at]!];
-    const bringsRival = (end: Member) =>
+    const bringsRival = (end: CustomerIdentity) =>
       !own.includes(end) && haveRivalAccounts(sideOf(end, person), strangers);
     return provisionalLinksOf(person).filter((pair) => isTooLarge || pair.some(bringsRival));
   });
@@ -94,20 +94,20 @@ function linksInTheWay(persons: readonly [Member[], Member[]], by: string): Pair
 
 /** Each ending changes the persons, so they are read again for the next. Returns whether a link has ended. */
 async function endEach(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerIds: readonly string[],
-  choose: (persons: Member[][]) => Promise<Pair[]>,
+  choose: (persons: CustomerIdentity[][]) => Promise<Pair[]>,
   context: CallContext,
 ): Promise<boolean> {
-  const { members } = parts;
+  const { identities } = services;
   const endOne = async () => {
     const persons = await Promise.all(
-      customerIds.map(async (id) => members.walkKnown(await members.read(id, context), context)),
+      customerIds.map(async (id) => identities.walkKnown(await identities.read(id, context), context)),
     );
     const [pair] = await choose(persons);
     if (pair === undefined) return false;
     const person = persons.find((one) => one.includes(pair[0]))!;
-    return (await endLink(parts, pair, person, context)) || undefined;
+    return (await endLink(services, pair, person, context)) || undefined;
   };
   let endedCount = 0;
   while (
@@ -120,41 +120,44 @@ async function endEach(
 
 /** Unlike `unlink`, it lets later evidence link the two again. Returns false if a customer has changed. */
 async function endLink(
-  parts: IdentityParts,
+  services: IdentityServices,
   [one, other]: Pair,
-  person: readonly Member[],
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<boolean> {
   const retractContacts = async () => {
-    await retractContact(parts, sideOf(one, person), other, context);
-    await retractContact(parts, sideOf(other, person), one, context);
+    await retractContact(services, sideOf(one, person), other, context);
+    await retractContact(services, sideOf(other, person), one, context);
   };
   // Retract before the link ends, because a retry finds the contacts only through it. Retract again afterwards, because
   // a concurrent sale may have added one.
   await retractContacts();
-  if (!(await parts.links.end(one, other, context))) return false;
+  if (!(await services.links.end(one, other, context))) return false;
   await retractContacts();
-  for (const { customerId } of [one, other]) await forgetIfErased(parts, customerId, context);
+  for (const { customerId } of [one, other]) await forgetIfErased(services, customerId, context);
   return true;
 }
 
 /** Call it before a link ends or a customer is removed. Afterwards, no reader could recognise a contact in a profile. */
 export async function retractContactOf(
-  parts: IdentityParts,
-  holder: Pick<Member, 'customerId' | 'identifiers' | 'links'>,
+  services: IdentityServices,
+  holder: Pick<CustomerIdentity, 'customerId' | 'identifiers' | 'links'>,
   context: CallContext,
 ): Promise<void> {
   for (const { customerId } of holder.links.filter(isByContact)) {
-    const person = await parts.members.walkKnown(await parts.members.read(customerId, context), context);
-    await retractContact(parts, sideOf(person[0]!, person), holder, context);
+    const person = await services.identities.walkKnown(
+      await services.identities.read(customerId, context),
+      context,
+    );
+    await retractContact(services, sideOf(person[0]!, person), holder, context);
   }
 }
 
 /** Takes a former partner's address out of the profile of the side's first customer. */
 async function retractContact(
-  { ownAddresses }: IdentityParts,
-  side: readonly Member[],
-  partner: Pick<Member, 'customerId' | 'identifiers'>,
+  { ownAddresses }: IdentityServices,
+  side: readonly CustomerIdentity[],
+  partner: Pick<CustomerIdentity, 'customerId' | 'identifiers'>,
   context: CallContext,
 ): Promise<void> {
   const contacts = new Set(claimedAddresses(partner));
@@ -162,9 +165,13 @@ async function retractContact(
 }
 
 /** Removes a guest who has nothing but a previously erased address. Only the link had brought that address back. */
-async function forgetIfErased(parts: IdentityParts, customerId: string, context: CallContext): Promise<void> {
-  const { members, claims } = parts;
-  const guest = await members.read(customerId, context);
+async function forgetIfErased(
+  services: IdentityServices,
+  customerId: string,
+  context: CallContext,
+): Promise<void> {
+  const { identities, claims } = services;
+  const guest = await identities.read(customerId, context);
   const isBare = guest.links.length === 0 && guest.identifiers.length === claimedAddresses(guest).length;
   if (guest.kind === 'guest' && guest.removedAtMs > 0 && isBare) await claims.takeBack(guest, context);
 }

@@ -5,21 +5,21 @@ import { unchanged } from '../own-streams.js';
 import { identity } from './aggregates.js';
 import { isSameIdentifier } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 import { redactMentions } from './mentions.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import type { TakeBack } from './take-back.js';
 
 /** The identifiers that one attempt of `identify` has refused. */
 export class Refusals {
   readonly all: Refusal[] = [];
-  readonly #parts: IdentityParts;
+  readonly #services: IdentityServices;
   readonly #takeBack: TakeBack<ReadonlySet<string>>;
   readonly #context: CallContext;
 
   /** @param takeBack gets a step that redacts stored refusals, because one may name a person who is being removed */
-  constructor(parts: IdentityParts, takeBack: TakeBack<ReadonlySet<string>>, context: CallContext) {
-    this.#parts = parts;
+  constructor(services: IdentityServices, takeBack: TakeBack<ReadonlySet<string>>, context: CallContext) {
+    this.#services = services;
     this.#takeBack = takeBack;
     this.#context = context;
   }
@@ -29,20 +29,21 @@ export class Refusals {
   }
 
   /** Refusals are kept in the customer's own stream, so that they are removed with it. */
-  async store(subject: Member): Promise<void> {
-    const { members, streams } = this.#parts;
+  async store(subject: CustomerIdentity): Promise<void> {
+    const { identities, streams } = this.#services;
     const context = this.#context;
-    const unlisted = (member: Member) => this.all.filter((refusal) => needsListing(refusal, member));
+    const unlisted = (customer: CustomerIdentity) =>
+      this.all.filter((refusal) => needsListing(refusal, customer));
     if (unlisted(subject).length === 0) return;
-    this.#takeBack.add((names) => redactMentions(this.#parts, subject.customerId, names, context));
+    this.#takeBack.add((names) => redactMentions(this.#services, subject.customerId, names, context));
     await untilDecided('the customer', context, async () => {
-      const member = await members.read(subject.customerId, context);
-      const events = unlisted(member).map((data) => ({ type: 'refused' as const, data }));
-      if (events.length === 0 || member.revision === undefined) return true;
+      const customer = await identities.read(subject.customerId, context);
+      const events = unlisted(customer).map((data) => ({ type: 'refused' as const, data }));
+      if (events.length === 0 || customer.revision === undefined) return true;
       return await streams.append(
-        member.customerId,
+        customer.customerId,
         identity,
-        { events, expected: unchanged(member) },
+        { events, expected: unchanged(customer) },
         context,
       );
     });
@@ -50,7 +51,7 @@ export class Refusals {
 }
 
 /** An unlink was somebody's decision, and needs no review. A limit is listed once, not for each of a bot's ids. */
-function needsListing(refusal: Refusal, { refusals: listed }: Member): boolean {
+function needsListing(refusal: Refusal, { refusals: listed }: CustomerIdentity): boolean {
   const { reason } = refusal;
   if (reason === 'unlinked' || listed.length >= IDENTITY_LIMITS.refusalsMax) return false;
   return !listed.some(

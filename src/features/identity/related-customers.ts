@@ -10,20 +10,20 @@ import { shortSha256 } from '../../lib/sha256.js';
 import { uuidBytes } from '../../lib/uuid.js';
 import { findAll, STREAM_EXISTS } from '../own-streams.js';
 import { identity, namedSalesIndex } from './aggregates.js';
-import { candidatesForSale, claimsHeldBy, withCustomerEvents } from './held-sales.js';
+import { candidatesForSale, entriesHeldBy, withCustomerEvents } from './held-sales.js';
 import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './numbered-customers.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { isKnown } from './person-graph.js';
 
 const SEARCHES_AT_ONCE_MAX = 16;
 
 /** Records that a sale has named the customer, although another one holds it. A repeat adds nothing. */
 export async function recordNamedSale(
-  { streams, catalog }: IdentityParts,
-  { customerId, sinceMs }: Member,
+  { streams, catalog }: IdentityServices,
+  { customerId, sinceMs }: CustomerIdentity,
   sale: string,
   context: CallContext,
 ): Promise<void> {
@@ -38,44 +38,44 @@ export async function recordNamedSale(
  * @throws UNAVAILABLE while an index is unavailable
  */
 export async function relatedCustomers(
-  parts: IdentityParts,
-  person: readonly Member[],
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<string[]> {
-  const search = new RelatedSearch(parts, person, context);
-  const buyers = await withCustomerEvents(parts, person, context);
-  for (const member of new Set([...person.filter(isKnown), ...buyers])) await search.from(member);
+  const search = new RelatedSearch(services, person, context);
+  const buyers = await withCustomerEvents(services, person, context);
+  for (const customer of new Set([...person.filter(isKnown), ...buyers])) await search.from(customer);
   return [...search.foundIds].sort();
 }
 
 class RelatedSearch {
   readonly foundIds = new Set<string>();
-  readonly #parts: IdentityParts;
+  readonly #services: IdentityServices;
   readonly #ownIds: ReadonlySet<string>;
   readonly #context: CallContext;
   readonly #searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
   /** By customer. */
   readonly #sales = new Map<string, Promise<Set<string>>>();
 
-  constructor(parts: IdentityParts, person: readonly Member[], context: CallContext) {
-    this.#parts = parts;
+  constructor(services: IdentityServices, person: readonly CustomerIdentity[], context: CallContext) {
+    this.#services = services;
     this.#ownIds = new Set(person.map(({ customerId }) => customerId));
     this.#context = context;
   }
 
-  async from(member: Member): Promise<void> {
-    const sales = [...(await this.#salesOf(member.customerId))].slice(-IDENTITY_LIMITS.searchedSalesMax);
+  async from(customer: CustomerIdentity): Promise<void> {
+    const sales = [...(await this.#salesOf(customer.customerId))].slice(-IDENTITY_LIMITS.searchedSalesMax);
     await Promise.all(sales.map((sale) => this.#searches.run(() => this.#bySale(sale))));
-    if (!isKnown(member)) return;
-    await this.#byFormerContacts(member);
+    if (!isKnown(customer)) return;
+    await this.#byFormerContacts(customer);
     const numbers = [
-      ...vendorNumbersOf(member),
-      ...(await numbersOf(this.#parts, member.customerId, this.#context)),
+      ...vendorNumbersOf(customer),
+      ...(await numbersOf(this.#services, customer.customerId, this.#context)),
     ];
     for (const number of numbers.filter(
       (one) => identifierOf(one) !== undefined && Object(one).origin !== 'contact',
     ))
-      for await (const { customerId } of numberedCustomers(this.#parts, number, this.#context))
+      for await (const { customerId } of numberedCustomers(this.#services, number, this.#context))
         if (!this.#ownIds.has(customerId)) this.foundIds.add(customerId);
   }
 
@@ -83,21 +83,21 @@ class RelatedSearch {
    * Finds guests that a contact once linked to the customer. If one has nothing else, it may be the person's second
    * address.
    */
-  async #byFormerContacts({ customerId }: Member): Promise<void> {
-    const { streams, members } = this.#parts;
+  async #byFormerContacts({ customerId }: CustomerIdentity): Promise<void> {
+    const { streams, identities } = this.#services;
     for await (const { type, data } of streams.events(customerId, identity, this.#context)) {
       if (type !== 'linked' || !isByContact(data) || this.#ownIds.has(data.customerId)) continue;
-      const guest = await members.read(data.customerId, this.#context);
+      const guest = await identities.read(data.customerId, this.#context);
       const isBare = guest.links.length === 0 && guest.identifiers.every(({ kind }) => kind === EMAIL);
       if (guest.revision === undefined || !isBare) continue;
-      if ((await members.presence({ ...guest, isIdentified: false }, this.#context)) !== 'found')
+      if ((await identities.presence({ ...guest, isIdentified: false }, this.#context)) !== 'found')
         this.foundIds.add(guest.customerId);
     }
   }
 
   async #bySale(sale: string): Promise<void> {
-    const { streams, catalog } = this.#parts;
-    const candidateIds = new Set((await candidatesForSale(this.#parts, sale, this.#context)).customerIds);
+    const { streams, catalog } = this.#services;
+    const candidateIds = new Set((await candidatesForSale(this.#services, sale, this.#context)).customerIds);
     if (isInUse(namedSalesIndex, catalog.featureLevel)) {
       const keys = { equals: customerHash('', sale) };
       for await (const { customerId } of findAll(streams.calls, namedSalesIndex.name, keys, this.#context))
@@ -110,9 +110,9 @@ class RelatedSearch {
   /** Returns the sales that a customer holds, has held, or was named on. */
   #salesOf(customerId: string): Promise<Set<string>> {
     const read = async () => {
-      const claims = await claimsHeldBy(this.#parts, customerId, this.#context);
+      const claims = await entriesHeldBy(this.#services, customerId, this.#context);
       const sales = new Set(claims.flatMap((claim) => saleNameOf(claim) ?? []));
-      for await (const { type, data } of this.#parts.streams.events(customerId, identity, this.#context))
+      for await (const { type, data } of this.#services.streams.events(customerId, identity, this.#context))
         if (type === 'sale-named') sales.add(data.sale);
       return sales;
     };

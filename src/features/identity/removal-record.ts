@@ -3,20 +3,20 @@ import type { Identifier } from '../../core/people.js';
 import { ANY } from '../own-streams.js';
 import { removal } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 
 /** This many of the longest names fit into an event. */
 const ITEMS_PER_EVENT = 25;
 
 /** Returns the id of the person that had this name, if its removal is not finished. */
 export async function unfinishedRemovalOf(
-  { hiddenIds, claims, streams }: IdentityParts,
+  { hiddenIds, claims, streams }: IdentityServices,
   name: Identifier,
   context: CallContext,
 ): Promise<string | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
   // Check the names too, because the record is reused with other names if the person returns and is removed again.
-  for (const recordId of (await claims.ruleOf(name, context)).recordIds)
+  for (const recordId of (await claims.restrictionOf(name, context)).recordIds)
     for await (const { data } of streams.events(recordId, removal, context))
       if (data.names.some((listed) => nameOf(listed) === nameOf(name))) return data.customerId;
   return undefined;
@@ -30,13 +30,13 @@ export class RemovalRecord {
   readonly names = new Map<string, Identifier>();
   /** Other customers whose files must be cleared too. */
   readonly otherIds = new Set<string>();
-  readonly #parts: IdentityParts;
+  readonly #services: IdentityServices;
   readonly #personId: string;
   readonly #context: CallContext;
 
-  constructor(parts: IdentityParts, personId: string, isStored: boolean, context: CallContext) {
-    this.id = isStored ? parts.hiddenIds.of({ kind: CUSTOMER_ID, value: personId })[0] : undefined;
-    this.#parts = parts;
+  constructor(services: IdentityServices, personId: string, isStored: boolean, context: CallContext) {
+    this.id = isStored ? services.hiddenIds.of({ kind: CUSTOMER_ID, value: personId })[0] : undefined;
+    this.#services = services;
     this.#personId = personId;
     this.#context = context;
   }
@@ -48,7 +48,7 @@ export class RemovalRecord {
   /** Reads what earlier attempts have recorded. Returns whether there was one. */
   async load(): Promise<boolean> {
     if (this.id === undefined) return false;
-    for await (const { data } of this.#parts.streams.events(this.id, removal, this.#context))
+    for await (const { data } of this.#services.streams.events(this.id, removal, this.#context))
       this.#remember(data.names, data.otherIds);
     return this.names.size > 0;
   }
@@ -66,13 +66,13 @@ export class RemovalRecord {
         otherIds: otherIds.splice(0, ITEMS_PER_EVENT),
       };
       const change = { events: [{ type: 'listed', data }], expected: ANY } as const;
-      await this.#parts.streams.append(this.id, removal, change, this.#context);
+      await this.#services.streams.append(this.id, removal, change, this.#context);
     }
   }
 
   async remove(): Promise<void> {
     if (this.id === undefined) return;
-    await this.#parts.streams.calls.remove(
+    await this.#services.streams.calls.remove(
       { customerId: this.id, aggregateType: removal.type },
       this.#context,
     );

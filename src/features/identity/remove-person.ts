@@ -6,15 +6,15 @@ import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { accountNameOf } from '../../core/shop/imported-numbers.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import { OwnStreams } from '../own-streams.js';
-import { withPatientFind } from '../patient-find.js';
+import { ReservedStreams } from '../own-streams.js';
+import { waitingForIndexes } from '../patient-find.js';
 import { identity } from './aggregates.js';
 import { recordIdentifier, salesToSuppress, withCustomerEvents } from './held-sales.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
-import type { Member } from './members.js';
+import type { CustomerIdentity } from './members.js';
 import { findMentions, redactMentions } from './mentions.js';
 import { customersOfNumber, identifierOf, numbersOf } from './numbered-customers.js';
-import type { IdentityParts } from './parts.js';
+import type { IdentityServices } from './parts.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
 import { readPerson, storedPerson } from './person-reading.js';
 import { storePresumedLinks } from './presumed-links.js';
@@ -29,46 +29,46 @@ const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
  * @param isRecorded whether the cluster can store a `RemovalRecord`
  */
 export async function removePerson(
-  shared: IdentityParts,
+  shared: IdentityServices,
   request: RemovePersonRequest,
   isRecorded: boolean,
   context: CallContext,
 ): Promise<RemovePersonResult> {
   // Clients do not repeat a removal by themselves, so it must not fail for an index that lags.
-  const streams = new OwnStreams(withPatientFind(shared.streams.calls, shared.clock), shared.random);
-  const parts = { ...shared, streams };
-  const { claims, hiddenIds, clock } = parts;
-  const list = async (customerId: string) => (await storedPerson(parts, customerId, context)).walked;
+  const streams = new ReservedStreams(waitingForIndexes(shared.streams.calls, shared.clock), shared.random);
+  const services = { ...shared, streams };
+  const { claims, hiddenIds, clock } = services;
+  const list = async (customerId: string) => (await storedPerson(services, customerId, context)).walked;
   await hiddenIds.loadOrCreate(context);
-  const presumed = await readPerson(parts, request.customerId, context);
-  const listed = presumed.members;
+  const presumed = await readPerson(services, request.customerId, context);
+  const listed = presumed.customers;
   const lastId = isRecorded ? inOrder(listed)[0]!.customerId : request.customerId;
-  const record = new RemovalRecord(parts, lastId, isRecorded, context);
+  const record = new RemovalRecord(services, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
   // Suppression ends a presumed link, and a repeat must still find every customer.
-  await storePresumedLinks(parts, presumed, context);
+  await storePresumedLinks(services, presumed, context);
 
-  const names = (await forEach(listed, (member) => namesOf(parts, member, listed, context))).flat();
+  const names = (await forEach(listed, (customer) => namesOf(services, customer, listed, context))).flat();
   const suppression = { atMs: clock.nowMs(), recordId: record.id };
   await forEach(names, (name) => claims.suppress(name, suppression, context));
   // From here on tracking adds nothing to the person, but it may have until a moment ago.
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
-  if (parts.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
-    await suppressSales(parts, person, suppression.atMs, context);
+  if (services.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
+    await suppressSales(services, person, suppression.atMs, context);
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // The index of links keeps only a customer's latest keys, so it may miss a former partner.
   const partnerIds = (
-    await forEach(person, (member) => formerPartnersOf(parts, member, person, context))
+    await forEach(person, (customer) => formerPartnersOf(services, customer, person, context))
   ).flat();
   await record.add(names, [...new Set([...claimIds, ...partnerIds])]);
 
   // Without a record, nothing leads to the mentions once the customers are gone.
-  if (!isRecorded) await eraseMentions(parts, record, context);
-  const removed = await removeMembers(parts, person, context);
-  const earlierRecords = isRecorded ? await mergeEarlierRecords(parts, record, context) : [];
-  if (isRecorded) await eraseMentions(parts, record, context);
+  if (!isRecorded) await eraseMentions(services, record, context);
+  const removed = await removeCustomers(services, person, context);
+  const earlierRecords = isRecorded ? await mergeEarlierRecords(services, record, context) : [];
+  if (isRecorded) await eraseMentions(services, record, context);
   for (const one of [...earlierRecords, record]) await one.remove();
 
   const customerIds = new Set([request.customerId, ...person.map(({ customerId }) => customerId)]);
@@ -81,49 +81,49 @@ export async function removePerson(
 
 /** A customer's sales take memory, so only one customer's are read at a time. Most devices have none. */
 async function suppressSales(
-  parts: IdentityParts,
-  person: readonly Member[],
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
   atMs: number,
   context: CallContext,
 ): Promise<void> {
-  for (const { customerId } of await withCustomerEvents(parts, person, context))
-    await forEach(await salesToSuppress(parts, customerId, context), (sale) =>
-      parts.claims.suppress(sale, { atMs }, context),
+  for (const { customerId } of await withCustomerEvents(services, person, context))
+    await forEach(await salesToSuppress(services, customerId, context), (sale) =>
+      services.claims.suppress(sale, { atMs }, context),
     );
 }
 
 /** Removes the most distant customers first, so that a retry can still reach all remaining ones from the first. */
-async function removeMembers(
-  { claims, streams }: IdentityParts,
-  [first, ...others]: readonly Member[],
+async function removeCustomers(
+  { claims, streams }: IdentityServices,
+  [first, ...others]: readonly CustomerIdentity[],
   context: CallContext,
 ) {
   const counts = { removedStreams: 0, removedValues: 0 };
-  const remove = async (member: Member) => {
-    await claims.erase(member, context);
+  const remove = async (customer: CustomerIdentity) => {
+    await claims.erase(customer, context);
     const { removedStreams, removedValues } = await streams.calls.remove(
-      { customerId: member.customerId },
+      { customerId: customer.customerId },
       context,
     );
     counts.removedStreams += removedStreams;
     counts.removedValues += removedValues;
   };
   await forEach(
-    others.filter((member) => !isKnown(member)),
+    others.filter((customer) => !isKnown(customer)),
     remove,
   );
-  for (const member of [...others.filter(isKnown).reverse(), first!]) await remove(member);
+  for (const customer of [...others.filter(isKnown).reverse(), first!]) await remove(customer);
   return counts;
 }
 
 /** A link that is made after an interruption can give the person another id, and so a second record. */
 async function mergeEarlierRecords(
-  parts: IdentityParts,
+  services: IdentityServices,
   record: RemovalRecord,
   context: CallContext,
 ): Promise<RemovalRecord[]> {
   const candidates = record.customerIds
-    .map((customerId) => new RemovalRecord(parts, customerId, true, context))
+    .map((customerId) => new RemovalRecord(services, customerId, true, context))
     .filter(({ id }) => id !== record.id);
   const exists = await forEach(candidates, (one) => one.load());
   const earlier = candidates.filter((_, at) => exists[at]);
@@ -132,26 +132,26 @@ async function mergeEarlierRecords(
 }
 
 async function eraseMentions(
-  parts: IdentityParts,
+  services: IdentityServices,
   record: RemovalRecord,
   context: CallContext,
 ): Promise<void> {
-  const found = await findMentions(parts, [...record.names.values()], context);
+  const found = await findMentions(services, [...record.names.values()], context);
   const names = new Set(record.names.keys());
   await record.add([], found);
   const otherIds = [...record.otherIds].filter((id) => !id.startsWith(HIDDEN_ID_PREFIX));
-  await forEach(otherIds, (customerId) => redactMentions(parts, customerId, names, context));
+  await forEach(otherIds, (customerId) => redactMentions(services, customerId, names, context));
 }
 
 async function formerPartnersOf(
-  { streams }: IdentityParts,
-  { customerId }: Member,
-  person: readonly Member[],
+  { streams }: IdentityServices,
+  { customerId }: CustomerIdentity,
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<string[]> {
   const ids: string[] = [];
   for await (const { type, data } of streams.events(customerId, identity, context))
-    if (type === 'linked' && !person.some((member) => member.customerId === data.customerId))
+    if (type === 'linked' && !person.some((customer) => customer.customerId === data.customerId))
       ids.push(data.customerId);
   return ids;
 }
@@ -168,13 +168,17 @@ function forEach<Item, Result>(
  * @param isRepeat an earlier attempt may have removed some of the expected customers
  * @throws REVISION_CONFLICT
  */
-function checkExpected(all: readonly Member[], request: RemovePersonRequest, isRepeat: boolean): void {
+function checkExpected(
+  all: readonly CustomerIdentity[],
+  request: RemovePersonRequest,
+  isRepeat: boolean,
+): void {
   const person = `the person of customer ${JSON.stringify(request.customerId)}`;
   const [conflict] = conflictsOf(all, linksOf(all));
   if (conflict !== undefined)
     throw new RingfoldError('REVISION_CONFLICT', `${person} was not removed, because ${conflict}`);
   const expected = new Set(request.expectedCustomerIds);
-  const identifiers = all.reduce((sum, member) => sum + member.identifiers.length, 0);
+  const identifiers = all.reduce((sum, customer) => sum + customer.identifiers.length, 0);
   const hasMore =
     identifiers > request.expectedIdentifiers || all.some(({ customerId }) => !expected.has(customerId));
   const hasLess = identifiers < request.expectedIdentifiers || all.length < expected.size;
@@ -185,20 +189,20 @@ function checkExpected(all: readonly Member[], request: RemovePersonRequest, isR
 
 /** Everything by which a file or a tracked message could name the customer, unless it belongs to somebody else. */
 async function namesOf(
-  parts: IdentityParts,
-  member: Member,
-  person: readonly Member[],
+  services: IdentityServices,
+  customer: CustomerIdentity,
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ) {
-  const { customerId, identifiers } = member;
+  const { customerId, identifiers } = customer;
   const names: Identifier[] = [{ kind: CUSTOMER_ID, value: customerId }, ...identifiers];
-  if (!isKnown(member)) return names;
+  if (!isKnown(customer)) return names;
   const stored = [
-    ...(await profileIdentifiers(parts, customerId, context)),
-    ...(await importedNumbers(parts, customerId, context)),
+    ...(await profileIdentifiers(services, customerId, context)),
+    ...(await importedNumbers(services, customerId, context)),
   ];
   for (const identifier of stored) {
-    const holder = await parts.addresses.holder(identifier, context);
+    const holder = await services.addresses.holder(identifier, context);
     if (holder === undefined || person.some((one) => one.customerId === holder.customerId))
       names.push(identifier);
   }
@@ -206,13 +210,13 @@ async function namesOf(
 }
 
 /** A customer that was never identified has its addresses and numbers only in its events, or as its id. */
-async function profileIdentifiers(parts: IdentityParts, customerId: string, context: CallContext) {
+async function profileIdentifiers(services: IdentityServices, customerId: string, context: CallContext) {
   const found = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
     const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
-  for await (const event of parts.streams.events(customerId, customerAggregate, context)) {
+  for await (const event of services.streams.events(customerId, customerAggregate, context)) {
     if (!PROFILE_EVENTS.includes(event.type)) continue;
     // A model file may have replaced the aggregate, so the data can be anything.
     const { email, phone } = Object(event.data);
@@ -227,13 +231,13 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
 
 /** A number that only a sale has brought may be that of somebody who gave the customer's address as a contact. */
 async function importedNumbers(
-  parts: IdentityParts,
+  services: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<Identifier[]> {
   const names: Identifier[] = [];
-  for (const number of await numbersOf(parts, customerId, context)) {
-    if (number.origin === 'list' || (await customersOfNumber(parts, number, context)).includes(customerId))
+  for (const number of await numbersOf(services, customerId, context)) {
+    if (number.origin === 'list' || (await customersOfNumber(services, number, context)).includes(customerId))
       names.push(identifierOf(number) ?? recordIdentifier(accountNameOf(number, number.atMs)));
   }
   return names.filter((name) => !isJunk(name));

@@ -122,7 +122,7 @@ export class ProfileStreams {
 
   /** Reads the profiles of several customers. It leaves out those that the model cannot fold. */
   async readAll(customerIds: readonly string[], context: CallContext): Promise<ReadProfile[]> {
-    return (await this.#snapshotsOf(customerIds, context)).map(({ facts }) => facts);
+    return (await this.#snapshotsOf(customerIds, context)).map(({ input }) => input);
   }
 
   async #snapshotsOf(customerIds: readonly string[], context: CallContext): Promise<Snapshot<ReadProfile>[]> {
@@ -221,7 +221,7 @@ export class ProfileStreams {
     const written = new Set<string>();
     await untilDecided('the profile', context, async () => {
       const snapshots = await this.#snapshotsOf(customerIds, context);
-      const profiles = snapshots.map(({ facts }) => facts);
+      const profiles = snapshots.map(({ input }) => input);
       const countBefore = written.size;
       const changes = restatements(profiles, ({ customerId }, fact) =>
         canRestate(this.#parts.model, customerId, fact),

@@ -19,13 +19,13 @@ import { readTraits } from '../../core/shop/profile/fields.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { spliceJson } from '../../lib/splice-json.js';
-import { ANY, InnerContext, LINEARIZABLE, type OwnStreams, STREAM_EXISTS } from '../own-streams.js';
+import { ANY, InnerContext, LINEARIZABLE, type ReservedStreams, STREAM_EXISTS } from '../own-streams.js';
 import type { Updates } from '../updates.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 import { statedTimes } from './stated-times.js';
 
 interface RedactionParts {
-  readonly streams: OwnStreams;
+  readonly streams: ReservedStreams;
   readonly updates: Updates;
   readonly profiles: ProfileStreams;
   readonly model: Model;

@@ -23,7 +23,7 @@ const UNCHECKED = '?';
  * Builds a reading of one stream from `get` and `read`, while an owner may lack the call `ReadCustomer`. A token is the
  * session token of a lookup. It is kept as long as the owner says that nothing was redacted since.
  */
-export class ReaderOfLookups implements CustomerReader {
+export class FallbackReader implements CustomerReader {
   readonly readsAllStreams = false;
   readonly #calls: Pick<FeatureCalls, 'get' | 'read'>;
   readonly #model: Model;

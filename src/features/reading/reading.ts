@@ -227,7 +227,7 @@ export class Reading extends InnerContext {
 
   /**
    * Returns a cached result at the heads of this reading. It asks all owners at once. After the first difference it waits
-   * for none, so a former member cannot hold up the call.
+   * for none, so a customer who was unlinked cannot hold up the call.
    */
   async cached<Value>(how: Derivation<Value>): Promise<Value | undefined> {
     const { cache, streams } = this.#attempt;

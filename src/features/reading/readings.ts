@@ -19,7 +19,7 @@ import type { Catalog } from '../../ports/engine.js';
 import { type FeatureCalls, featureCalls, InnerContext } from '../own-streams.js';
 import { ObservedHeads } from './observed-heads.js';
 import { type PinnedParts, PinnedStreams } from './pinned-streams.js';
-import { ReaderOfLookups } from './reader-of-lookups.js';
+import { FallbackReader } from './reader-of-lookups.js';
 import { Reading } from './reading.js';
 import { type CachedResult, ResultCache } from './result-cache.js';
 
@@ -67,7 +67,7 @@ export class Readings {
   ) {
     this.cache = new ResultCache(clock);
     this.#parts = { calls, model, newest: newestShape(model) };
-    const ofLookups = new ReaderOfLookups(calls, model, this.cache);
+    const ofLookups = new FallbackReader(calls, model, this.cache);
     const ofOwners = readCustomer ? { readsAllStreams: true, read: readCustomer } : ofLookups;
     this.#reader = () => (catalog.featureLevel >= FEATURE_LEVELS.readings ? ofOwners : ofLookups);
     this.calls = {

@@ -68,7 +68,9 @@ export class NewBuyerWrite {
     const { address, profile } = this.#details!;
     this.#details = undefined;
     const standIns =
-      address === undefined || address === customerId ? [] : people.parts.ownAddresses.standInEvents(address);
+      address === undefined || address === customerId
+        ? []
+        : people.services.ownAddresses.standInEvents(address);
     const planned =
       profile &&
       (await people.profiles.plan(

@@ -1,7 +1,7 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
-import type { PersonMembers } from '../identity/person-reading.js';
+import type { LinkedCustomers } from '../identity/person-reading.js';
 import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
@@ -23,28 +23,28 @@ export function listOrders(
   caller: CallContext,
 ): Promise<OrdersPage> {
   const { people } = parts;
-  return people.parts.readings.run(caller, async (reading) => {
+  return people.services.readings.run(caller, async (reading) => {
     const person = await people.find(request.who, reading);
     if (person === undefined)
       return { personId: '', customerIds: [], isPartial: false, ...pageOf(NO_ORDERS, request) };
     const list = await listOf(parts, person, request.pageToken, reading);
-    const customerIds = person.members.map(({ customerId }) => customerId);
+    const customerIds = person.customers.map(({ customerId }) => customerId);
     return { personId: person.personId, customerIds, isPartial: list.isPartial, ...pageOf(list, request) };
   });
 }
 
-async function listOf({ people }: SalesParts, person: PersonMembers, pageToken: string, reading: Reading) {
+async function listOf({ people }: SalesParts, person: LinkedCustomers, pageToken: string, reading: Reading) {
   const how = person.derivation<PersonList>(
     'orders',
     ({ orders, copies }) => orders.length * MEMORY_BYTES.order + copies.length * MEMORY_BYTES.copy,
   );
   const build = async (part: Reading): Promise<PersonList> => {
-    const heads = await part.heads(person.members, CUSTOMER);
+    const heads = await part.heads(person.customers, CUSTOMER);
     return await people.histories.inTurn(heads, async () => {
       const built = await part.cached(how);
       if (built !== undefined) return built;
       const builder = new OrderListBuilder();
-      await people.histories.visitSales(person.members, (view) => builder.add(view), part);
+      await people.histories.visitSales(person.customers, (view) => builder.add(view), part);
       const isPartial = [...heads.values()].some(({ isTruncated }) => isTruncated);
       const revisionCount = [...heads.values()].reduce((sum, { lastRevision }) => sum + lastRevision + 1, 0);
       const list = { ...builder.list(revisionCount), isPartial, basis: person.basis };

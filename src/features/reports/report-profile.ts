@@ -134,7 +134,7 @@ async function store(
     const isAccount =
       isNamed &&
       customerId === customer.customerId &&
-      (await people.parts.members.read(customerId, context)).kind === 'account';
+      (await people.services.identities.read(customerId, context)).kind === 'account';
     const consents = statement.consents.filter(
       ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
     );

@@ -112,8 +112,8 @@ export class Reporter {
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
       if (sale !== undefined)
         await recordNamedSale(
-          people.parts,
-          await people.parts.members.read(customerId, context),
+          people.services,
+          await people.services.identities.read(customerId, context),
           sale,
           context,
         );

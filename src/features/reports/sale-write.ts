@@ -250,11 +250,11 @@ class SaleWrite {
    */
   async #buyersAmong(unlinked: readonly StreamLedger[]): Promise<Map<string, Buyer>> {
     const { report, customerId } = this.#request;
-    const { members, ownAddresses } = this.#parts.people.parts;
+    const { identities, ownAddresses } = this.#parts.people.services;
     const holderIds = unlinked.filter((stream) => hasSaleOf(report, stream)).map((one) => one.customerId);
     const buyers = new Map<string, Buyer>();
     for (const id of holderIds.length === 0 ? [] : [customerId, ...holderIds]) {
-      const person = await members.walkKnown(await members.read(id, this.#context), this.#context);
+      const person = await identities.walkKnown(await identities.read(id, this.#context), this.#context);
       buyers.set(id, {
         addresses: await ownAddresses.everOf(person, this.#context),
         hasCallerId: person.some(({ kind }) => kind === 'account'),
@@ -379,7 +379,7 @@ class SaleWrite {
       fromRevision: firstRevision,
       toRevision: lastRevision,
     };
-    return await this.#parts.people.parts.readings.run(this.#context, async (reading) => {
+    return await this.#parts.people.services.readings.run(this.#context, async (reading) => {
       const kept: NewSaleEvent[] = [];
       for await (const { events } of reading.events(range))
         kept.push(...events.flatMap((event) => saleEventOf(event) ?? []));

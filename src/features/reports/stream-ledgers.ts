@@ -39,7 +39,7 @@ export class StreamLedgers {
 
   /** @throws REQUEST_TOO_LARGE if the ledger does not fit into memory */
   read(customerId: string, context: CallContext): Promise<StreamLedger> {
-    const { readings } = this.#parts.people.parts;
+    const { readings } = this.#parts.people.services;
     return this.#reads.run(customerId, () =>
       readings.run(context, (reading) => this.#read(customerId, reading.part())),
     );
@@ -54,13 +54,13 @@ export class StreamLedgers {
     otherIds: readonly string[],
     context: CallContext,
   ): Promise<{ streams: StreamLedger[]; linkedIds: Set<string> }> {
-    const { parts } = this.#parts.people;
-    const { walked, heads } = await parts.readings.run(context, async (reading) => {
+    const { services } = this.#parts.people;
+    const { walked, heads } = await services.readings.run(context, async (reading) => {
       reading.alwaysWantState(identity.type);
-      const person = await storedPerson(parts, customerId, reading);
+      const person = await storedPerson(services, customerId, reading);
       return { walked: person.walked, heads: await reading.glanceAt(person.walked, CUSTOMER) };
     });
-    const linkedIds = new Set(walked.map((member) => member.customerId));
+    const linkedIds = new Set(walked.map((customer) => customer.customerId));
     const ledgers = [...new Set([...linkedIds, ...otherIds])].map((id) =>
       linkedIds.has(id) && !heads.has(id) ? empty(id, undefined) : this.read(id, context),
     );

@@ -1,7 +1,7 @@
 /** Remembers the times and amounts of the events that match a condition, so that each event is read once. */
 import type { Derivation, Reading } from '../reading/reading.js';
 import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
-import type { EventRule } from './rule.js';
+import type { EventPredicate } from './rule.js';
 
 /** Roughly the memory of a term with a plain number. */
 const TERM_BYTES = 120;
@@ -22,7 +22,7 @@ export interface MatchedStream {
 
 /** Visits a stream's matches, newest first. Returns whether `onMatches` had enough. */
 export async function visitCachedMatches(
-  rule: EventRule,
+  predicate: EventPredicate,
   nowMs: number,
   stream: MatchedStream,
   reading: Reading,
@@ -30,15 +30,15 @@ export async function visitCachedMatches(
 ): Promise<boolean> {
   const { customerId, lastRevision } = stream;
   const how: Derivation<Entry> = {
-    key: keyOf(rule, customerId),
+    key: keyOf(predicate, customerId),
     fits: (entry) => fits(entry, nowMs, lastRevision),
     bytesOf: ({ terms }) =>
       terms.reduce((sum, { amount }) => sum + (typeof amount === 'number' ? 1 : 4) * TERM_BYTES, 0),
   };
   const part = reading.part();
-  await part.head(customerId, rule.aggregate.type);
+  await part.head(customerId, predicate.aggregate.type);
   const cached = await part.related(how);
-  const all = new EventMatches(rule, nowMs);
+  const all = new EventMatches(predicate, nowMs);
   let unreadRevision = lastRevision;
   let isEnough = false;
   const take = (matches: Matches) => {
@@ -48,7 +48,7 @@ export async function visitCachedMatches(
   const readAbove = async (revision: number) => {
     if (isEnough || unreadRevision <= revision) return;
     for await (const events of stream.readBackwards(unreadRevision, unreadRevision - revision)) {
-      take(new EventMatches(rule, nowMs).add(events));
+      take(new EventMatches(predicate, nowMs).add(events));
       const oldest = events.at(-1);
       unreadRevision = oldest === undefined || all.endWith(oldest) ? -1 : oldest.revision - 1;
       if (isEnough || unreadRevision === -1) return;
@@ -58,7 +58,7 @@ export async function visitCachedMatches(
   if (cached !== undefined) {
     await readAbove(cached.lastRevision);
     if (unreadRevision === Math.min(cached.lastRevision, lastRevision)) {
-      take(new EventMatches(rule, nowMs).include(cached, lastRevision));
+      take(new EventMatches(predicate, nowMs).include(cached, lastRevision));
       unreadRevision = cached.unreadRevision;
     }
   }
@@ -74,7 +74,10 @@ function fits({ sinceMs, horizonMs, unreadRevision }: Entry, nowMs: number, last
 }
 
 /** Conditions that differ only in how they compare the total have the same matches. */
-function keyOf({ aggregate, type, withinMs, where, sum, matcher }: EventRule, customerId: string): string {
+function keyOf(
+  { aggregate, type, withinMs, where, sum, matcher }: EventPredicate,
+  customerId: string,
+): string {
   const filters = where.map((filter) => [filter.path, filter.comparison, filter.matcher.kind]);
   return JSON.stringify(['matches', customerId, aggregate.type, type, withinMs, filters, sum, matcher.kind]);
 }

@@ -9,7 +9,7 @@ import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-marks.js';
 import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
 import type { Reading } from '../reading/reading.js';
-import { type LeafRule, leavesOf, type Rule } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
 
 export interface Contact {
   readonly name?: string;
@@ -39,25 +39,25 @@ export function isInForce(consent: unknown): boolean {
   return isJsonObject(consent) && consent.withdrawnAtMs === undefined;
 }
 
-export function namesConsent(rule: Rule): boolean {
-  return leavesOf(rule).some((leaf) => purposesOf(leaf).length > 0);
+export function namesConsent(predicate: Predicate): boolean {
+  return leavesOf(predicate).some((leaf) => purposesOf(leaf).length > 0);
 }
 
-/** Returns the purposes that the rule requires, or that it names and are in force in the person's state. */
-export function purposesBehind(rule: Rule, state: unknown): string[] {
-  const named = new Set(leavesOf(rule).flatMap(purposesOf));
+/** Returns the purposes that the predicate requires, or that it names and are in force in the person's state. */
+export function purposesBehind(predicate: Predicate, state: unknown): string[] {
+  const named = new Set(leavesOf(predicate).flatMap(purposesOf));
   return [...named].filter(
-    (purpose) => requires(rule, purpose) || isInForce(valueAt(state, ['consents', purpose])),
+    (purpose) => requires(predicate, purpose) || isInForce(valueAt(state, ['consents', purpose])),
   );
 }
 
 /** The state may have a withdrawal that the check of membership has not seen. */
-function requires(rule: Rule, purpose: string): boolean {
-  if (rule.kind === 'all') return rule.parts.some((part) => requires(part, purpose));
-  return rule.kind === 'consent' && rule.path[1] === purpose;
+function requires(predicate: Predicate, purpose: string): boolean {
+  if (predicate.kind === 'all') return predicate.parts.some((part) => requires(part, purpose));
+  return predicate.kind === 'consent' && predicate.path[1] === purpose;
 }
 
-function purposesOf(leaf: LeafRule): string[] {
+function purposesOf(leaf: LeafPredicate): string[] {
   if (leaf.aggregate.type !== CUSTOMER || !hasBuiltInFields(leaf.aggregate)) return [];
   if ('path' in leaf) return leaf.path[0] === 'consents' ? leaf.path.slice(1, 2) : [];
   if (leaf.kind !== 'did' || leaf.type !== 'consent-given') return [];

@@ -12,15 +12,15 @@ import { groupBy } from '../../lib/group-by.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
-import { MERGE_RULES_VERSION } from '../identity/merge-events.js';
-import { type OwnStreams, unchanged } from '../own-streams.js';
+import { MERGE_VERSION } from '../identity/merge-events.js';
+import { type ReservedStreams, unchanged } from '../own-streams.js';
 import type { Derivation, Reading } from '../reading/reading.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { evaluate, type Facts } from './evaluate.js';
 import { canMatch, isAdditive } from './known-verdicts.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { type Fit, fitOf, initialPathsOf } from './model-fit.js';
-import { type LeafRule, leavesOf, type Rule } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
 
 const NAME = /^[a-z0-9][a-z0-9-]*$/;
 const READ_MS_MAX = 5000;
@@ -38,7 +38,7 @@ export interface Definitions {
   /** Sorted by name. */
   readonly segments: readonly Definition[];
   /** The single conditions in all segments. */
-  readonly leaves: readonly LeafRule[];
+  readonly leaves: readonly LeafPredicate[];
   /** The aggregates whose new events can be applied to a cached verdict without a full evaluation. */
   readonly additiveTypes: ReadonlySet<string>;
   /** Changes when the same events and conditions may give other answers. */
@@ -60,7 +60,7 @@ const NO_DEFINITIONS: Definitions = {
 export class DefinitionStore {
   /** As of the last read. */
   latest = NO_DEFINITIONS;
-  private readonly streams: OwnStreams;
+  private readonly streams: ReservedStreams;
   private readonly model: Model;
   private readonly clock: Clock;
   private readonly catalog: Pick<Catalog, 'featureLevel'>;
@@ -73,7 +73,7 @@ export class DefinitionStore {
   private nextRead: Promise<Definitions> | undefined;
 
   constructor(
-    { streams, model, clock }: { streams: OwnStreams; model: Model; clock: Clock },
+    { streams, model, clock }: { streams: ReservedStreams; model: Model; clock: Clock },
     catalog: Pick<Catalog, 'featureLevel'>,
   ) {
     this.catalog = catalog;
@@ -149,7 +149,7 @@ export class DefinitionStore {
    */
   change(
     name: string,
-    wanted: { condition: string; rule: Rule } | undefined,
+    wanted: { condition: string; predicate: Predicate } | undefined,
     checkEarlier: (earlier: Definition) => void,
     context: CallContext,
   ) {
@@ -166,7 +166,7 @@ export class DefinitionStore {
       }
       if (wanted === undefined)
         return await this.append({ type: 'deleted', data: { name } }, current, context);
-      const initialPaths = this.recordsPaths ? initialPathsOf(wanted.rule, this.model) : undefined;
+      const initialPaths = this.recordsPaths ? initialPathsOf(wanted.predicate, this.model) : undefined;
       const data = { name, condition: wanted.condition, initialPaths };
       return await this.append({ type: 'defined', data }, current, context);
     });
@@ -216,10 +216,12 @@ export class DefinitionStore {
       .map((one) => ({ ...one, ...fitOf(one, model, model.previous, featureLevel) }))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
     const modelFingerprint = modelFingerprintOf(model, featureLevel);
-    const rules = segments.flatMap(({ rule }) => (rule instanceof RingfoldError ? [] : rule));
-    const leaves = rules.flatMap(leavesOf);
+    const predicates = segments.flatMap(({ predicate }) =>
+      predicate instanceof RingfoldError ? [] : predicate,
+    );
+    const leaves = predicates.flatMap(leavesOf);
     const additiveTypes = new Set(leaves.filter(isAdditive).map(({ aggregate }) => aggregate.type));
-    const isRelevant = await relevanceOf(rules, model);
+    const isRelevant = await relevanceOf(predicates, model);
     this.latest = { revision, segments, leaves, additiveTypes, modelFingerprint, isRelevant };
     this.version = { revision, stateVersion, sessionToken };
     this.featureLevel = featureLevel;
@@ -230,12 +232,12 @@ export class DefinitionStore {
 
 /** Whether the segment has this condition, and has not failed. */
 export function isInEffect(segment: Definition | undefined, condition: string): boolean {
-  return segment?.condition === condition && !(segment.rule instanceof RingfoldError);
+  return segment?.condition === condition && !(segment.predicate instanceof RingfoldError);
 }
 
 function modelFingerprintOf(model: Model, featureLevel: number): string {
   const comparesByMeaning = featureLevel >= FEATURE_LEVELS.meanings;
-  return fingerprintOf(MERGE_RULES_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning);
+  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning);
 }
 
 function checkName(name: string): void {
@@ -254,13 +256,16 @@ const NO_FACTS: Facts = {
   orders: async () => [],
 };
 
-async function relevanceOf(rules: readonly Rule[], model: Model): Promise<Definitions['isRelevant']> {
-  for (const rule of rules) {
-    const { holds, untilMs } = await evaluate(rule, NO_FACTS);
+async function relevanceOf(
+  predicates: readonly Predicate[],
+  model: Model,
+): Promise<Definitions['isRelevant']> {
+  for (const predicate of predicates) {
+    const { holds, untilMs } = await evaluate(predicate, NO_FACTS);
     // This segment can match a person without data, now or later. So any first event can create a member.
     if (holds || Number.isFinite(untilMs)) return () => true;
   }
-  const leaves = rules.flatMap(leavesOf);
+  const leaves = predicates.flatMap(leavesOf);
   const wholeTypes = new Set(leaves.flatMap((leaf) => (isAdditive(leaf) ? [] : leaf.aggregate.type)));
   const additive = groupBy(leaves.filter(isAdditive), ({ aggregate, type }) => `${aggregate.type} ${type}`);
   const newest = newestShape(model);
@@ -271,7 +276,7 @@ async function relevanceOf(rules: readonly Rule[], model: Model): Promise<Defini
     if (candidates.some(({ where }) => where.length === 0)) return true;
     try {
       const shaped = newest(event);
-      return candidates.some((rule) => canMatch(rule, shaped, nowMs));
+      return candidates.some((predicate) => canMatch(predicate, shaped, nowMs));
     } catch {
       // The evaluation records that the model cannot read the event.
       return true;

@@ -7,7 +7,7 @@ import { valuesAt } from './comparison.js';
 import { isInForce } from './consented-contact.js';
 import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import type { EventRule, GroupRule, Rule, SalesRule, StateRule } from './rule.js';
+import type { EventPredicate, GroupPredicate, Predicate, SalesPredicate, StatePredicate } from './rule.js';
 import { isZeroIfAbsent } from './shapes.js';
 import { compareTotal, upcoming } from './timeline.js';
 import { entryOf, uncountedTypeOf } from './uncounted-activity.js';
@@ -25,16 +25,16 @@ export interface Facts {
    * Visits the matching events, more cheaply than `events`. Returns false, without a visit, if it does not support the
    * condition.
    */
-  visitMatches?(rule: EventRule, onMatches: OnMatches): Promise<boolean>;
+  visitMatches?(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean>;
   /** Returns an earlier verdict that still stands, or else the result of `evaluate`. Only `holds` and `untilMs` count. */
-  remembered?(rule: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict>;
+  remembered?(predicate: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict>;
   /** The orders of the person's ledger. */
   orders(): Promise<readonly FactOrder[]>;
   /** Present if the verdict must be explained. No condition is then skipped. */
   eventsBehind?(aggregate: Aggregate, path: ValuePath): Promise<readonly EventReference[]>;
 }
 
-export type Leaf = Exclude<Rule, GroupRule>;
+export type Leaf = Exclude<Predicate, GroupPredicate>;
 
 export interface FactOrder {
   readonly currency: string | undefined;
@@ -52,23 +52,28 @@ export interface Verdict extends Reason {
 const NONE: readonly never[] = [];
 
 /** @throws what the facts throw */
-export function evaluate(rule: Rule, facts: Facts): Promise<Verdict> {
-  if ('parts' in rule) return evaluateGroup(rule, facts);
-  return facts.remembered?.(rule, () => evaluateLeaf(rule, facts)) ?? evaluateLeaf(rule, facts);
+export function evaluate(predicate: Predicate, facts: Facts): Promise<Verdict> {
+  if ('parts' in predicate) return evaluateGroup(predicate, facts);
+  return (
+    facts.remembered?.(predicate, () => evaluateLeaf(predicate, facts)) ?? evaluateLeaf(predicate, facts)
+  );
 }
 
-function evaluateLeaf(rule: Leaf, facts: Facts): Promise<Verdict> {
-  if (rule.kind === 'netSales') return evaluateSales(rule, facts);
-  return rule.kind === 'did' ? evaluateEvents(rule, facts) : evaluateState(rule, facts);
+function evaluateLeaf(predicate: Leaf, facts: Facts): Promise<Verdict> {
+  if (predicate.kind === 'netSales') return evaluateSales(predicate, facts);
+  return predicate.kind === 'did' ? evaluateEvents(predicate, facts) : evaluateState(predicate, facts);
 }
 
-async function evaluateGroup({ kind, text, parts: rules }: GroupRule, facts: Facts): Promise<Verdict> {
+async function evaluateGroup(
+  { kind, text, parts: predicates }: GroupPredicate,
+  facts: Facts,
+): Promise<Verdict> {
   const isExplained = facts.eventsBehind !== undefined;
   // One part with this result settles the group.
   const decisive = kind === 'any';
   const parts: Verdict[] = [];
-  for (const rule of isExplained ? rules : statesFirst(rules)) {
-    parts.push(await evaluate(rule, facts));
+  for (const predicate of isExplained ? predicates : statesFirst(predicates)) {
+    parts.push(await evaluate(predicate, facts));
     if (parts.at(-1)!.holds === decisive && !isExplained) break;
   }
   const settling = parts.find(({ holds }) => holds === decisive);
@@ -86,18 +91,20 @@ async function evaluateGroup({ kind, text, parts: rules }: GroupRule, facts: Fac
 }
 
 /** A state is mostly cached, and events must be read. */
-function statesFirst(rules: readonly Rule[]): Rule[] {
-  return rules.toSorted((one, other) => Number(readsEvents(one)) - Number(readsEvents(other)));
+function statesFirst(predicates: readonly Predicate[]): Predicate[] {
+  return predicates.toSorted((one, other) => Number(readsEvents(one)) - Number(readsEvents(other)));
 }
 
-function readsEvents(rule: Rule): boolean {
-  return 'parts' in rule ? rule.parts.some(readsEvents) : rule.kind === 'did' || rule.kind === 'netSales';
+function readsEvents(predicate: Predicate): boolean {
+  return 'parts' in predicate
+    ? predicate.parts.some(readsEvents)
+    : predicate.kind === 'did' || predicate.kind === 'netSales';
 }
 
-async function evaluateState(rule: StateRule, facts: Facts): Promise<Verdict> {
-  const { kind, text, aggregate, path, comparison, matcher } = rule;
-  let values = (await statesFor(rule, facts)).flatMap((state) => valuesAt(state, path));
-  if (values.length === 0 && comparison.exists === undefined && isZeroIfAbsent(rule)) values = [0];
+async function evaluateState(predicate: StatePredicate, facts: Facts): Promise<Verdict> {
+  const { kind, text, aggregate, path, comparison, matcher } = predicate;
+  let values = (await statesFor(predicate, facts)).flatMap((state) => valuesAt(state, path));
+  if (values.length === 0 && comparison.exists === undefined && isZeroIfAbsent(predicate)) values = [0];
   const holds = kind === 'consent' ? values.some(isInForce) : matcher.holds(values, facts.nowMs);
   const { timesMs, horizonMs } = upcoming(matcher.crossings(values), facts.nowMs);
   const untilMs = timesMs.find((timeMs) => matcher.holds(values, timeMs) !== holds) ?? horizonMs;
@@ -110,18 +117,18 @@ async function evaluateState(rule: StateRule, facts: Facts): Promise<Verdict> {
  * Returns the person's states. If they had no room for the event type that is compared, it computes that entry from the
  * events.
  */
-async function statesFor(rule: StateRule, facts: Facts): Promise<readonly unknown[]> {
-  const states = await facts.states(rule.aggregate);
-  const type = uncountedTypeOf(rule, states);
+async function statesFor(predicate: StatePredicate, facts: Facts): Promise<readonly unknown[]> {
+  const states = await facts.states(predicate.aggregate);
+  const type = uncountedTypeOf(predicate, states);
   if (type === undefined) return states;
-  const entry = await entryOf(type, facts.events(rule.aggregate, Number.NEGATIVE_INFINITY));
+  const entry = await entryOf(type, facts.events(predicate.aggregate, Number.NEGATIVE_INFINITY));
   return [{ types: { [type]: entry } }];
 }
 
-async function evaluateSales(rule: SalesRule, facts: Facts): Promise<Verdict> {
-  const { kind, text, withinMs, matcher } = rule;
+async function evaluateSales(predicate: SalesPredicate, facts: Facts): Promise<Verdict> {
+  const { kind, text, withinMs, matcher } = predicate;
   const terms = (await facts.orders())
-    .filter(({ currency }) => currency === rule.currency)
+    .filter(({ currency }) => currency === predicate.currency)
     .map(({ atMs = UNDATED_AT_MS, netSalesMinor, placement }) => ({
       atMs,
       untilMs: atMs + withinMs,
@@ -133,13 +140,13 @@ async function evaluateSales(rule: SalesRule, facts: Facts): Promise<Verdict> {
   return { kind, text, ...compareTotal(terms, matcher, facts.nowMs), events, parts: NONE };
 }
 
-async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
-  const { kind, text, aggregate, withinMs, sum, comparison, matcher } = rule;
+async function evaluateEvents(predicate: EventPredicate, facts: Facts): Promise<Verdict> {
+  const { kind, text, aggregate, withinMs, sum, comparison, matcher } = predicate;
   const { nowMs } = facts;
   const isExplained = facts.eventsBehind !== undefined;
   const isLowerBound =
     sum === undefined && Object.keys(comparison).every((operator) => operator.startsWith('gt'));
-  const all = new EventMatches(rule, nowMs);
+  const all = new EventMatches(predicate, nowMs);
   let count = 0;
   const isEnoughWith = (matches: Matches) => {
     all.include(matches);
@@ -148,10 +155,10 @@ async function evaluateEvents(rule: EventRule, facts: Facts): Promise<Verdict> {
     return matcher.holds([count], nowMs);
   };
   let events: readonly EventReference[] = NONE;
-  if (isExplained || !(await facts.visitMatches?.(rule, isEnoughWith)))
+  if (isExplained || !(await facts.visitMatches?.(predicate, isEnoughWith)))
     for await (const batch of facts.events(aggregate, nowMs - withinMs)) {
       const found: FactEvent[] = [];
-      if (isEnoughWith(new EventMatches(rule, nowMs).add(batch, found))) break;
+      if (isEnoughWith(new EventMatches(predicate, nowMs).add(batch, found))) break;
       if (isExplained && found.length > 0) events = latest([...events, ...found]);
     }
   const { holds, value, untilMs } = compareTotal(all.terms, matcher, nowMs);

@@ -4,7 +4,7 @@ import type { Reading } from '../reading/reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
-import type { Rule } from './rule.js';
+import type { Predicate } from './rule.js';
 
 /** A person whose segments a caller asks for. */
 export class EvaluatedPerson {
@@ -26,9 +26,9 @@ export class EvaluatedPerson {
   }
 
   static async read(sources: FactSources, customerId: string, reading: Reading): Promise<EvaluatedPerson> {
-    const { person, firstStream } = await storedPerson(sources.parts, customerId, reading);
+    const { person, firstStream } = await storedPerson(sources.services, customerId, reading);
     const readPresumed = async () => {
-      const whole = await readPerson(sources.parts, person.personId, reading);
+      const whole = await readPerson(sources.services, person.personId, reading);
       return isAsStored(whole) ? undefined : new PersonFacts(sources, whole.person, reading);
     };
     return new EvaluatedPerson(
@@ -43,14 +43,14 @@ export class EvaluatedPerson {
    * Undefined for a person without events.
    */
   async verdict(
-    rule: Rule,
+    predicate: Predicate,
     view: (facts: PersonFacts) => Facts = (facts) => facts,
   ): Promise<Verdict | undefined> {
     if (!this.hasEvents) return undefined;
-    const verdict = await evaluate(rule, view(this.facts));
-    if (!verdict.holds || !namesConsent(rule)) return verdict;
+    const verdict = await evaluate(predicate, view(this.facts));
+    if (!verdict.holds || !namesConsent(predicate)) return verdict;
     this.#presumed ??= this.#readPresumed();
     const presumed = await this.#presumed;
-    return presumed === undefined ? verdict : await evaluate(rule, view(presumed));
+    return presumed === undefined ? verdict : await evaluate(predicate, view(presumed));
   }
 }

@@ -4,7 +4,7 @@ import { parseJsonBytes } from '../../lib/bytes.js';
 import { type Decimal, negated } from '../../lib/decimal.js';
 import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
 import { numberIn } from './meanings.js';
-import type { EventRule } from './rule.js';
+import type { EventPredicate } from './rule.js';
 import { adderOf, NEVER, type Term, upcoming } from './timeline.js';
 
 export interface FactEvent extends EventReference {
@@ -38,18 +38,18 @@ export class EventMatches implements Matches {
   readonly terms: EventTerm[] = [];
   sinceMs = Number.NEGATIVE_INFINITY;
   horizonMs = NEVER;
-  readonly #rule: EventRule;
+  readonly #predicate: EventPredicate;
   readonly #nowMs: number;
 
-  constructor(rule: EventRule, nowMs: number) {
-    this.#rule = rule;
+  constructor(predicate: EventPredicate, nowMs: number) {
+    this.#predicate = predicate;
     this.#nowMs = nowMs;
   }
 
   /** @param matching receives the events that match now */
   add(events: readonly FactEvent[], matching?: FactEvent[]): this {
     for (const event of events)
-      if (event.type === this.#rule.type && this.#addOne(event)) matching?.push(event);
+      if (event.type === this.#predicate.type && this.#addOne(event)) matching?.push(event);
     return this;
   }
 
@@ -63,7 +63,7 @@ export class EventMatches implements Matches {
 
   /** Returns true if this event has left the window, so that the stream's earlier events need not be read. */
   endWith({ recordedAtMs }: FactEvent): boolean {
-    return this.#pass(recordedAtMs + this.#rule.withinMs);
+    return this.#pass(recordedAtMs + this.#predicate.withinMs);
   }
 
   /** Returns whether `timeMs` has passed. If so, the terms are valid only from then on. */
@@ -74,7 +74,7 @@ export class EventMatches implements Matches {
   }
 
   #addOne(event: FactEvent): boolean {
-    const { where, sum, withinMs } = this.#rule;
+    const { where, sum, withinMs } = this.#predicate;
     const { revision } = event;
     // An event that claims a future time counts from its recording. So a read can stop at the window's start.
     const atMs = Math.min(event.occurredAtMs, event.recordedAtMs);
@@ -97,7 +97,7 @@ export class EventMatches implements Matches {
   }
 
   #crossingsOf(data: unknown, endMs: number): readonly number[] {
-    const { where } = this.#rule;
+    const { where } = this.#predicate;
     if (!where.some(({ matcher }) => matcher.dependsOnNow)) return [];
     const all = where.flatMap(({ path, matcher }) => matcher.crossings(valuesAt(data, path)));
     for (const timeMs of all) this.#pass(timeMs);
@@ -108,7 +108,7 @@ export class EventMatches implements Matches {
 
   /** Undefined if the data does not match at that time. */
   #amountAt(data: unknown, timeMs: number): Decimal | undefined {
-    const { where, sum, matcher } = this.#rule;
+    const { where, sum, matcher } = this.#predicate;
     const part = matchingPart(data, where, timeMs);
     if (part === NO_MATCH) return undefined;
     if (sum === undefined) return 1;

@@ -3,7 +3,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Verdict } from './evaluate.js';
 import { EventMatches, factEvent } from './event-matches.js';
-import type { EventRule, LeafRule } from './rule.js';
+import type { EventPredicate, LeafPredicate } from './rule.js';
 
 /** Roughly the memory of a known verdict. */
 export const VERDICT_BYTES = 150;
@@ -18,7 +18,7 @@ export interface KnownVerdict {
 }
 
 export function knownVerdict(
-  leaf: LeafRule,
+  leaf: LeafPredicate,
   { holds, untilMs, value }: Verdict,
   nowMs: number,
 ): KnownVerdict {
@@ -31,13 +31,13 @@ export function standsAt({ sinceMs, untilMs }: KnownVerdict, nowMs: number): boo
 }
 
 /** Whether each event counts by itself. An event of `customer` can void another one, or make it a copy. */
-export function isAdditive(leaf: LeafRule): leaf is EventRule {
+export function isAdditive(leaf: LeafPredicate): leaf is EventPredicate {
   return leaf.kind === 'did' && leaf.aggregate.type !== CUSTOMER;
 }
 
 /** Whether the event adds to the condition's total, now or later. */
-export function canMatch(rule: EventRule, event: RecordedEvent, nowMs: number): boolean {
-  const { terms, horizonMs } = new EventMatches(rule, nowMs).add([factEvent(event)]);
+export function canMatch(predicate: EventPredicate, event: RecordedEvent, nowMs: number): boolean {
+  const { terms, horizonMs } = new EventMatches(predicate, nowMs).add([factEvent(event)]);
   return terms.length > 0 || Number.isFinite(horizonMs);
 }
 
@@ -46,7 +46,7 @@ export function canMatch(rule: EventRule, event: RecordedEvent, nowMs: number): 
  * @param events in their newest shape, of any aggregates
  */
 export function withEvents(
-  leaf: LeafRule,
+  leaf: LeafPredicate,
   known: KnownVerdict,
   events: readonly RecordedEvent[],
   nowMs: number,
@@ -66,7 +66,7 @@ export function withEvents(
  * Time only lowers such a count, and an event raises it by one. So an event either moves the count away from its bound,
  * which postpones a change, or towards it, which changes nothing until the bound is reached.
  */
-function isOneSidedCount({ sum, where, comparison }: EventRule): boolean {
+function isOneSidedCount({ sum, where, comparison }: EventPredicate): boolean {
   const operators = Object.keys(comparison);
   const isOneSided = ['gt', 'lt'].some((side) => operators.every((operator) => operator.startsWith(side)));
   return isOneSided && sum === undefined && !where.some(({ matcher }) => matcher.dependsOnNow);

@@ -7,7 +7,7 @@ import { pathText } from '../../core/model/path-text.js';
 import { shorten } from '../../lib/shorten.js';
 import type { InitialPath, StoredDefinition } from './aggregates.js';
 import { valuesAt } from './comparison.js';
-import { invalid, type LeafRule, leavesOf, parseRule, type Rule } from './rule.js';
+import { invalidCondition, type LeafPredicate, leavesOf, type Predicate, parsePredicate } from './rule.js';
 import { checkEventPaths } from './shapes.js';
 
 type Defined = Pick<StoredDefinition, 'name' | 'condition' | 'initialPaths'>;
@@ -18,9 +18,9 @@ interface InitialStates {
 
 export interface Fit {
   /** An error if the condition no longer fits the model. */
-  readonly rule: Rule | RingfoldError;
-  /** The rule even if it has lost a path. It still shows which rights the segment needs. */
-  readonly parsed: Rule | RingfoldError;
+  readonly predicate: Predicate | RingfoldError;
+  /** The predicate even if it has lost a path. It still shows which rights the segment needs. */
+  readonly parsed: Predicate | RingfoldError;
 }
 
 /** @param earlier shows which paths existed, if the definition has not recorded them */
@@ -31,21 +31,21 @@ export function fitOf(
   featureLevel?: number,
 ): Fit {
   const { name, condition, initialPaths } = definition;
-  let parsed: Rule;
+  let parsed: Predicate;
   try {
-    parsed = parseRule(condition, model, featureLevel);
+    parsed = parsePredicate(condition, model, featureLevel);
   } catch (thrown) {
     const error = unfit(name, RingfoldError.from(thrown).message);
-    return { rule: error, parsed: error };
+    return { predicate: error, parsed: error };
   }
   const reason = lostPathOf(initialPaths ?? initialPathsOf(parsed, earlier), model) ?? lostValueOf(parsed);
-  return { rule: reason === undefined ? parsed : unfit(name, reason), parsed };
+  return { predicate: reason === undefined ? parsed : unfit(name, reason), parsed };
 }
 
 /** Why the segment would fail under the model. Undefined if it would not. */
 export function failureUnder(definition: Defined, model: Model, earlier?: InitialStates): string | undefined {
-  const { rule } = fitOf(definition, model, earlier);
-  return rule instanceof RingfoldError ? String(rule.details.reason) : undefined;
+  const { predicate } = fitOf(definition, model, earlier);
+  return predicate instanceof RingfoldError ? String(predicate.details.reason) : undefined;
 }
 
 function lostPathOf(paths: readonly InitialPath[], model: Model): string | undefined {
@@ -55,9 +55,9 @@ function lostPathOf(paths: readonly InitialPath[], model: Model): string | undef
   return lost && `the state of '${lost.aggregate}' no longer has '${shorten(pathText(lost.path), 200)}'`;
 }
 
-function lostValueOf(rule: Rule): string | undefined {
+function lostValueOf(predicate: Predicate): string | undefined {
   try {
-    for (const leaf of leavesOf(rule)) checkComparedValues(leaf);
+    for (const leaf of leavesOf(predicate)) checkComparedValues(leaf);
     return undefined;
   } catch (thrown) {
     return RingfoldError.from(thrown).message;
@@ -65,16 +65,19 @@ function lostValueOf(rule: Rule): string | undefined {
 }
 
 /** @throws INVALID_ARGUMENT if the leaf compares a value that no event or state of its model can have */
-export function checkComparedValues(leaf: LeafRule): void {
+export function checkComparedValues(leaf: LeafPredicate): void {
   if (leaf.kind === 'did') checkEventPaths(leaf);
   if (leaf.kind !== 'state' || leaf.comparison.exists !== undefined) return;
   if (valuesAt(leaf.aggregate.initial, leaf.path).some(isJsonObject))
-    throw invalid(leaf.place, `'${shorten(pathText(leaf.path), 200)}' is an object. Name one of its fields`);
+    throw invalidCondition(
+      leaf.place,
+      `'${shorten(pathText(leaf.path), 200)}' is an object. Name one of its fields`,
+    );
 }
 
-/** The rule's paths in states, each as far as `initial` has it. The rest of a path is optional. */
-export function initialPathsOf(rule: Rule, model: InitialStates): InitialPath[] {
-  return leavesOf(rule).flatMap((leaf) => {
+/** The predicate's paths in states, each as far as `initial` has it. The rest of a path is optional. */
+export function initialPathsOf(predicate: Predicate, model: InitialStates): InitialPath[] {
+  return leavesOf(predicate).flatMap((leaf) => {
     const aggregate = leaf.aggregate.type;
     const path = leaf.kind === 'state' ? partInInitial(model, aggregate, leaf.path) : [];
     return path.length === 0 ? [] : { aggregate, path };

@@ -27,7 +27,7 @@ import { linksOf } from '../identity/person-graph.js';
 import { InnerContext } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';
-import { checkRule } from './check-rule.js';
+import { checkPredicate } from './check-rule.js';
 import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
 import { EvaluatedPerson } from './evaluated-person.js';
@@ -35,8 +35,8 @@ import { SEGMENT_LIMITS } from './limits.js';
 import { isDataFailure, type PersonFacts } from './person-facts.js';
 import type { ReconcileParts } from './reconcile.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
-import { nearest, parseRule, type Rule } from './rule.js';
-import { inTurns, preview, sampledStatePages, sampledStates } from './sample.js';
+import { nearest, type Predicate, parsePredicate } from './rule.js';
+import { inTimeSlices, preview, sampledStatePages, sampledStates } from './sample.js';
 import { unseenEventWarnings } from './unseen-events.js';
 
 export interface SegmentsParts extends ReconcileParts {
@@ -60,23 +60,23 @@ export class NodeSegments {
   async defineSegment(request: RequestOf<'defineSegment'>, caller: CallContext): Promise<Segment> {
     const { name, viewer } = request;
     const context = new InnerContext(caller);
-    const rule = parseRule(request.condition, this.parts.parts.model);
+    const predicate = parsePredicate(request.condition, this.parts.services.model);
     const condition = JSON.stringify(JSON.parse(request.condition));
     const earlier = (await this.all()).find((segment) => segment.name === name);
     // Programs repeat their definitions when they start, and the checks may have become stricter.
     if (!isInEffect(earlier, condition)) {
-      await this.checkedRule(request, context);
-      const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
-      await this.parts.definitions.change(name, { condition, rule }, check, context);
+      await this.checkedPredicate(request, context);
+      const check = (segment: Definition) => allow(request, predicateForRights(request, segment));
+      await this.parts.definitions.change(name, { condition, predicate }, check, context);
     }
     // The list checks the caller's rights, so it comes before the sample.
     const [segment] = await this.listSegments({ name, viewer }, caller);
-    return { ...segment!, ...(await this.#warningsOf(rule, context)) };
+    return { ...segment!, ...(await this.#warningsOf(predicate, context)) };
   }
 
   async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
     const context = new InnerContext(caller);
-    const check = (segment: Definition) => allow(request, ruleForRights(request, segment));
+    const check = (segment: Definition) => allow(request, predicateForRights(request, segment));
     return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
   }
 
@@ -90,9 +90,9 @@ export class NodeSegments {
       context,
     );
     const asOfMs = Math.min(...parts.map((part) => part.asOfMs));
-    const lag = lagText(this.parts.parts.clock.nowMs() - asOfMs);
+    const lag = lagText(this.parts.services.clock.nowMs() - asOfMs);
     const listed = segments.map(
-      async ({ name, version, condition, definedAtMs, revision, rule }, at): Promise<Segment> => {
+      async ({ name, version, condition, definedAtMs, revision, predicate }, at): Promise<Segment> => {
         const { members, failed, failure } = counts[at]!;
         const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
         const hashesLeft = unbuilt.reduce(
@@ -100,7 +100,7 @@ export class NodeSegments {
             sum + end - Math.max(nextHash, revision <= earlierRevision ? earlierNextHash : 0),
           0,
         );
-        const problem = rule instanceof RingfoldError ? rule.message : failure;
+        const problem = predicate instanceof RingfoldError ? predicate.message : failure;
         const doubts = async () =>
           [lag, await this.failureText(name, failed, context)].filter(Boolean).join('. ');
         return {
@@ -127,10 +127,10 @@ export class NodeSegments {
   ): Promise<ResponseOf<'listSegmentMembers'>> {
     const { name, limit, pageToken } = request;
     const segment = await this.named(request);
-    const rule = ruleOf(segment);
+    const predicate = predicateOf(segment);
     const context = new InnerContext(caller);
     if (request.customerId !== undefined) {
-      const member = await this.#personAsMember(request.customerId, request, rule, context);
+      const member = await this.#personAsMember(request.customerId, request, predicate, context);
       return { members: member === undefined ? [] : [member], nextPageToken: '' };
     }
     const tokenPrefix = `${segment.revision}.`;
@@ -155,8 +155,9 @@ export class NodeSegments {
       { limit, pageToken: pageToken.slice(tokenPrefix.length) },
       context,
     );
-    const check = ({ customerId }: { customerId: string }) => this.member(customerId, request, rule, context);
-    const members = await inTurns(this.parts, customers, check, context);
+    const check = ({ customerId }: { customerId: string }) =>
+      this.member(customerId, request, predicate, context);
+    const members = await inTimeSlices(this.parts, customers, check, context);
     const traitsBytes = Buffer.byteLength(JSON.stringify(members.map((member) => member?.traits)));
     // The index gives a token only for the end of a page, so a shorter page must be read again.
     if (traitsBytes > SEGMENT_LIMITS.pageTraitsBytesMax && customers.length > 1)
@@ -171,7 +172,7 @@ export class NodeSegments {
     request: RequestOf<'getPersonSegments'>,
     caller: CallContext,
   ): Promise<readonly string[]> {
-    return this.parts.parts.readings.run(caller, async (reading) => {
+    return this.parts.services.readings.run(caller, async (reading) => {
       const { segments: all, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
       // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
       const segments = all.filter(({ parsed, condition }) =>
@@ -182,10 +183,10 @@ export class NodeSegments {
       if (segments.length === 0) return [];
       const person = await readPerson();
       if (!person.hasEvents) return [];
-      const rules = segments.map(ruleOf);
+      const predicates = segments.map(predicateOf);
       const names: string[] = [];
-      for (const [at, rule] of rules.entries())
-        if ((await withoutDetails(request, () => person.verdict(rule)))?.holds)
+      for (const [at, predicate] of predicates.entries())
+        if ((await withoutDetails(request, () => person.verdict(predicate)))?.holds)
           names.push(segments[at]!.name);
       return names;
     });
@@ -195,12 +196,14 @@ export class NodeSegments {
     request: RequestOf<'explainSegment'>,
     caller: CallContext,
   ): Promise<ResponseOf<'explainSegment'>> {
-    return this.parts.parts.readings.run(caller, async (reading) => {
+    return this.parts.services.readings.run(caller, async (reading) => {
       const { segments, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
-      const rule = ruleOf(await this.named(request, segments));
+      const predicate = predicateOf(await this.named(request, segments));
       const person = await readPerson();
-      const reason = await withoutDetails(request, () => person.verdict(rule, (facts) => facts.explained()));
-      return { personId: person.facts.members[0]!.customerId, reason };
+      const reason = await withoutDetails(request, () =>
+        person.verdict(predicate, (facts) => facts.explained()),
+      );
+      return { personId: person.facts.customers[0]!.customerId, reason };
     });
   }
 
@@ -217,31 +220,34 @@ export class NodeSegments {
     caller: CallContext,
   ): Promise<ResponseOf<'previewSegment'>> {
     const context = new InnerContext(caller);
-    const rule = await this.checkedRule(request, context);
+    const predicate = await this.checkedPredicate(request, context);
     const [counts, warnings] = await Promise.all([
-      preview(this.parts, rule, context),
-      this.#warningsOf(rule, context),
+      preview(this.parts, predicate, context),
+      this.#warningsOf(predicate, context),
     ]);
     return { ...counts, ...warnings };
   }
 
-  async #warningsOf(rule: Rule, context: CallContext): Promise<{ warnings?: string[] }> {
-    const warnings = await unseenEventWarnings(rule, (aggregate) =>
+  async #warningsOf(predicate: Predicate, context: CallContext): Promise<{ warnings?: string[] }> {
+    const warnings = await unseenEventWarnings(predicate, (aggregate) =>
       sampledStatePages(this.parts, aggregate, context),
     );
     return warnings.length === 0 ? {} : { warnings };
   }
 
-  private async checkedRule(request: RequestOf<'previewSegment'>, context: CallContext): Promise<Rule> {
-    const rule = parseRule(request.condition, this.parts.parts.model);
-    allow(request, rule);
-    const [newForm] = await checkRule(rule, this.parts.parts.model, (aggregate) =>
+  private async checkedPredicate(
+    request: RequestOf<'previewSegment'>,
+    context: CallContext,
+  ): Promise<Predicate> {
+    const predicate = parsePredicate(request.condition, this.parts.services.model);
+    allow(request, predicate);
+    const [newForm] = await checkPredicate(predicate, this.parts.services.model, (aggregate) =>
       sampledStates(this.parts, aggregate, context),
     );
     if (newForm !== undefined && this.parts.catalog.featureLevel < FEATURE_LEVELS.meanings)
       await this.parts.catalog.requireLevel(FEATURE_LEVELS.meanings, newForm);
     // The node may have learnt of an upgrade only now.
-    return parseRule(request.condition, this.parts.parts.model, this.parts.catalog.featureLevel);
+    return parsePredicate(request.condition, this.parts.services.model, this.parts.catalog.featureLevel);
   }
 
   private async all(reading?: Reading): Promise<readonly Definition[]> {
@@ -258,14 +264,14 @@ export class NodeSegments {
 
   private async usable(request: Viewed): Promise<Definition[]> {
     return (await this.all()).filter(
-      (segment) => !refusalOf(request.viewer, ruleForRights(request, segment)),
+      (segment) => !refusalOf(request.viewer, predicateForRights(request, segment)),
     );
   }
 
   private async named(request: SegmentName, all?: readonly Definition[]): Promise<Definition> {
     const segment = (all ?? (await this.all())).find(({ name }) => name === request.name);
     if (segment !== undefined) {
-      allow(request, ruleForRights(request, segment));
+      allow(request, predicateForRights(request, segment));
       return segment;
     }
     const name = shorten(request.name, 100);
@@ -277,45 +283,50 @@ export class NodeSegments {
 
   private find(key: string, page: { limit: number; pageToken: string }, context: CallContext) {
     const request = { index: membersIndex.name, keys: { equals: key }, isDescending: false, ...page };
-    return this.parts.parts.streams.calls.find(request, context);
+    return this.parts.services.streams.calls.find(request, context);
   }
 
   /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
-  private member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
-    const { readings, streams } = this.parts.parts;
+  private member(
+    customerId: string,
+    { name, viewer }: SegmentName,
+    predicate: Predicate,
+    context: CallContext,
+  ) {
+    const { readings, streams } = this.parts.services;
     return readings.run(context, async (reading) => {
       const person = await EvaluatedPerson.read(this.parts, customerId, reading);
       // The segment's `problem` reports persons who cannot be evaluated.
       const verdict = await person
-        .verdict(rule)
+        .verdict(predicate)
         .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
       if (!verdict?.holds) return undefined;
-      const customerIds = person.facts.members.map((customer) => customer.customerId);
+      const customerIds = person.facts.customers.map((customer) => customer.customerId);
       for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
         if ((await streams.get(earlierId, segmentEvents, reading))?.state.own.includes(name))
           return undefined;
-      const { phone: _, ...member } = await this.#describe(person.facts, { viewer }, rule);
+      const { phone: _, ...member } = await this.#describe(person.facts, { viewer }, predicate);
       return member;
     });
   }
 
   /** Unlike a list, this fails if the person cannot be evaluated. */
-  #personAsMember(customerId: string, request: Viewed, rule: Rule, context: CallContext) {
-    return this.parts.parts.readings.run(context, async (reading) => {
+  #personAsMember(customerId: string, request: Viewed, predicate: Predicate, context: CallContext) {
+    return this.parts.services.readings.run(context, async (reading) => {
       const person = await EvaluatedPerson.read(this.parts, customerId, reading);
-      const verdict = await withoutDetails(request, () => person.verdict(rule));
-      return verdict?.holds ? await this.#describe(person.facts, request, rule) : undefined;
+      const verdict = await withoutDetails(request, () => person.verdict(predicate));
+      return verdict?.holds ? await this.#describe(person.facts, request, predicate) : undefined;
     });
   }
 
-  async #describe(facts: PersonFacts, { viewer }: Viewed, rule: Rule) {
-    const customerIds = facts.members.map((customer) => customer.customerId);
-    const aggregate = this.parts.parts.model.aggregates.find(({ type }) => type === CUSTOMER);
+  async #describe(facts: PersonFacts, { viewer }: Viewed, predicate: Predicate) {
+    const customerIds = facts.customers.map((customer) => customer.customerId);
+    const aggregate = this.parts.services.model.aggregates.find(({ type }) => type === CUSTOMER);
     const [state] =
       aggregate && viewer?.seesAllOf(CUSTOMER) !== false ? await facts.states(aggregate).catch(noState) : [];
     const builtIn =
       aggregate && hasBuiltInFields(aggregate) ? (state as CustomerState | undefined) : undefined;
-    const contact = builtIn ? await contactOf(rule, builtIn, facts) : contactIn(state);
+    const contact = builtIn ? await contactOf(predicate, builtIn, facts) : contactIn(state);
     return {
       personId: customerIds[0]!,
       customerIds,
@@ -348,22 +359,22 @@ function lagText(behindMs: number): string {
   );
 }
 
-async function contactOf(rule: Rule, state: CustomerState, facts: PersonFacts): Promise<Contact> {
+async function contactOf(predicate: Predicate, state: CustomerState, facts: PersonFacts): Promise<Contact> {
   // An imported payer may have its address only as its id.
-  const ids = facts.members.map(({ customerId }) => customerId);
+  const ids = facts.customers.map(({ customerId }) => customerId);
   const contact = {
     ...contactIn(state),
     ...(state.profile.email === undefined && { email: ids.find(isAddressId) }),
   };
-  const purposes = facts.members.length > 1 ? purposesBehind(rule, state) : [];
+  const purposes = facts.customers.length > 1 ? purposesBehind(predicate, state) : [];
   if (purposes.length === 0) return contact;
-  const customers = facts.members.map(async ({ customerId, kind, identifiers }) => ({
+  const customers = facts.customers.map(async ({ customerId, kind, identifiers }) => ({
     customerId,
     kind,
     identifiers,
     state: await facts.ownState(customerId, CUSTOMER),
   }));
-  const linked = { customers: await Promise.all(customers).catch(noState), links: linksOf(facts.members) };
+  const linked = { customers: await Promise.all(customers).catch(noState), links: linksOf(facts.customers) };
   return await consentedContact(contact, linked, purposes, facts.reading);
 }
 
@@ -372,19 +383,19 @@ function noState(thrown: unknown): never[] {
   throw thrown;
 }
 
-function allow({ viewer }: Viewed, rule: Definition['rule']): void {
-  const refusal = refusalOf(viewer, rule);
+function allow({ viewer }: Viewed, predicate: Definition['predicate']): void {
+  const refusal = refusalOf(viewer, predicate);
   if (refusal !== undefined) throw refusal;
 }
 
 /** A lost path may have been masked, and the model no longer shows that. */
-function ruleForRights({ viewer }: Viewed, { rule, parsed }: Definition): Definition['rule'] {
-  return viewer?.rights.masked ? rule : parsed;
+function predicateForRights({ viewer }: Viewed, { predicate, parsed }: Definition): Definition['predicate'] {
+  return viewer?.rights.masked ? predicate : parsed;
 }
 
-function ruleOf({ rule }: Definition): Rule {
-  if (rule instanceof RingfoldError) throw rule;
-  return rule;
+function predicateOf({ predicate }: Definition): Predicate {
+  if (predicate instanceof RingfoldError) throw predicate;
+  return predicate;
 }
 
 /** An error from a function of the model may quote masked data. */

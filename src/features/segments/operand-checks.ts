@@ -5,7 +5,7 @@ import { pathText } from '../../core/model/path-text.js';
 import { shorten } from '../../lib/shorten.js';
 import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
 import type { Operand } from './meanings.js';
-import { invalid, nearest } from './rule.js';
+import { invalidCondition, nearest } from './rule.js';
 import { matchesPattern, type Shape } from './schema-shapes.js';
 import { isRelative } from './times.js';
 
@@ -36,7 +36,10 @@ export function checkOperands(field: ComparedField): string[] {
     comparison.contains !== undefined &&
     !shapes.some(({ type, isListItem }) => isListItem || type === 'string')
   )
-    throw invalid(place, `'${pathText(path)}' is ${types[0]}, but 'contains' needs a text or a list`);
+    throw invalidCondition(
+      place,
+      `'${pathText(path)}' is ${types[0]}, but 'contains' needs a text or a list`,
+    );
   const { kind, clauses } = matcherByMeaning(field);
   const newForms: string[] = [];
   for (const { operator, operands } of clauses.filter((clause) => clause.operator !== 'exists'))
@@ -67,8 +70,9 @@ function mismatch({ path, place, shapes }: ComparedField, operand: Operand, kind
   const type = TYPE_NAMES[String(shapes[0]!.type)];
   const problem = `'${pathText(path)}' is ${type}, and cannot be compared with ${quoted(operand)}`;
   const fields = shapes.flatMap(({ properties = {} }) => Object.keys(properties));
-  if (fields.length > 0) return invalid(place, `${problem}. Name one of its fields: ${fields.join(', ')}`);
-  return invalid(
+  if (fields.length > 0)
+    return invalidCondition(place, `${problem}. Name one of its fields: ${fields.join(', ')}`);
+  return invalidCondition(
     place,
     kind === 'milliseconds' ? `${problem}. Write a day like "2026-11-27" or "today"` : problem,
   );
@@ -89,7 +93,7 @@ function checkPossible({ path, place, shapes }: ComparedField, operand: Operand,
   if (isAllowed(raw) || isAllowed(normal ?? raw)) return;
   const spellings = [raw.toUpperCase(), raw.toLowerCase()].filter(isAllowed);
   const known = [...spellings, ...shapes.flatMap((shape) => shape.enum?.map(String) ?? [])];
-  throw invalid(place, `'${pathText(path)}' is never ${quoted(operand)}${nearest(raw, known)}`);
+  throw invalidCondition(place, `'${pathText(path)}' is never ${quoted(operand)}${nearest(raw, known)}`);
 }
 
 function quoted({ raw }: Operand): string {

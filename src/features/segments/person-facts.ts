@@ -11,11 +11,11 @@ import { groupBy } from '../../lib/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
-import type { Member } from '../identity/members.js';
-import type { IdentityParts } from '../identity/parts.js';
+import type { CustomerIdentity } from '../identity/members.js';
+import type { IdentityServices } from '../identity/parts.js';
 import { groupsOf, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
-import { firstStreamOf, PersonMembers, type StoredPerson } from '../identity/person-reading.js';
+import { firstStreamOf, LinkedCustomers, type StoredPerson } from '../identity/person-reading.js';
 import type { Reading } from '../reading/reading.js';
 import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
 import type { Definitions } from './definitions.js';
@@ -23,10 +23,10 @@ import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
 import { EventMatches, factEvent, type OnMatches } from './event-matches.js';
 import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './known-verdicts.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import type { EventRule } from './rule.js';
+import type { EventPredicate } from './rule.js';
 
 export interface FactSources {
-  readonly parts: IdentityParts;
+  readonly services: IdentityServices;
   readonly histories: PersonHistories;
   readonly definitions: { readonly latest: Pick<Definitions, 'leaves' | 'additiveTypes'> };
 }
@@ -73,7 +73,7 @@ class ReadBudget {
 
 /** A person's states and events in a reading, each loaded when a condition asks for it. They have the shapes of this node's model. */
 export class PersonFacts implements Facts {
-  readonly members: readonly Member[];
+  readonly customers: readonly CustomerIdentity[];
   readonly nowMs: number;
   /** The limit on events read. It is shared with the facts of earlier times that `at` returns. */
   readonly budget: ReadBudget;
@@ -83,22 +83,22 @@ export class PersonFacts implements Facts {
   readonly verdicts = new Map<Leaf, KnownVerdict>();
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
-  readonly #person: PersonMembers;
+  readonly #person: LinkedCustomers;
 
   /** @param past gives the facts of an earlier time, from the events that were recorded by then */
   constructor(
     sources: FactSources,
-    person: PersonMembers,
+    person: LinkedCustomers,
     reading: Reading,
     past?: { timeMs: number; budget: ReadBudget },
   ) {
     this.sources = sources;
     this.#person = person;
-    this.members = person.members;
+    this.customers = person.customers;
     this.reading = reading;
-    this.nowMs = past?.timeMs ?? sources.parts.clock.nowMs();
+    this.nowMs = past?.timeMs ?? sources.services.clock.nowMs();
     this.asOf = past && { kind: 'time', timeMs: past.timeMs };
-    this.budget = past?.budget ?? new ReadBudget(sources.parts.clock, reading);
+    this.budget = past?.budget ?? new ReadBudget(sources.services.clock, reading);
   }
 
   at(timeMs: number): PersonFacts {
@@ -111,13 +111,13 @@ export class PersonFacts implements Facts {
 
   /** As `at`, for each of the persons that later links have joined into this one. */
   personsAt(timeMs: number): PersonFacts[] {
-    const { sources, members, reading, budget } = this;
+    const { sources, customers, reading, budget } = this;
     return this.once(`persons at ${timeMs}`, () => {
-      const groupOf = groupsOf(linksOf(members).filter(({ atMs }) => atMs <= timeMs));
-      const persons = [...groupBy(members, ({ customerId }) => groupOf(customerId)).values()];
+      const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
+      const persons = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
       if (persons.length === 1) return [this.at(timeMs)];
       return persons.map(
-        (some) => new PersonFacts(sources, new PersonMembers(some), reading, { timeMs, budget }),
+        (some) => new PersonFacts(sources, new LinkedCustomers(some), reading, { timeMs, budget }),
       );
     });
   }
@@ -162,7 +162,7 @@ export class PersonFacts implements Facts {
       };
       const how = person.derivation<Verdicts>(`verdicts ${type}`, () => leaves.length * VERDICT_BYTES);
       return this.reading.derive({ growth: { aggregateTypes: additiveTypes, add }, ...how }, async (part) => {
-        await part.heads(this.members, type);
+        await part.heads(this.customers, type);
         return { basis: person.basis, byLeaf: new WeakMap() };
       });
     });
@@ -190,7 +190,7 @@ export class PersonFacts implements Facts {
         .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
       return found === undefined || found.status === 'found';
     };
-    return await firstStreamOf(this.sources.parts.model, this.members, hadEvents);
+    return await firstStreamOf(this.sources.services.model, this.customers, hadEvents);
   }
 
   states(aggregate: Aggregate): Promise<readonly unknown[]> {
@@ -209,7 +209,7 @@ export class PersonFacts implements Facts {
    */
   async #asOfFor(aggregateType: string): Promise<GetRequest['asOf']> {
     if (this.asOf === undefined) return undefined;
-    const heads = await this.reading.heads(this.members, aggregateType);
+    const heads = await this.reading.heads(this.customers, aggregateType);
     return [...heads.values()].some(({ lastRecordedAtMs }) => lastRecordedAtMs > this.nowMs)
       ? this.asOf
       : undefined;
@@ -223,12 +223,12 @@ export class PersonFacts implements Facts {
 
   async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
     const merged =
-      aggregate.type === 'customer' && this.members.length > 1 && (await this.counted(aggregate));
+      aggregate.type === 'customer' && this.customers.length > 1 && (await this.counted(aggregate));
     if (merged) {
       let isFirst = true;
       for await (const page of merged.history.pages('backwards')) {
-        const standing = page.flatMap((stored) => merged.standingEventsFor(stored));
-        for (const batch of batchesOf(standing, KEPT_EVENTS_MAX)) {
+        const counting = page.flatMap((stored) => merged.unvoidedEventsFor(stored));
+        for (const batch of batchesOf(counting, KEPT_EVENTS_MAX)) {
           if (!isFirst) await this.budget.spend(batch.length);
           isFirst = false;
           yield batch.reverse().map(factEvent);
@@ -246,19 +246,19 @@ export class PersonFacts implements Facts {
       }
   }
 
-  async visitMatches(rule: EventRule, onMatches: OnMatches): Promise<boolean> {
-    const { aggregate, withinMs } = rule;
+  async visitMatches(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean> {
+    const { aggregate, withinMs } = predicate;
     const { nowMs } = this;
-    if (this.members.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(rule)))
+    if (this.customers.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(predicate)))
       return true;
-    if (this.asOf !== undefined || (await this.dependsOnOtherEvents(rule))) return false;
+    if (this.asOf !== undefined || (await this.dependsOnOtherEvents(predicate))) return false;
     for (const customerId of await this.holdersOf(aggregate))
       for await (const events of this.recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
-        if (onMatches(new EventMatches(rule, nowMs).add(events.map(factEvent)))) return true;
+        if (onMatches(new EventMatches(predicate, nowMs).add(events.map(factEvent)))) return true;
         if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
         // The cache gives the rest of a long stream.
         const rest = this.before(events.at(-1)!);
-        if (await visitCachedMatches(rule, nowMs, rest, this.reading, onMatches)) return true;
+        if (await visitCachedMatches(predicate, nowMs, rest, this.reading, onMatches)) return true;
         break;
       }
     return true;
@@ -295,7 +295,7 @@ export class PersonFacts implements Facts {
 
   /** Returns the ids of the customers that have events of the aggregate. */
   protected async holdersOf({ type }: Aggregate): Promise<Iterable<string>> {
-    return (await this.reading.heads(this.members, type)).keys();
+    return (await this.reading.heads(this.customers, type)).keys();
   }
 
   private latestEvents(customerId: string, aggregateType: string) {
@@ -307,11 +307,11 @@ export class PersonFacts implements Facts {
     });
   }
 
-  /** False if no stored event in the window can count for the rule, so the histories need not be merged. */
-  async #mayMatch({ aggregate, type, withinMs }: EventRule): Promise<boolean> {
+  /** False if no stored event in the window can count for the predicate, so the histories need not be merged. */
+  async #mayMatch({ aggregate, type, withinMs }: EventPredicate): Promise<boolean> {
     const afterMs = this.nowMs - withinMs;
     const isInWindow = (event: RecordedEvent) => Math.min(event.occurredAtMs, event.recordedAtMs) > afterMs;
-    const answers = this.members.map(async ({ customerId }) => {
+    const answers = this.customers.map(async ({ customerId }) => {
       // As in a merge, a stream that cannot be folded fails the person.
       if ((await this.reading.state(customerId, aggregate.type, this.asOf)).status !== 'found') return false;
       const latest = await this.latestEvents(customerId, aggregate.type);
@@ -322,10 +322,10 @@ export class PersonFacts implements Facts {
   }
 
   /** A later event can void an order, and another customer's event can make one a copy. */
-  private async dependsOnOtherEvents({ aggregate, type }: EventRule): Promise<boolean> {
+  private async dependsOnOtherEvents({ aggregate, type }: EventPredicate): Promise<boolean> {
     if (aggregate.type !== 'customer') return false;
     return (
-      type === 'order-placed' || (this.members.length > 1 && (await this.counted(aggregate)) !== undefined)
+      type === 'order-placed' || (this.customers.length > 1 && (await this.counted(aggregate)) !== undefined)
     );
   }
 
@@ -353,7 +353,12 @@ export class PersonFacts implements Facts {
   /** The events without the copies of orders and payments. Undefined if there can be none. */
   private counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
     return this.once('counted', async () => {
-      const counted = await this.sources.histories.counted(this.members, aggregate, this.reading, this.asOf);
+      const counted = await this.sources.histories.counted(
+        this.customers,
+        aggregate,
+        this.reading,
+        this.asOf,
+      );
       await this.budget.spend(counted?.history.eventCount ?? 0);
       return counted;
     });
@@ -361,7 +366,7 @@ export class PersonFacts implements Facts {
 
   private sales() {
     return this.once('sales', async () => {
-      const { members, reading } = this;
+      const { customers, reading } = this;
       const { histories } = this.sources;
       const orders: FactOrder[] = [];
       const voided = new ByEvent<true>();
@@ -369,19 +374,19 @@ export class PersonFacts implements Facts {
         for (const order of view.orders) orders.push(factOrder(order));
         for (const event of view.voided) voided.set(event, true);
       };
-      const heads = await reading.heads(members, 'customer');
+      const heads = await reading.heads(customers, 'customer');
       const asOf = await this.#asOfFor('customer');
       await this.budget.spend(eventCountOf(heads.values()));
-      await histories.inTurn(heads, () => histories.visitSales(members, add, reading, asOf));
+      await histories.inTurn(heads, () => histories.visitSales(customers, add, reading, asOf));
       return { orders, voided };
     });
   }
 
   /** Empty if they are too many, or if the person has no single state. The value is still worth showing. */
   private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
-    const request = { customerId: this.members[0]!.customerId, aggregateType, path };
+    const request = { customerId: this.customers[0]!.customerId, aggregateType, path };
     try {
-      return (await this.sources.histories.explain(this.members, request, this.reading)).events;
+      return (await this.sources.histories.explain(this.customers, request, this.reading)).events;
     } catch (thrown) {
       if (RingfoldError.from(thrown).retryable) throw thrown;
       return [];

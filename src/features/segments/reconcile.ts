@@ -13,7 +13,7 @@ import {
 import { eventOf } from '../../core/model/stored-json.js';
 import type { Backfill, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
-import { areLinked, type Member } from '../identity/members.js';
+import { areLinked, type CustomerIdentity } from '../identity/members.js';
 import { isKnown } from '../identity/person-graph.js';
 import { type StoredPerson, storedPerson } from '../identity/person-reading.js';
 import { STREAM_EXISTS, unchanged } from '../own-streams.js';
@@ -22,9 +22,9 @@ import { causeOf } from './causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
-import type { Rule } from './rule.js';
+import type { Predicate } from './rule.js';
 import type { ScannedFacts } from './scanned-facts.js';
-import { keepSettlement, standingSettlement } from './settlements.js';
+import { cacheEvaluation, validEvaluation } from './settlements.js';
 
 /** A person that could not be evaluated is tried again after this time, or with its next event. */
 const RETRY_FAILED_MS = 600_000;
@@ -90,7 +90,7 @@ export interface Reconciled {
  * several nodes at once.
  */
 export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigger, context: CallContext) {
-  const { readings } = parts.parts;
+  const { readings } = parts.services;
   // A reading that starts over keeps the heads of unchanged customers, so its tick must precede the first attempt.
   const plan = (tick = readings.tick()) =>
     readings.attempt(
@@ -102,7 +102,7 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
         const accountId = await crowdedAccountOf(parts, customerId, reading);
         if (accountId !== undefined) return { readEvents: 0, accountId };
         const used = reading.part();
-        const { person, firstStream } = await storedPerson(parts.parts, customerId, used);
+        const { person, firstStream } = await storedPerson(parts.services, customerId, used);
         const planned = new Reconciliation(parts, new PersonFacts(parts, person, reading), trigger, context);
         await planned.plan(firstStream, { used, tick });
         return planned;
@@ -124,18 +124,18 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
 
 /** Whether the person's last evaluation still holds, so that another one would append nothing. */
 async function isSettled(parts: RoutedParts, customerId: string, tick: number, reading: Reading) {
-  const { readings, clock } = parts.parts;
+  const { readings, clock } = parts.services;
   const definitions = parts.definitions.latest;
-  const settlement = await standingSettlement(
+  const cachedEvaluation = await validEvaluation(
     readings,
     customerId,
     { definitions, nowMs: clock.nowMs() },
     reading,
   );
-  const home = settlement && parts.homeOf(settlement.homeId);
+  const home = cachedEvaluation && parts.homeOf(cachedEvaluation.homeId);
   if (home === undefined) return false;
   home.admit(definitions);
-  settlement!.checkedAtTick = Math.max(settlement!.checkedAtTick, tick);
+  cachedEvaluation!.checkedAtTick = Math.max(cachedEvaluation!.checkedAtTick, tick);
   return true;
 }
 
@@ -149,11 +149,11 @@ function wantedStreams({ leaves }: Definitions): WantedStream[] {
 }
 
 /** An evaluation reads all customers of a person, and may append to each. One for each device would be quadratic. */
-async function crowdedAccountOf({ parts }: FactSources, customerId: string, reading: Reading) {
-  const device = await parts.members.read(customerId, reading);
+async function crowdedAccountOf({ services }: FactSources, customerId: string, reading: Reading) {
+  const device = await services.identities.read(customerId, reading);
   const [half] = device.links;
   if (isKnown(device) || half === undefined) return undefined;
-  const account = await parts.members.read(half.customerId, reading);
+  const account = await services.identities.read(half.customerId, reading);
   const isCrowded = isKnown(account) && account.links.length > FEW_LINKS_MAX && areLinked(device, account);
   return isCrowded ? account.customerId : undefined;
 }
@@ -203,7 +203,7 @@ class Reconciliation {
   /** Decides what the person's streams must become. It stores nothing. */
   async plan(first: StoredPerson['firstStream'], basis: Basis): Promise<void> {
     const { facts, parts } = this;
-    this.#homeId = (first ?? facts.members[0]!).customerId;
+    this.#homeId = (first ?? facts.customers[0]!).customerId;
     this.#home = parts.homeOf(this.#homeId);
     if (this.#home === undefined) return;
     const buildOf = this.#home.admit(this.definitions);
@@ -217,7 +217,7 @@ class Reconciliation {
     for (const segment of this.definitions.segments)
       await this.planSegment(segment, first !== undefined, buildOf);
     const types = new Set(Array.from(facts.verdicts.keys(), ({ aggregate }) => aggregate.type));
-    for (const type of types) await basis.used.heads(facts.members, type);
+    for (const type of types) await basis.used.heads(facts.customers, type);
     this.#basis = basis;
   }
 
@@ -249,7 +249,7 @@ class Reconciliation {
     if (streams[0]!.wanted.failed.length > 0) return;
     const storedDueMs = (stream: Stream) =>
       (this.#isChecked(stream) ? stream.state : stream.wanted).dueAtMs || NEVER;
-    const settlement = {
+    const cachedEvaluation = {
       definitions,
       homeId: this.#homeId,
       revisions: new Map(streams.map(({ customerId, revision }) => [customerId, revision])),
@@ -257,13 +257,13 @@ class Reconciliation {
       dueAtMs: Math.min(...streams.map(storedDueMs)),
       checkedAtTick: tick,
     };
-    keepSettlement(this.parts.parts.readings, settlement, used);
+    cacheEvaluation(this.parts.services.readings, cachedEvaluation, used);
   }
 
   async planScanned(facts: ScannedFacts): Promise<PlannedAppend | undefined> {
     const found = facts.customer.folded(segmentEvents);
     if (found === undefined) return undefined;
-    const stream = this.streamOf(facts.members[0]!, found.state, found.revision);
+    const stream = this.streamOf(facts.customers[0]!, found.state, found.revision);
     this.streams = [stream];
     const buildOf = this.parts.homeOf(stream.customerId)!.admit(this.definitions);
     const hasEvents = (await facts.firstStream()) !== undefined;
@@ -275,20 +275,24 @@ class Reconciliation {
 
   private readStreams(reading: Reading): Promise<Stream[]> {
     return Promise.all(
-      this.facts.members.map(async (member) => {
-        const found = await this.parts.parts.streams.get(member.customerId, segmentEvents, reading);
-        return this.streamOf(member, found?.state ?? segmentEvents.initial, found?.revision);
+      this.facts.customers.map(async (customer) => {
+        const found = await this.parts.services.streams.get(customer.customerId, segmentEvents, reading);
+        return this.streamOf(customer, found?.state ?? segmentEvents.initial, found?.revision);
       }),
     );
   }
 
-  private streamOf(member: Member, stored: MembershipState, revision: number | undefined): Stream {
+  private streamOf(
+    customer: CustomerIdentity,
+    stored: MembershipState,
+    revision: number | undefined,
+  ): Stream {
     const isCurrent = (name: string) =>
       this.definitions.segments.some((one) => one.name === name && one.createdRevision <= stored.revision);
     const deleted = [...Object.keys(stored.changedAtMs), ...stored.shared].filter((name) => !isCurrent(name));
     return {
-      customerId: member.customerId,
-      guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
+      customerId: customer.customerId,
+      guards: [{ aggregateType: identity.type, expected: unchanged(customer) }],
       revision,
       state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
       deleted,
@@ -298,11 +302,11 @@ class Reconciliation {
   }
 
   private async planSegment(segment: Definition, hasEvents: boolean, buildOf: BuildOf): Promise<void> {
-    const { name, rule } = segment;
-    if (rule instanceof RingfoldError) return this.keep(name);
+    const { name, predicate } = segment;
+    if (predicate instanceof RingfoldError) return this.keep(name);
     try {
-      const verdict = hasEvents ? await evaluate(rule, this.facts) : undefined;
-      await this.planChanges(segment, rule, verdict?.holds ?? false, buildOf);
+      const verdict = hasEvents ? await evaluate(predicate, this.facts) : undefined;
+      await this.planChanges(segment, predicate, verdict?.holds ?? false, buildOf);
       if (verdict !== undefined) this.checkAgainAt(verdict.untilMs);
     } catch (thrown) {
       // The owner of a linked customer may lack an aggregate. That must not hold up the other segments.
@@ -314,7 +318,12 @@ class Reconciliation {
   }
 
   /** A person is in a segment once: one stream has `entered`, and the others say that they share it. */
-  private async planChanges(segment: Definition, rule: Rule, isIn: boolean, buildOf: BuildOf): Promise<void> {
+  private async planChanges(
+    segment: Definition,
+    predicate: Predicate,
+    isIn: boolean,
+    buildOf: BuildOf,
+  ): Promise<void> {
     const { streams } = this;
     const { name } = segment;
     const [holder, ...surplus] = streams.filter(({ state }) => state.own.includes(name));
@@ -326,7 +335,7 @@ class Reconciliation {
       const pendingSinceMs = Math.min(this.trigger.eventAtMs ?? NEVER, ...dueTimesMs);
       const build =
         buildOf(segment, { lastChangeMs: changedMs, pendingSinceMs }) ?? (await this.missedBuild(name));
-      const change = { segment, rule, isIn, lastChangeMs: changedMs, build };
+      const change = { segment, predicate, isIn, lastChangeMs: changedMs, build };
       const cause = wasShared ? 'link' : await causeOf(change, this.trigger, this.facts);
       target.changes.push(changeEvent(name, isIn, cause));
       if (!isIn && cause !== undefined) this.leavingBackfills.push({ segment: name, cause });
@@ -413,7 +422,12 @@ class Reconciliation {
     if (events.length === 0) return true;
     const { customerId, guards } = stream;
     const change = { events, expected: unchanged(stream), guards };
-    stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
+    stream.revision = await this.parts.services.streams.append(
+      customerId,
+      segmentEvents,
+      change,
+      this.context,
+    );
     return stream.revision !== undefined;
   }
 }

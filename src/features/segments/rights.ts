@@ -7,18 +7,21 @@ import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js'
 import { pathText } from '../../core/model/path-text.js';
 import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
-import { type LeafRule, leavesOf, type Rule } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
 
 const AMOUNT_PATHS = [['total'], ['amount']];
 
 /**
- * Returns the error for a caller who may not use the rule.
- * @param rule an error if this node's model cannot read the condition, which may then name anything
+ * Returns the error for a caller who may not use the predicate.
+ * @param predicate an error if this node's model cannot read the condition, which may then name anything
  */
-export function refusalOf(viewer: Caller | undefined, rule: Rule | RingfoldError): RingfoldError | undefined {
+export function refusalOf(
+  viewer: Caller | undefined,
+  predicate: Predicate | RingfoldError,
+): RingfoldError | undefined {
   if (viewer === undefined || viewer.seesAllOf(ALL)) return undefined;
-  if (rule instanceof RingfoldError) return viewer.lacks("--read '*' --unmasked");
-  for (const leaf of leavesOf(rule)) {
+  if (predicate instanceof RingfoldError) return viewer.lacks("--read '*' --unmasked");
+  for (const leaf of leavesOf(predicate)) {
     const { type } = leaf.aggregate;
     if (!viewer.has('read', type)) return viewer.lacks(`--read ${type}`);
     const path = viewer.rights.masked ? maskedPathOf(leaf) : undefined;
@@ -40,7 +43,7 @@ export function readsAggregatesOf(viewer: Caller | undefined, condition: Conditi
   return viewer?.has('read', ('aggregate' in condition && condition.aggregate) || CUSTOMER) ?? true;
 }
 
-function maskedPathOf(leaf: LeafRule): ValuePath | undefined {
+function maskedPathOf(leaf: LeafPredicate): ValuePath | undefined {
   const { masks } = leaf.aggregate;
   if (masks === undefined) return undefined;
   // The data of an event without a mask is hidden entirely.

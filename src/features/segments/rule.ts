@@ -1,4 +1,4 @@
-/** Turns the JSON of a condition into a rule, which names the model's aggregates and has its paths parsed. */
+/** Turns the JSON of a condition into a predicate, which names the model's aggregates and has its paths parsed. */
 
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -20,23 +20,23 @@ import { comparisonText, OPERATORS } from './comparison-text.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { storedTypeOf, trackedOrderAdvice } from './tracked-orders.js';
 
-interface RuleBase {
+interface PredicateBase {
   /** Where it stands in the condition, such as `condition.all[1]`. */
   readonly place: string;
   readonly text: string;
 }
 
-export interface GroupRule extends RuleBase {
+export interface GroupPredicate extends PredicateBase {
   readonly kind: 'all' | 'any' | 'not';
-  readonly parts: readonly Rule[];
+  readonly parts: readonly Predicate[];
 }
 
-export interface StateRule extends RuleBase, Filter {
+export interface StatePredicate extends PredicateBase, Filter {
   readonly kind: 'state' | 'consent';
   readonly aggregate: Aggregate;
 }
 
-export interface EventRule extends RuleBase {
+export interface EventPredicate extends PredicateBase {
   readonly kind: 'did';
   readonly aggregate: Aggregate;
   readonly type: string;
@@ -48,7 +48,7 @@ export interface EventRule extends RuleBase {
   readonly matcher: Matcher;
 }
 
-export interface SalesRule extends RuleBase {
+export interface SalesPredicate extends PredicateBase {
   readonly kind: 'netSales';
   readonly aggregate: Aggregate;
   readonly currency: string;
@@ -58,11 +58,11 @@ export interface SalesRule extends RuleBase {
   readonly matcher: Matcher;
 }
 
-export type LeafRule = StateRule | EventRule | SalesRule;
-export type Rule = GroupRule | LeafRule;
+export type LeafPredicate = StatePredicate | EventPredicate | SalesPredicate;
+export type Predicate = GroupPredicate | LeafPredicate;
 
 const OPERATOR_NAMES = Object.keys(OPERATORS);
-const FIELDS: Record<Rule['kind'], readonly string[]> = {
+const FIELDS: Record<Predicate['kind'], readonly string[]> = {
   all: [],
   any: [],
   not: [],
@@ -77,7 +77,7 @@ const GROUP_TEXTS = { all: 'all of', any: 'any of', not: 'not' };
  * @param featureLevel the cluster's, which decides whether values are compared by meaning
  * @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE
  */
-export function parseRule(json: string, model: Model, featureLevel = FEATURE_LEVEL): Rule {
+export function parsePredicate(json: string, model: Model, featureLevel = FEATURE_LEVEL): Predicate {
   const { conditionBytesMax, conditionsMax } = SEGMENT_LIMITS;
   const sizeBytes = Buffer.byteLength(json);
   if (sizeBytes > conditionBytesMax) {
@@ -85,26 +85,26 @@ export function parseRule(json: string, model: Model, featureLevel = FEATURE_LEV
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
   at('condition', () => checkInputDepth(json));
-  const rule = ruleOf(
+  const predicate = predicateOf(
     at('the condition is not JSON', () => JSON.parse(json)),
     { place: 'condition', depth: 0, model, featureLevel },
   );
-  const count = allOf(rule).length;
+  const count = allOf(predicate).length;
   if (count > conditionsMax)
-    throw invalid('condition', `it has ${count} parts, at most ${conditionsMax} are allowed`);
-  return rule;
+    throw invalidCondition('condition', `it has ${count} parts, at most ${conditionsMax} are allowed`);
+  return predicate;
 }
 
-/** The rules that read a state or events. */
-export function leavesOf(rule: Rule): LeafRule[] {
-  return 'parts' in rule ? rule.parts.flatMap(leavesOf) : [rule];
+/** The predicates that read a state or events. */
+export function leavesOf(predicate: Predicate): LeafPredicate[] {
+  return 'parts' in predicate ? predicate.parts.flatMap(leavesOf) : [predicate];
 }
 
-function allOf(rule: Rule): Rule[] {
-  return 'parts' in rule ? [rule, ...rule.parts.flatMap(allOf)] : [rule];
+function allOf(predicate: Predicate): Predicate[] {
+  return 'parts' in predicate ? [predicate, ...predicate.parts.flatMap(allOf)] : [predicate];
 }
 
-export function invalid(place: string, problem: string): RingfoldError {
+export function invalidCondition(place: string, problem: string): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', `${place}: ${problem}`);
 }
 
@@ -122,51 +122,57 @@ interface Position {
   readonly featureLevel: number;
 }
 
-function ruleOf(condition: unknown, position: Position): Rule {
+function predicateOf(condition: unknown, position: Position): Predicate {
   const { place } = position;
   if (!isJsonObject(condition))
-    throw invalid(place, 'a condition is an object, such as { "consent": "newsletter" }');
+    throw invalidCondition(place, 'a condition is an object, such as { "consent": "newsletter" }');
   const [kind, other] = REASON_KINDS.filter((name) => Object.hasOwn(condition, name));
   if (other !== undefined)
-    throw invalid(
+    throw invalidCondition(
       place,
       `it has both '${kind}' and '${other}': make two conditions, and join them with 'all'`,
     );
   if (kind === undefined) {
     const meant = Object.keys(condition).find((field) => similarName(field, REASON_KINDS));
-    throw invalid(place, `it does not say what kind of condition it is${nearest(meant ?? '', REASON_KINDS)}`);
+    throw invalidCondition(
+      place,
+      `it does not say what kind of condition it is${nearest(meant ?? '', REASON_KINDS)}`,
+    );
   }
   checkFields(condition, [kind, ...FIELDS[kind]], place);
-  if (kind === 'consent') return consentRule(textOf(condition, kind, place), position);
-  if (kind === 'state') return stateRule(condition, position);
-  if (kind === 'netSales') return salesRule(condition, position);
-  if (kind === 'did') return eventRule(condition, position);
+  if (kind === 'consent') return consentPredicate(textOf(condition, kind, place), position);
+  if (kind === 'state') return statePredicate(condition, position);
+  if (kind === 'netSales') return salesPredicate(condition, position);
+  if (kind === 'did') return eventPredicate(condition, position);
   return { kind, place, text: GROUP_TEXTS[kind], parts: partsOf(kind, condition[kind], position) };
 }
 
-function partsOf(kind: GroupRule['kind'], parts: unknown, position: Position): Rule[] {
+function partsOf(kind: GroupPredicate['kind'], parts: unknown, position: Position): Predicate[] {
   const { place, depth } = position;
   const { depthMax } = SEGMENT_LIMITS;
   if (depth === depthMax)
-    throw invalid(
+    throw invalidCondition(
       'condition',
       `it is nested more than ${depthMax} levels deep: put conditions side by side in one list`,
     );
   const inner = (part: unknown, name: string) =>
-    ruleOf(part, { ...position, place: `${place}.${name}`, depth: depth + 1 });
+    predicateOf(part, { ...position, place: `${place}.${name}`, depth: depth + 1 });
   if (kind === 'not') return [inner(parts, kind)];
   if (!Array.isArray(parts) || parts.length === 0)
-    throw invalid(place, `'${kind}' needs a list of conditions`);
+    throw invalidCondition(place, `'${kind}' needs a list of conditions`);
   return parts.map((part, index) => inner(part, `${kind}[${index}]`));
 }
 
-function consentRule(purpose: string, position: Position): StateRule {
+function consentPredicate(purpose: string, position: Position): StatePredicate {
   const { place, model } = position;
   const aggregate = at(place, () => model.aggregate('customer'));
   if (!hasBuiltInFields(aggregate))
-    throw invalid(place, "'consent' needs the built-in customer, which this model replaces: use 'state'");
+    throw invalidCondition(
+      place,
+      "'consent' needs the built-in customer, which this model replaces: use 'state'",
+    );
   if (purpose !== purpose.toLowerCase() || /\s/.test(purpose))
-    throw invalid(
+    throw invalidCondition(
       place,
       `a purpose has neither capitals nor spaces, so nobody has consented to '${shorten(purpose, 64)}'`,
     );
@@ -180,18 +186,19 @@ function consentRule(purpose: string, position: Position): StateRule {
   };
 }
 
-function stateRule(condition: JsonObject, position: Position): StateRule {
+function statePredicate(condition: JsonObject, position: Position): StatePredicate {
   const { place, model } = position;
   const aggregate = aggregateOf(condition, place, model);
   const path = pathOf(textOf(condition, 'state', place), place);
   const comparison = comparisonOf(condition, place);
-  if (comparison === undefined) throw invalid(place, `it needs a comparison: ${OPERATOR_NAMES.join(', ')}`);
+  if (comparison === undefined)
+    throw invalidCondition(place, `it needs a comparison: ${OPERATOR_NAMES.join(', ')}`);
   const filter = filterOf(path, comparison, position);
   const text = `${pathText(path)}${ofAggregate(aggregate)} ${comparisonText(filter.matcher)}`;
   return { kind: 'state', place, text, aggregate, ...filter };
 }
 
-function eventRule(condition: JsonObject, position: Position): EventRule {
+function eventPredicate(condition: JsonObject, position: Position): EventPredicate {
   const { place, model } = position;
   const aggregate = aggregateOf(condition, place, model);
   const type = textOf(condition, 'did', place);
@@ -201,10 +208,10 @@ function eventRule(condition: JsonObject, position: Position): EventRule {
   const sum = condition.sum === undefined ? undefined : pathOf(textOf(condition, 'sum', place), place);
   const given = comparisonOf(condition, place);
   if (sum !== undefined && given === undefined)
-    throw invalid(place, '\'sum\' needs a comparison, such as "gte": 100');
+    throw invalidCondition(place, '\'sum\' needs a comparison, such as "gte": 100');
   const comparison = given ?? { gte: 1 };
   if (!isNumeric(comparison))
-    throw invalid(
+    throw invalidCondition(
       place,
       "a count or sum is compared with numbers: put comparisons of the event's data into 'where'",
     );
@@ -217,18 +224,21 @@ function eventRule(condition: JsonObject, position: Position): EventRule {
   return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison, matcher };
 }
 
-function salesRule(condition: JsonObject, position: Position): SalesRule {
+function salesPredicate(condition: JsonObject, position: Position): SalesPredicate {
   const { place, model } = position;
   const aggregate = at(place, () => model.aggregate('customer'));
   if (!aggregate.eventVersions.has('order-placed'))
-    throw invalid(place, "'netSales' needs the event 'order-placed', which this model lacks: use 'state'");
+    throw invalidCondition(
+      place,
+      "'netSales' needs the event 'order-placed', which this model lacks: use 'state'",
+    );
   const currency = condition.netSales;
   if (typeof currency !== 'string' || !/^[A-Z]{3}$/.test(currency))
-    throw invalid(place, "'netSales' must be a currency code of three capital letters, such as EUR");
+    throw invalidCondition(place, "'netSales' must be a currency code of three capital letters, such as EUR");
   const { within, withinMs } = windowOf(condition, aggregate, place);
   const comparison = comparisonOf(condition, place);
   if (comparison === undefined || !isNumeric(comparison))
-    throw invalid(
+    throw invalidCondition(
       place,
       '\'netSales\' needs a comparison with a number of minor units, such as "gte": 10000',
     );
@@ -265,19 +275,19 @@ function checkType(aggregate: Aggregate, type: string, place: string, model: Mod
     checkEventsKnown([aggregate], [type]);
   } catch {
     const stored = storedTypeOf(type, model);
-    if (stored !== undefined) throw invalid(place, trackedOrderAdvice(type, stored));
+    if (stored !== undefined) throw invalidCondition(place, trackedOrderAdvice(type, stored));
     const problem = `the aggregate '${aggregate.type}' has no event '${shorten(type, 128)}'`;
     if (similarName(type, aggregate.eventTypes))
-      throw invalid(place, problem + nearest(type, aggregate.eventTypes));
+      throw invalidCondition(place, problem + nearest(type, aggregate.eventTypes));
     const home = model.aggregates.find(({ eventTypes }) => eventTypes.includes(type))?.type ?? 'activity';
-    throw invalid(place, `${problem}. If it belongs to another one, add "aggregate": "${home}"`);
+    throw invalidCondition(place, `${problem}. If it belongs to another one, add "aggregate": "${home}"`);
   }
 }
 
 function windowMs(text: string, place: string): number {
   const withinMs = /[a-z]$/.test(text) ? parseDurationMs(text) : undefined;
   if (withinMs !== undefined && withinMs >= 1000) return withinMs;
-  throw invalid(
+  throw invalidCondition(
     place,
     `'within' must be a second or more, like 90d, 12h, 30m or 45s, not '${shorten(text, 64)}'`,
   );
@@ -290,20 +300,21 @@ function checkRetained({ type, retain }: Aggregate, withinMs: number, place: str
     'maxAgeMs' in retain
       ? `for ${ageText(retain.maxAgeMs)} only: set 'within' to that or less`
       : `only its latest ${retain.maxCount}: retain them by age`;
-  throw invalid(
+  throw invalidCondition(
     place,
     `the aggregate '${type}' retains events, but ${advice}, or compare a value of its state`,
   );
 }
 
 function filtersOf(where: unknown, place: string, position: Position): Filter[] {
-  if (!isJsonObject(where)) throw invalid(place, 'it must be an object, such as { "total.currency": "EUR" }');
+  if (!isJsonObject(where))
+    throw invalidCondition(place, 'it must be an object, such as { "total.currency": "EUR" }');
   return Object.entries(where).map(([text, wanted]) => {
     const own = `${place}[${JSON.stringify(shorten(text, 64))}]`;
     const fields = isJsonObject(wanted) ? wanted : { [Array.isArray(wanted) ? 'in' : 'eq']: wanted };
     checkFields(fields, OPERATOR_NAMES, own);
     const comparison = comparisonOf(fields, own);
-    if (comparison === undefined) throw invalid(own, 'it needs a value or a comparison');
+    if (comparison === undefined) throw invalidCondition(own, 'it needs a value or a comparison');
     return filterOf(pathOf(text, own), comparison, position);
   });
 }
@@ -313,7 +324,7 @@ function comparisonOf(condition: JsonObject, place: string): Comparison | undefi
   const entries = Object.entries(condition).filter(([field]) => OPERATOR_NAMES.includes(field));
   for (const [operator, operand] of entries) {
     const need = neededOperand(operator, operand);
-    if (need !== undefined) throw invalid(place, `'${operator}' needs ${need}`);
+    if (need !== undefined) throw invalidCondition(place, `'${operator}' needs ${need}`);
   }
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
@@ -334,25 +345,27 @@ function neededOperand(operator: string, operand: unknown): string | undefined {
 function checkFields(condition: JsonObject, known: readonly string[], place: string): void {
   const unknown = Object.keys(condition).find((field) => !known.includes(field));
   if (unknown !== undefined)
-    throw invalid(place, `'${shorten(unknown, 64)}' is unknown here${nearest(unknown, known)}`);
+    throw invalidCondition(place, `'${shorten(unknown, 64)}' is unknown here${nearest(unknown, known)}`);
 }
 
 function aggregateOf(condition: JsonObject, place: string, model: Model): Aggregate {
   const type = condition.aggregate === undefined ? 'customer' : textOf(condition, 'aggregate', place);
-  if (isReserved(type)) throw invalid(place, 'a condition cannot name an aggregate that begins with $');
+  if (isReserved(type))
+    throw invalidCondition(place, 'a condition cannot name an aggregate that begins with $');
   return at(place, () => model.aggregate(shorten(type, 128)));
 }
 
 function pathOf(text: string, place: string): ValuePath {
-  if (text === '') throw invalid(place, 'the path is empty');
-  if (/\[\d+\]/.test(text)) throw invalid(place, 'a path covers all items of a list: leave the index out');
+  if (text === '') throw invalidCondition(place, 'the path is empty');
+  if (/\[\d+\]/.test(text))
+    throw invalidCondition(place, 'a path covers all items of a list: leave the index out');
   return at(place, () => parsePath(text));
 }
 
 function textOf(condition: JsonObject, field: string, place: string): string {
   const value = condition[field];
   if (typeof value === 'string' && value !== '') return value;
-  throw invalid(place, `'${field}' must be a text`);
+  throw invalidCondition(place, `'${field}' must be a text`);
 }
 
 function ofAggregate({ type }: Aggregate): string {
@@ -363,6 +376,6 @@ function at<Result>(place: string, read: () => Result): Result {
   try {
     return read();
   } catch (thrown) {
-    throw invalid(place, (thrown as Error).message);
+    throw invalidCondition(place, (thrown as Error).message);
   }
 }

@@ -10,23 +10,23 @@ import { batchesOf } from '../../lib/batches.js';
 import { parseJsonBytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { PersonMembers, storedPerson } from '../identity/person-reading.js';
+import { LinkedCustomers, storedPerson } from '../identity/person-reading.js';
 import { evaluate } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
-import type { Rule } from './rule.js';
+import type { Predicate } from './rule.js';
 
 const BATCH_CUSTOMERS = 200;
 /** Persons that one call evaluates at once. Other calls get their turn in between. */
 const AT_ONCE = 16;
 
-export async function inTurns<Item, Result>(
-  { parts }: FactSources,
+export async function inTimeSlices<Item, Result>(
+  { services }: FactSources,
   items: readonly Item[],
   step: (item: Item) => Promise<Result>,
   context: CallContext,
 ): Promise<Result[]> {
-  const slices = new TimeSlice(parts.clock, context);
+  const slices = new TimeSlice(services.clock, context);
   const results: Result[] = [];
   for (const batch of batchesOf(items, AT_ONCE)) {
     if (slices.isOver) await slices.next();
@@ -37,18 +37,19 @@ export async function inTurns<Item, Result>(
 
 export async function preview(
   sources: FactSources,
-  rule: Rule,
+  predicate: Predicate,
   context: CallContext,
 ): Promise<ResponseOf<'previewSegment'>> {
   // A person counts under its first customer that has events, so its chance to be sampled is that of one customer.
   const counts = (customerId: string) =>
-    sources.parts.readings.glance(context, async (reading) => {
-      const { person, firstStream } = await storedPerson(sources.parts, customerId, reading);
+    sources.services.readings.glance(context, async (reading) => {
+      const { person, firstStream } = await storedPerson(sources.services, customerId, reading);
       if (firstStream?.customerId !== customerId) return false;
-      return (await evaluate(rule, new PersonFacts(sources, new PersonMembers(person.members), reading)))
-        .holds;
+      return (
+        await evaluate(predicate, new PersonFacts(sources, new LinkedCustomers(person.customers), reading))
+      ).holds;
     });
-  const { clock } = sources.parts;
+  const { clock } = sources.services;
   const startMs = clock.monotonicMs();
   const { customerIds, isEverybody } = await drawSample(sources, context);
   // An exact count is worth a longer wait. The other half of the time is for the batch that is under way.
@@ -59,7 +60,9 @@ export async function preview(
     customerIds,
     startMs + Math.max(SEGMENT_LIMITS.previewMsMax, exactMs),
   ))
-    results.push(...(await inTurns(sources, batch, (id) => counts(id).catch(unlessDataFailure), context)));
+    results.push(
+      ...(await inTimeSlices(sources, batch, (id) => counts(id).catch(unlessDataFailure), context)),
+    );
   const sampled = results.length;
   const matching = results.filter(Boolean).length;
   const failed = results.filter((result) => result === undefined).length;
@@ -90,19 +93,19 @@ export async function* sampledStatePages(
 ): AsyncIterable<unknown[]> {
   const stateOf = async (customerId: string) => {
     // During a rollout, an owner's state may still have a path that this node's model has lost.
-    const found = await sources.parts.streams.calls.get(
+    const found = await sources.services.streams.calls.get(
       { customerId, aggregateType: type, needsOwnModel: true, consistency: 'linearizable', sessionToken: '' },
       context,
     );
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
   };
-  const { clock } = sources.parts;
+  const { clock } = sources.services;
   const untilMs = clock.monotonicMs() + SEGMENT_LIMITS.previewMsMax;
   for (const batch of batchesUntil(clock, (await drawSample(sources, context)).customerIds, untilMs))
-    yield await inTurns(sources, batch, (id) => stateOf(id).catch(unlessDataFailure), context);
+    yield await inTimeSlices(sources, batch, (id) => stateOf(id).catch(unlessDataFailure), context);
 }
 
-async function drawSample({ parts: { streams } }: FactSources, context: CallContext) {
+async function drawSample({ services: { streams } }: FactSources, context: CallContext) {
   const customerIds: string[] = [];
   let pageToken = '';
   do {

@@ -3,14 +3,14 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { newestShape } from '../../core/model/newest-shape.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import { headOf } from '../../core/stream/records.js';
-import type { Member } from '../identity/members.js';
-import { PersonMembers } from '../identity/person-reading.js';
+import type { CustomerIdentity } from '../identity/members.js';
+import { LinkedCustomers } from '../identity/person-reading.js';
 import { unchanged } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
 import type { FactOrder } from './evaluate.js';
 import type { OnMatches } from './event-matches.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
-import type { EventRule } from './rule.js';
+import type { EventPredicate } from './rule.js';
 
 /** The facts of a customer without links, from a scan. It makes calls only for what the scan lacks. */
 export class ScannedFacts extends PersonFacts {
@@ -21,11 +21,11 @@ export class ScannedFacts extends PersonFacts {
   constructor(
     sources: FactSources,
     customer: ScannedCustomer,
-    identity: Member,
+    identity: CustomerIdentity,
     reading: Reading,
     past?: ConstructorParameters<typeof PersonFacts>[3],
   ) {
-    super(sources, new PersonMembers([identity]), reading, past);
+    super(sources, new LinkedCustomers([identity]), reading, past);
     this.customer = customer;
     this.#sources = sources;
     this.#reading = reading;
@@ -33,20 +33,20 @@ export class ScannedFacts extends PersonFacts {
 
   /** Returns guards that fail an append if any stream that a condition can read has changed since the scan. */
   guards(): StreamGuard[] {
-    return this.#sources.parts.model.aggregates.map(({ type }) => ({
+    return this.#sources.services.model.aggregates.map(({ type }) => ({
       aggregateType: type,
       expected: unchanged({ revision: headOf(this.customer, type)?.lastRevision }),
     }));
   }
 
   override at(timeMs: number): PersonFacts {
-    const { customer, members, budget } = this;
+    const { customer, customers, budget } = this;
     if (customer.streams.some(({ lastRecordedAtMs }) => lastRecordedAtMs > timeMs)) return super.at(timeMs);
-    return new ScannedFacts(this.#sources, customer, members[0]!, this.#reading, { timeMs, budget });
+    return new ScannedFacts(this.#sources, customer, customers[0]!, this.#reading, { timeMs, budget });
   }
 
   override async firstStream() {
-    const first = this.#sources.parts.model.aggregates.find(({ type }) => headOf(this.customer, type));
+    const first = this.#sources.services.model.aggregates.find(({ type }) => headOf(this.customer, type));
     return first && { customerId: this.customer.customerId, aggregateType: first.type };
   }
 
@@ -59,9 +59,9 @@ export class ScannedFacts extends PersonFacts {
     return folded === undefined ? super.states(aggregate) : Promise.resolve([folded.state]);
   }
 
-  override visitMatches(rule: EventRule, onMatches: OnMatches): Promise<boolean> {
-    const isScanned = this.customer.events(rule.aggregate.type) !== undefined;
-    return isScanned ? Promise.resolve(false) : super.visitMatches(rule, onMatches);
+  override visitMatches(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean> {
+    const isScanned = this.customer.events(predicate.aggregate.type) !== undefined;
+    return isScanned ? Promise.resolve(false) : super.visitMatches(predicate, onMatches);
   }
 
   override orders(): Promise<readonly FactOrder[]> {
@@ -75,6 +75,6 @@ export class ScannedFacts extends PersonFacts {
   ): AsyncIterable<readonly RecordedEvent[]> {
     const events = this.customer.events(aggregateType);
     if (events === undefined) yield* super.recordedAfter(customerId, aggregateType, afterMs);
-    else yield events.map(newestShape(this.#sources.parts.model)).reverse();
+    else yield events.map(newestShape(this.#sources.services.model)).reverse();
   }
 }

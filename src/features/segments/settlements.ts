@@ -5,20 +5,20 @@ import type { Readings } from '../reading/readings.js';
 import type { Definitions } from './definitions.js';
 import { type KnownVerdict, standsAt, VERDICT_BYTES, withEvents } from './known-verdicts.js';
 import { isDataFailure } from './person-facts.js';
-import type { LeafRule } from './rule.js';
+import type { LeafPredicate } from './rule.js';
 
-/** Roughly the memory of a customer in a settlement. */
-const MEMBER_BYTES = 100;
+/** Roughly the memory of a customer in a cached evaluation. */
+const CUSTOMER_BYTES = 100;
 
 /** The result of an evaluation. It is cached with the heads of the links and the facts that it was derived from. */
-export interface Settlement {
+export interface CachedEvaluation {
   readonly definitions: Definitions;
   /** The customer whose partition evaluates the person. */
   readonly homeId: string;
   /** By customer: the revision of `$segments` after the evaluation's appends. The first customer names the person. */
   readonly revisions: ReadonlyMap<string, number | undefined>;
   /** The single conditions that have decided the segments. */
-  readonly verdicts: ReadonlyMap<LeafRule, KnownVerdict>;
+  readonly verdicts: ReadonlyMap<LeafPredicate, KnownVerdict>;
   /** The stored time of the next evaluation. */
   readonly dueAtMs: number;
   /** The latest evaluation or check began at this tick. */
@@ -31,64 +31,72 @@ export function lastPersonIdOf({ cache }: Readings, customerId: string): string 
 }
 
 /** Whether an evaluation or a check of the customer's person has begun after the tick, and has succeeded. */
-export function wasSettledAfter(readings: Readings, customerId: string, tick: number): boolean {
-  const key = settlementKey(lastPersonIdOf(readings, customerId));
-  const settlement = readings.cache.get(key)?.value as Settlement | undefined;
-  return settlement !== undefined && settlement.checkedAtTick > tick && settlement.revisions.has(customerId);
+export function wasEvaluatedAfter(readings: Readings, customerId: string, tick: number): boolean {
+  const key = evaluationKey(lastPersonIdOf(readings, customerId));
+  const cachedEvaluation = readings.cache.get(key)?.value as CachedEvaluation | undefined;
+  return (
+    cachedEvaluation !== undefined &&
+    cachedEvaluation.checkedAtTick > tick &&
+    cachedEvaluation.revisions.has(customerId)
+  );
 }
 
-/** Compares the settlement's heads and tokens with those of the reading. Undefined if an evaluation could change something. */
-export async function standingSettlement(
+/** Compares the cached evaluation's heads and tokens with those of the reading. Undefined if an evaluation could change something. */
+export async function validEvaluation(
   readings: Readings,
   customerId: string,
   { definitions, nowMs }: { definitions: Definitions; nowMs: number },
   reading: Reading,
-): Promise<Settlement | undefined> {
-  const how: Derivation<Settlement> = {
-    key: settlementKey(lastPersonIdOf(readings, customerId)),
+): Promise<CachedEvaluation | undefined> {
+  const how: Derivation<CachedEvaluation> = {
+    key: evaluationKey(lastPersonIdOf(readings, customerId)),
     bytesOf,
     fits: (one) => one.definitions === definitions && one.revisions.has(customerId) && isInTime(one, nowMs),
     growth: {
       aggregateTypes: definitions.additiveTypes,
-      add(settlement, events) {
-        const verdicts = new Map<LeafRule, KnownVerdict>();
-        for (const [leaf, earlier] of settlement.verdicts) {
+      add(cachedEvaluation, events) {
+        const verdicts = new Map<LeafPredicate, KnownVerdict>();
+        for (const [leaf, earlier] of cachedEvaluation.verdicts) {
           const known = withEvents(leaf, earlier, events, nowMs);
           if (known === undefined) return undefined;
           verdicts.set(leaf, known);
         }
-        return { ...settlement, verdicts };
+        return { ...cachedEvaluation, verdicts };
       },
     },
   };
-  let settlement: Settlement | undefined;
+  let cachedEvaluation: CachedEvaluation | undefined;
   try {
-    settlement = await reading.part().cached(how);
+    cachedEvaluation = await reading.part().cached(how);
   } catch (thrown) {
     // The evaluation records the failure.
     if (!isDataFailure(thrown)) throw thrown;
   }
-  for (const [memberId, revision] of settlement?.revisions ?? [])
-    if ((await reading.head(memberId, segmentEvents.type))?.lastRevision !== revision) return undefined;
-  return settlement;
+  for (const [linkedId, revision] of cachedEvaluation?.revisions ?? [])
+    if ((await reading.head(linkedId, segmentEvents.type))?.lastRevision !== revision) return undefined;
+  return cachedEvaluation;
 }
 
 /** @param facts has used the person's links and the streams of the verdicts, but not `$segments` */
-export function keepSettlement({ cache }: Readings, settlement: Settlement, facts: Reading): void {
-  const [personId = '', ...otherIds] = settlement.revisions.keys();
-  facts.keep({ key: settlementKey(personId), bytesOf }, settlement);
+export function cacheEvaluation(
+  { cache }: Readings,
+  cachedEvaluation: CachedEvaluation,
+  facts: Reading,
+): void {
+  const [personId = '', ...otherIds] = cachedEvaluation.revisions.keys();
+  facts.keep({ key: evaluationKey(personId), bytesOf }, cachedEvaluation);
   cache.delete(personKey(personId));
   for (const id of otherIds) cache.set(personKey(id), { value: personId, dependencies: [] }, 0);
 }
 
-function isInTime({ dueAtMs, verdicts }: Settlement, nowMs: number): boolean {
+function isInTime({ dueAtMs, verdicts }: CachedEvaluation, nowMs: number): boolean {
   for (const known of verdicts.values()) if (!standsAt(known, nowMs)) return false;
   return nowMs < dueAtMs;
 }
 
-function bytesOf({ revisions, verdicts }: Settlement): number {
-  return revisions.size * MEMBER_BYTES + verdicts.size * VERDICT_BYTES;
+function bytesOf({ revisions, verdicts }: CachedEvaluation): number {
+  return revisions.size * CUSTOMER_BYTES + verdicts.size * VERDICT_BYTES;
 }
 
-const settlementKey = (personId: string) => `settlement ${personId}`;
+const evaluationKey = (personId: string) => `settlement ${personId}`;
 const personKey = (customerId: string) => `settled with ${customerId}`;

@@ -1,4 +1,4 @@
-/** Checks a rule's paths and operands against the model. A misspelt path would silently match nobody. */
+/** Checks a predicate's paths and operands against the model. A misspelt path would silently match nobody. */
 import { z } from 'zod';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasAuthorCode, hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -12,7 +12,13 @@ import { traitValue } from '../../core/shop/profile/traits.js';
 import { shorten } from '../../lib/shorten.js';
 import { valuesAt } from './comparison.js';
 import { checkOperands } from './operand-checks.js';
-import { type EventRule, invalid, nearest, type SalesRule, type StateRule } from './rule.js';
+import {
+  type EventPredicate,
+  invalidCondition,
+  nearest,
+  type SalesPredicate,
+  type StatePredicate,
+} from './rule.js';
 import { matchesPattern, type Shape, shapeOf } from './schema-shapes.js';
 
 export type SampleOf = (aggregate: Aggregate) => Promise<readonly unknown[]>;
@@ -46,7 +52,7 @@ const BUILT_IN_STATES: Record<string, z.ZodType> = {
 };
 
 /** A built-in state has no entry for a currency or an event type that has not occurred. Its sums count as 0. */
-export function isZeroIfAbsent({ aggregate, path }: StateRule): boolean {
+export function isZeroIfAbsent({ aggregate, path }: StatePredicate): boolean {
   const isSum =
     aggregate.type === 'customer' ? path[0] === 'spend' : path[0] === 'types' && path[2] === 'events';
   return isSum && path.length === 3 && hasBuiltInFields(aggregate);
@@ -57,8 +63,8 @@ export function isZeroIfAbsent({ aggregate, path }: StateRule): boolean {
  * @returns the comparisons that older nodes cannot make
  * @throws INVALID_ARGUMENT
  */
-export async function checkStateRule(
-  { aggregate, path, comparison, place }: StateRule,
+export async function checkStatePredicate(
+  { aggregate, path, comparison, place }: StatePredicate,
   sampleOf: SampleOf,
 ): Promise<string[]> {
   const builtIn = hasBuiltInFields(aggregate) ? shapeOf(BUILT_IN_STATES[aggregate.type]) : {};
@@ -84,7 +90,7 @@ function isTrait(path: ValuePath): boolean {
  * @returns the comparisons that older nodes cannot make
  * @throws INVALID_ARGUMENT
  */
-export function checkEventRule({ aggregate, type, where, sum, place }: EventRule): string[] {
+export function checkEventPredicate({ aggregate, type, where, sum, place }: EventPredicate): string[] {
   const shape = shapeOf(aggregate.schemaOf?.(type));
   const isBuiltInEvent = hasBuiltInFields(aggregate) && customer.eventVersions.has(type);
   const check = (path: ValuePath, comparison: Comparison) => {
@@ -99,19 +105,19 @@ export function checkEventRule({ aggregate, type, where, sum, place }: EventRule
     ({ properties }) => properties?.currency,
   );
   if (sum.at(-1) === 'amountMinor' && hasCurrencies && !where.some(({ path }) => pathText(path) === currency))
-    throw invalid(place, `the sum would mix currencies: add "where": { "${currency}": "EUR" }`);
+    throw invalidCondition(place, `the sum would mix currencies: add "where": { "${currency}": "EUR" }`);
   return newForms;
 }
 
-/** @throws INVALID_ARGUMENT if the event's schema lacks a path of the rule */
-export function checkEventPaths({ aggregate, type, where, sum, place }: EventRule): void {
+/** @throws INVALID_ARGUMENT if the event's schema lacks a path of the predicate */
+export function checkEventPaths({ aggregate, type, where, sum, place }: EventPredicate): void {
   const shape = shapeOf(aggregate.schemaOf?.(type));
   for (const path of [...where.map((filter) => filter.path), sum ?? []])
     shapesAt(shape, path, `the event '${type}'`, place);
 }
 
 /** The ledger reads amounts only in the form of the built-in model. @throws INVALID_ARGUMENT */
-export function checkSalesRule({ aggregate, place }: SalesRule): void {
+export function checkSalesPredicate({ aggregate, place }: SalesPredicate): void {
   const shape = shapeOf(aggregate.schemaOf?.('order-placed'));
   const what = "'netSales' needs totals like those of the built-in model, but the event 'order-placed'";
   for (const field of ['amountMinor', 'currency']) shapesAt(shape, ['total', field], what, place);
@@ -148,7 +154,7 @@ function shapesAt(shape: Shape, path: ValuePath, what: string, place: string): S
       if (shapes.some((one) => shapesOfField(one, field.toUpperCase()).length > 0))
         known.push(field.toUpperCase());
       const missing = shorten(pathText(path.slice(0, depth + 1)), 200);
-      throw invalid(place, `${what} has no '${missing}'${nearest(field, [...new Set(known)])}`);
+      throw invalidCondition(place, `${what} has no '${missing}'${nearest(field, [...new Set(known)])}`);
     }
     shapes = inner;
   }

@@ -2,7 +2,7 @@
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { type ActivityState, type EventTypeActivity, keptData } from '../../core/shop/activity.js';
-import type { StateRule } from './rule.js';
+import type { StatePredicate } from './rule.js';
 
 interface ActivityEvent {
   readonly type: string;
@@ -10,17 +10,17 @@ interface ActivityEvent {
   parsedData(): unknown;
 }
 
-/** The type of events whose entry the rule reads. Undefined if it reads something else. */
-export function activityTypeOf({ aggregate, path }: StateRule): string | undefined {
+/** The type of events whose entry the predicate reads. Undefined if it reads something else. */
+export function activityTypeOf({ aggregate, path }: StatePredicate): string | undefined {
   return aggregate.type === ACTIVITY && hasBuiltInFields(aggregate) && path[0] === 'types'
     ? path[1]
     : undefined;
 }
 
 /** Like `activityTypeOf`, but only if one of the states may have had no room for that type. */
-export function uncountedTypeOf(rule: StateRule, states: readonly unknown[]): string | undefined {
-  const type = activityTypeOf(rule);
-  if (type === undefined || rule.matcher.isLiteral) return undefined;
+export function uncountedTypeOf(predicate: StatePredicate, states: readonly unknown[]): string | undefined {
+  const type = activityTypeOf(predicate);
+  if (type === undefined || predicate.matcher.isLiteral) return undefined;
   return states.some((state) => mayLack(state as ActivityState, type)) ? type : undefined;
 }
 

@@ -6,17 +6,17 @@ import { ACTIVITY } from '../../core/model/check-event.js';
 import type { ActivityState } from '../../core/shop/activity.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
-import { type LeafRule, leavesOf, type Rule } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
 import { activityTypeOf } from './uncounted-activity.js';
 
 const SHOWN_NAME_LENGTH_MAX = 128;
 
-/** Returns a warning for each event that the rule names and no sampled customer has. A rare event may still exist. */
+/** Returns a warning for each event that the predicate names and no sampled customer has. A rare event may still exist. */
 export async function unseenEventWarnings(
-  rule: Rule,
+  predicate: Predicate,
   sampleOf: (aggregate: Aggregate) => AsyncIterable<readonly unknown[]>,
 ): Promise<string[]> {
-  let unseen = leavesOf(rule).flatMap((leaf) => {
+  let unseen = leavesOf(predicate).flatMap((leaf) => {
     const type = uncheckedTypeOf(leaf);
     return type === undefined ? [] : { leaf, type };
   });
@@ -36,7 +36,7 @@ export async function unseenEventWarnings(
 }
 
 /** Only the built-in state of `activity` lists the types of its events. */
-function uncheckedTypeOf(leaf: LeafRule): string | undefined {
+function uncheckedTypeOf(leaf: LeafPredicate): string | undefined {
   if (leaf.kind === 'state') return activityTypeOf(leaf);
   const { aggregate } = leaf;
   return leaf.kind === 'did' && aggregate.type === ACTIVITY && hasBuiltInFields(aggregate)

@@ -8,7 +8,7 @@ import type { Identifier } from '../../core/people.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { searchHolders } from '../holder-search.js';
 import { ANONYMOUS, isSameIdentifier, normalized } from '../identity/identifiers.js';
-import type { Member } from '../identity/members.js';
+import type { CustomerIdentity } from '../identity/members.js';
 import { findMentions } from '../identity/mentions.js';
 import type { SalesParts } from '../reports/parts.js';
 import type { Message } from './message.js';
@@ -38,13 +38,13 @@ export async function buyersOnDevice(
   { message, order, report }: TrackedOrder,
   context: CallContext,
 ): Promise<Buyers> {
-  const { claims, members, clock } = parts.people.parts;
+  const { claims, identities, clock } = parts.people.services;
   const isPlacement = order.action === 'completed';
   if (message.anonymousId === undefined || (isPlacement && hasUser(message))) return { customerIds: [] };
   const identifier = normalized({ kind: ANONYMOUS, value: message.anonymousId });
   const device = await claims.holder(identifier, context);
   if (device === undefined) return { customerIds: [] };
-  const buyers = isPlacement ? [device] : await members.walkKnown(device, context);
+  const buyers = isPlacement ? [device] : await identities.walkKnown(device, context);
   const isShared = device.links.length + device.apart.length > 0;
   const namesBuyer = isPlacement && guestEmailOf(message) !== undefined;
   let isIncomplete = false;
@@ -65,19 +65,19 @@ export async function buyersOnDevice(
 
 /** Returns customers who have presented the device while it was somebody else's. */
 async function refusedBuyers(
-  { people: { parts }, catalog }: Parts,
+  { people: { services }, catalog }: Parts,
   device: Identifier,
   report: Report,
   context: CallContext,
-): Promise<Member[]> {
+): Promise<CustomerIdentity[]> {
   // A till may have thousands of guests, and few customers have one order number.
   const search = await searchHolders(
-    { calls: parts.streams.calls, model: parts.model, catalog },
+    { calls: services.streams.calls, model: services.model, catalog },
     report,
     context,
   );
-  const ids = search.lacksIndex ? await findMentions(parts, [device], context) : search.customerIds;
-  const buyers: Member[] = [];
-  for (const id of ids) buyers.push(await parts.members.read(id, context));
+  const ids = search.lacksIndex ? await findMentions(services, [device], context) : search.customerIds;
+  const buyers: CustomerIdentity[] = [];
+  for (const id of ids) buyers.push(await services.identities.read(id, context));
   return buyers.filter(({ refusals }) => refusals.some((one) => isSameIdentifier(one, device)));
 }

@@ -23,7 +23,7 @@ export async function anonymousAppendIds(
   isWanted: (appendId: string) => boolean,
   context: CallContext,
 ): Promise<ReadonlySet<string>> {
-  const { hiddenIds, claims } = people.parts;
+  const { hiddenIds, claims } = people.services;
   const ids = new Set<string>();
   const device = normalized({ kind: ANONYMOUS, value: anonymousId });
   if (isJunk(device) || !(await hiddenIds.load(context))) return ids;

@@ -1,4 +1,4 @@
-/** Parses a request so that one bad value does not cost its batch. `mendMessage` finds the marks that this leaves. */
+/** Parses a request so that one bad value does not cost its batch. `repairMessage` finds the marks that this leaves. */
 import { isUtf8 } from 'node:buffer';
 import { parseKeepingDigits } from '../../lib/exact-json.js';
 

@@ -1,4 +1,4 @@
-/** Mends or leaves out the parts of a message for which the store would refuse its whole event. */
+/** Repairs or leaves out the parts of a message for which the store would refuse its whole event. */
 import { JSON_DEPTH_MAX } from '../../core/model/json.js';
 import { utf8SizeBytes } from '../../lib/bytes.js';
 import { isNestedDeeper } from '../../lib/exact-json.js';
@@ -12,25 +12,25 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** `JSON.stringify` escapes a surrogate only if it is half a pair. `NOT_A_NUMBER` begins with a NUL. */
 const SUSPICIOUS = /\\ud|\\u0000|"__proto__"/;
-/** Mending could make two different ids equal. The guards of identities see these as they were sent. */
+/** Repairing could make two different ids equal. The guards of identities see these as they were sent. */
 const SENDER_IDS: readonly unknown[] = ['userId', 'anonymousId', 'previousId'];
 /** These ids are dropped if they are broken, because a repair could make two of them equal. */
 const OTHER_IDS: readonly unknown[] = ['email', 'phone', 'order_id', 'orderId'];
 const PATH_LENGTH_MAX = 80;
 
-export interface Mended {
+export interface Repaired {
   readonly fields: Fields;
   /** Each names a field, and says what has become of it. */
   readonly faults: readonly string[];
 }
 
 /** @throws Rejection if the message is too large even without its context */
-export function mendMessage(sent: Fields): Mended {
+export function repairMessage(sent: Fields): Repaired {
   const { messageBytesMax } = TRACKING_LIMITS;
-  const whole = mendFields(sent);
+  const whole = repairFields(sent);
   if (whole.sizeBytes <= messageBytesMax) return whole;
   // The traits in a context say whose message it is.
-  const { fields, faults, sizeBytes } = mendFields({
+  const { fields, faults, sizeBytes } = repairFields({
     ...sent,
     context: { traits: Object(sent.context).traits },
   });
@@ -43,7 +43,7 @@ export function mendMessage(sent: Fields): Mended {
 }
 
 /** Fields that are larger than a message may be are only measured. */
-export function mendFields(sent: Fields): Mended & { readonly sizeBytes: number } {
+export function repairFields(sent: Fields): Repaired & { readonly sizeBytes: number } {
   const text = jsonOf(sent);
   if (text !== undefined) {
     const sizeBytes = utf8SizeBytes(text);
@@ -84,10 +84,10 @@ class Mender {
   #child(name: string | number, value: unknown): unknown {
     this.#path.push(name);
     if (!String(name).isWellFormed()) this.#record('has a broken character in its name, which was replaced');
-    const mended =
+    const repaired =
       name === '__proto__' ? this.#record('is a forbidden name, and was left out') : this.#value(value);
     this.#path.pop();
-    return mended;
+    return repaired;
   }
 
   #value(value: unknown): unknown {

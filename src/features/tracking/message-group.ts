@@ -15,7 +15,7 @@ import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
 import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
-import type { RecentSenders } from './recent-senders.js';
+import type { SenderCache } from './recent-senders.js';
 import { Rejection } from './rejections.js';
 import {
   fromBrowser,
@@ -42,7 +42,7 @@ export interface GroupResult {
 }
 
 export interface GroupParts extends WriterParts {
-  readonly senders: RecentSenders;
+  readonly senders: SenderCache;
 }
 
 /** A message that is being stored, with its progress. */
@@ -56,7 +56,7 @@ interface Item {
   readonly writer: MessageWriter;
   /** Undefined until it is identified. */
   recipient: Recipient | undefined;
-  /** The recipient comes from `RecentSenders`. */
+  /** The recipient comes from `SenderCache`. */
   isPresumed: boolean;
   isAddressRefused?: boolean;
 }
@@ -170,7 +170,7 @@ export class MessageGroup {
     if (unknown.length > 0) await this.#identifyAll(round, unknown);
     const identified = items.filter(({ recipient }) => recipient !== undefined);
     // A refund or a cancellation needs its order, which may go to another customer of the person.
-    for (const some of inTurns(identified, ({ tracked }) => followsOrders(tracked)))
+    for (const some of inTwoPhases(identified, ({ tracked }) => followsOrders(tracked)))
       await forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(round, own),
@@ -185,7 +185,7 @@ export class MessageGroup {
     const done = new Set(contested.flat());
     const rest = items.filter((item) => !done.has(item));
     // An order may begin a removed person anew, and the passive messages then belong to the new customer.
-    for (const some of inTurns(rest, ({ tracked }) => tracked.isPassive))
+    for (const some of inTwoPhases(rest, ({ tracked }) => tracked.isPassive))
       await forEach(
         groupBy(some, ({ sender }) => sender),
         (same) => this.#identify(round, same),
@@ -228,9 +228,9 @@ export class MessageGroup {
     if (!isFromContext) return items;
     const names = identifiers.map(normalized);
     const device = names.find(({ kind }) => kind === ANONYMOUS);
-    const { hiddenIds, claims, addresses } = this.#parts.people.parts;
+    const { hiddenIds, claims, addresses } = this.#parts.people.services;
     if (device === undefined || !(await hiddenIds.load(this.#context))) return items;
-    const { removedAtMs } = await claims.ruleOf(device, this.#context);
+    const { removedAtMs } = await claims.restrictionOf(device, this.#context);
     if (removedAtMs === 0) return items;
     const holders = await Promise.all(names.map((name) => addresses.holder(name, this.#context)));
     const staysRemoved = isPassive && holders.every((holder) => holder === undefined);
@@ -316,7 +316,7 @@ export class MessageGroup {
 }
 
 /** Returns the earlier items and then the later ones, each only if there are any. */
-function inTurns(items: readonly Item[], isLater: (item: Item) => boolean): Item[][] {
+function inTwoPhases(items: readonly Item[], isLater: (item: Item) => boolean): Item[][] {
   return [items.filter((item) => !isLater(item)), items.filter(isLater)].filter((some) => some.length > 0);
 }
 

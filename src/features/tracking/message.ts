@@ -1,6 +1,6 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
 import { EVENT_NAME } from '../../core/model/known-events.js';
-import { type Mended, mendMessage } from './mend-message.js';
+import { type Repaired, repairMessage } from './mend-message.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
 import { Rejection } from './rejections.js';
 import { badFields, type Warning } from './warnings.js';
@@ -23,7 +23,7 @@ export interface Message extends MessageTime {
   /** The properties or traits. */
   readonly data: Fields;
   readonly context: Fields | undefined;
-  /** What was mended or left out. */
+  /** What was repaired or left out. */
   readonly warnings: readonly Warning[];
 }
 
@@ -32,7 +32,7 @@ export interface Envelope {
   /** The type that the route names. Undefined in a batch. */
   readonly type: MessageType | undefined;
   /** Holds the batch's `context`. */
-  readonly shared: Mended | undefined;
+  readonly shared: Repaired | undefined;
   readonly isBrowser: boolean;
   readonly receivedAtMs: number;
   /** Undefined if the batch has no `sentAt`. Each message's own then counts. */
@@ -42,12 +42,12 @@ export interface Envelope {
 /** @throws Rejection */
 export function readMessage(given: unknown, envelope: Envelope): Message {
   if (!isFields(given)) throw invalidMessage('a message must be a JSON object');
-  const { fields: sent, faults: mendedFaults } = mendMessage(given);
+  const { fields: sent, faults: repairedFaults } = repairMessage(given);
   const type = envelope.type ?? MESSAGE_TYPES.find((known) => known === sent.type);
   if (type === undefined) throw invalidMessage(`type must be one of ${MESSAGE_TYPES.join(', ')}`);
   const { shared, receivedAtMs, isBrowser, skewMs = skewOf(sent.sentAt, receivedAtMs) } = envelope;
   const { occurredAtMs, statedAtMs, isAhead, warning } = timeOf(sent, { receivedAtMs, skewMs, isBrowser });
-  const faults = mendedFaults.concat(shared?.faults ?? []);
+  const faults = repairedFaults.concat(shared?.faults ?? []);
   const own = fieldsIn(sent, 'context', faults);
   const common = shared && fieldsIn(shared.fields, 'context', faults);
   const context = common === undefined ? own : { ...common, ...own };

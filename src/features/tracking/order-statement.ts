@@ -5,18 +5,18 @@ import type { Fields } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { itemCountOf, majorOf } from './products.js';
 
-export type Statement = Pick<Line, 'type' | 'data' | 'metadata' | 'open' | 'role'>;
+export type OrderLine = Pick<Line, 'type' | 'data' | 'metadata' | 'open' | 'role'>;
 
 /**
  * Returns undefined for a refund of nothing.
  * @param canWait whether the cluster can keep a message until its order arrives. If not, the default currency applies
  *   to a message without an order.
  */
-export function statementOf(
+export function orderLineOf(
   order: OrderMessage,
   properties: Fields,
   canWait: boolean,
-): Statement | undefined {
+): OrderLine | undefined {
   const { action, orderId, major, currency, isCurrencyGiven, products } = order;
   if (action === 'completed' || action === 'updated') return placementOf(order, properties);
   const metadata = { properties };
@@ -33,7 +33,7 @@ export function statementOf(
   return { type: STATING_EVENTS.refund, data, metadata, open };
 }
 
-function placementOf(order: OrderMessage, properties: Fields): Statement {
+function placementOf(order: OrderMessage, properties: Fields): OrderLine {
   const { action, orderId, major, currency, isCurrencyGiven, products } = order;
   const hasItems = products.length > 0;
   // An item has one id, and a refund may name the other.

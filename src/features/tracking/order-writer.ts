@@ -12,7 +12,7 @@ import type { SaleOutcome, SaleRequest, SaleWriter } from '../reports/sale-write
 import { buyersOnDevice } from './device-buyers.js';
 import { invalidMessage, type Message } from './message.js';
 import { type OrderMessage, priceUnknown } from './order-message.js';
-import { statementOf } from './order-statement.js';
+import { orderLineOf } from './order-statement.js';
 import { Rejection } from './rejections.js';
 
 export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
@@ -21,7 +21,7 @@ export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
 
 /** Whether a message can be kept until its order arrives. */
 export function canKeepMessages({ people, catalog: { featureLevel } }: OrderParts): boolean {
-  const customer = writingModel(people.parts.model).aggregates.find(({ type }) => type === CUSTOMER);
+  const customer = writingModel(people.services.model).aggregates.find(({ type }) => type === CUSTOMER);
   return (
     featureLevel >= FEATURE_LEVELS.ledger &&
     customer !== undefined &&
@@ -37,16 +37,16 @@ export interface OrderRequest extends Omit<SaleRequest, 'report'> {
 /** Gives an order message to the ledger. @throws Rejection, and as `SaleWriter.write` */
 export async function writeOrder(
   parts: OrderParts,
-  { message, order, appendId = parts.people.parts.random.uuid(), ...recipient }: OrderRequest,
+  { message, order, appendId = parts.people.services.random.uuid(), ...recipient }: OrderRequest,
   context: CallContext,
 ): Promise<Pick<SaleOutcome, 'appended' | 'warnings'>> {
   const { messageId, occurredAtMs } = message;
-  const statement = statementOf(order, message.data, canKeepMessages(parts));
-  if (statement === undefined) return { appended: undefined, warnings: [] };
+  const orderLine = orderLineOf(order, message.data, canKeepMessages(parts));
+  if (orderLine === undefined) return { appended: undefined, warnings: [] };
   const metadata = JSON.parse(
-    JSON.stringify({ source: TRACKING_SOURCE, messageId, context: message.context, ...statement.metadata }),
+    JSON.stringify({ source: TRACKING_SOURCE, messageId, context: message.context, ...orderLine.metadata }),
   );
-  const line = { ...statement, id: uuidText(appendId), metadata, occurredAtMs };
+  const line = { ...orderLine, id: uuidText(appendId), metadata, occurredAtMs };
   const report: Report = {
     entrance: 'tracking',
     source: TRACKING_SOURCE,

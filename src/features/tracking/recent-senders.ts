@@ -9,7 +9,7 @@ const ENTRY_BYTES = 300;
  * Remembers whom recent messages belonged to, because `identify` costs several times as much as an append. A removal is
  * not noticed here: an append that relies on an entry must use its guard, and expect its stream to exist.
  */
-export class RecentSenders {
+export class SenderCache {
   readonly #byName = new LRUCache<string, { recipient: Recipient; atMs: number }>({
     maxSize: TRACKING_LIMITS.sendersBytesMax,
     sizeCalculation: (_, name) => ENTRY_BYTES + 2 * name.length,

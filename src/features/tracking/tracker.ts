@@ -18,14 +18,14 @@ import { Deadlines } from '../../ports/deadlines.js';
 import type { Metrics } from '../../ports/metrics.js';
 import { KeyRates } from './key-rates.js';
 import { TRACKING_LIMITS } from './limits.js';
-import { type Mended, mendFields } from './mend-message.js';
+import { type Repaired, repairFields } from './mend-message.js';
 import { mentionedNames } from './mentioned-names.js';
 import type { Envelope, Fields, MessageType } from './message.js';
 import { type GroupParts, type GroupResult, MessageGroup } from './message-group.js';
 import { skewOf } from './message-time.js';
 import type { WriterParts } from './message-writer.js';
 import { postponedBy } from './model-faults.js';
-import { RecentSenders } from './recent-senders.js';
+import { SenderCache } from './recent-senders.js';
 import { Rejection } from './rejections.js';
 import { TrackingMeters } from './tracking-meters.js';
 import type { WriteKeys } from './write-keys.js';
@@ -49,7 +49,7 @@ export class Tracker {
 
   constructor(parts: TrackerParts, deadlines = new Deadlines(parts.clock)) {
     this.#deadlines = deadlines;
-    this.#parts = { ...parts, senders: new RecentSenders() };
+    this.#parts = { ...parts, senders: new SenderCache() };
     this.#rates = new KeyRates(parts.clock);
     this.meters = new TrackingMeters(parts.metrics);
   }
@@ -159,12 +159,12 @@ function messagesOf({ batch }: Fields, { isBrowser }: StoredKey): readonly unkno
 }
 
 /** Each message stores a copy of the batch's context, so a small request could otherwise write very much. */
-function sharedContextOf({ context }: Fields, messageCount: number): Mended | undefined {
+function sharedContextOf({ context }: Fields, messageCount: number): Repaired | undefined {
   if (context == null) return undefined;
   const { messageBytesMax, bodyBytesMax } = TRACKING_LIMITS;
   const bytesMax = Math.min(messageBytesMax, Math.floor(bodyBytesMax / messageCount));
-  const mended = mendFields({ context });
-  if (mended.sizeBytes - '{"context":}'.length <= bytesMax) return mended;
+  const repaired = repairFields({ context });
+  if (repaired.sizeBytes - '{"context":}'.length <= bytesMax) return repaired;
   const cause = `the context of a batch of ${messageCount} messages has at most ${bytesMax} bytes`;
   // The traits in a context say whose messages these are.
   if (Object(context).traits != null)

@@ -31,7 +31,7 @@ const READ_MS_MAX = 2000;
 
 export interface WriteKeysOptions {
   readonly readCopies: ReadCopies;
-  readonly people: Pick<NodePeople, 'parts' | 'wasRemoved'>;
+  readonly people: Pick<NodePeople, 'services' | 'wasRemoved'>;
   readonly catalog: { readonly featureLevel: number };
   readonly clock: Clock;
   readonly digest: Digest;
@@ -109,7 +109,7 @@ export class WriteKeys implements WriteKeyAdmin {
       ? `webhook:${this.#digestOf(JSON.stringify([name, rate, webhook.vendor, webhook.shop, webhook.mapping]))}`
       : this.#digestOf(key);
     // Otherwise the first message would create the key of the digests, and depend on its partition.
-    await this.#options.people.parts.hiddenIds.loadOrCreate(new InnerContext(context));
+    await this.#options.people.services.hiddenIds.loadOrCreate(new InnerContext(context));
     const { shownKey } = await this.#update(context, (keys): Change & { shownKey: WriteKey } => {
       const other = keys.find((one) => one.name === name || one.digest === digest);
       if (other?.name === name && other.digest === digest) return { ...NO_CHANGE, shownKey: shown(other) };
@@ -205,7 +205,7 @@ export class WriteKeys implements WriteKeyAdmin {
   }
 
   async #read(context: CallContext): Promise<Revised<WriteKeysState>> {
-    const found = await this.#options.people.parts.streams
+    const found = await this.#options.people.services.streams
       .get(WRITE_KEYS_STREAM.customerId, writeKeysAggregate, context)
       .catch((thrown) => this.#unlessOlderOwner(thrown));
     return found ?? { state: { keys: [] }, revision: -1 };
@@ -226,7 +226,7 @@ export class WriteKeys implements WriteKeyAdmin {
       aggregateTypes: [aggregateType],
       read: async (reading: CallContext) => (await this.#read(reading)).state.keys,
     };
-    const { updates } = this.#options.people.parts;
+    const { updates } = this.#options.people.services;
     return (await updates.update(customerId, wanted, decide, new InnerContext(context))).decision;
   }
 

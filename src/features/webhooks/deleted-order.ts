@@ -13,7 +13,7 @@ import { placesOrder } from '../../core/shop/sales/same-order.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { searchHolders, searchSale } from '../holder-search.js';
-import { claimsHeldBy, suppressSale } from '../identity/held-sales.js';
+import { entriesHeldBy, suppressSale } from '../identity/held-sales.js';
 import type { SalesParts } from '../reports/parts.js';
 import type { Reporter } from '../reports/reporter.js';
 import { DELETED_AFTER_MS, type DeliveryWrite, RESTORED_AFTER_MS } from './vendors/delivery.js';
@@ -48,7 +48,8 @@ export async function cancelDeletedOrder(
   const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
   if (order !== undefined) return await cancel(parts, order, context);
   // The order's own webhooks may be late.
-  if (isFinal(origin)) await suppressSale(parts.people.parts, internalIdNameOf(origin, reference), context);
+  if (isFinal(origin))
+    await suppressSale(parts.people.services, internalIdNameOf(origin, reference), context);
   return unchanged('', 'order-unknown');
 }
 
@@ -101,7 +102,7 @@ async function storedOrderOf(
 ): Promise<StoredOrder | undefined> {
   const found: StoredOrder[] = [];
   for (const customerId of new Set(customerIds)) {
-    const entries = (await claimsHeldBy(parts.people.parts, customerId, context)).filter(
+    const entries = (await entriesHeldBy(parts.people.services, customerId, context)).filter(
       (entry) => entry.source === source && entry.shop === shop && entry.move !== 'out',
     );
     const main = entries.find((entry) => placesOrder(entry) && isWanted(entry));

@@ -38,14 +38,14 @@ export class DeletionRequests {
       throw new RingfoldError('INVALID_ARGUMENT', message);
     }
     const events = [{ type: 'requested', data: { id, keyName, atMs: clock.nowMs() } }] as const;
-    await people.parts.streams.append(LIST_ID, deletionList, { events, expected: ANY }, context);
+    await people.services.streams.append(LIST_ID, deletionList, { events, expected: ANY }, context);
   }
 
   /** Returns the open requests, oldest first, and drops the others from the stored list. */
   async list(caller: CallContext): Promise<readonly DeletionRequest[]> {
     const { people, catalog } = this.#parts;
     if (catalog.featureLevel < FEATURE_LEVELS.webhooks) return [];
-    const { streams } = people.parts;
+    const { streams } = people.services;
     const context = new InnerContext(caller);
     const stored = await streams.get(LIST_ID, deletionList, context);
     const requests = stored?.state.requests ?? [];
@@ -70,7 +70,7 @@ export class DeletionRequests {
 
   async #checkRoom(context: CallContext): Promise<void> {
     const { deletionRequestsMax } = WEBHOOK_LIMITS;
-    const stored = await this.#parts.people.parts.streams.get(LIST_ID, deletionList, context);
+    const stored = await this.#parts.people.services.streams.get(LIST_ID, deletionList, context);
     if ((stored?.state.requests.length ?? 0) < deletionRequestsMax) return;
     if ((await this.list(context)).length < deletionRequestsMax) return;
     const message = `${deletionRequestsMax} deletion requests are open; see \`ringfold write-key deletions\``;
@@ -79,9 +79,9 @@ export class DeletionRequests {
 
   /** Returns a keyed digest. A person who has come back gets a new one, because the removal has suppressed the old. */
   async #idOf(keyName: string, customerId: string, context: CallContext): Promise<string> {
-    const { hiddenIds, members } = this.#parts.people.parts;
+    const { hiddenIds, identities } = this.#parts.people.services;
     await hiddenIds.loadOrCreate(context);
-    const { removedAtMs } = await members.read(customerId, context);
+    const { removedAtMs } = await identities.read(customerId, context);
     const [keyed] = hiddenIds.of({
       kind: DELETION_REQUEST,
       value: `${keyName} ${removedAtMs} ${customerId}`,

@@ -260,7 +260,7 @@ export class DeliveryWriter {
     const { people, deletions } = this.#parts;
     const sale = reportedSaleOf(report);
     if (sale === undefined) return 'ignored';
-    const { customerIds: holderIds, lacksIndex } = await holdersOfOrder(people.parts, sale, this.#context);
+    const { customerIds: holderIds, lacksIndex } = await holdersOfOrder(people.services, sale, this.#context);
     if (lacksIndex)
       throw new Rejection(
         'unknown-order',
@@ -271,7 +271,7 @@ export class DeliveryWriter {
       await deletions.add(this.#keyName, customerId, this.#context);
     }
     if (holderIds.length > 0) return 'deletion-request';
-    await suppressSale(people.parts, sale, this.#context);
+    await suppressSale(people.services, sale, this.#context);
     return 'suppressed';
   }
 

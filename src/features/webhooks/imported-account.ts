@@ -7,7 +7,7 @@ import { vendorOf } from '../../core/shop/vendors.js';
 import { EMAIL } from '../identity/identifiers.js';
 import type { NodePeople } from '../identity/node-people.js';
 import { customersOfNumber, numbersOf } from '../identity/numbered-customers.js';
-import type { IdentityParts } from '../identity/parts.js';
+import type { IdentityServices } from '../identity/parts.js';
 import type { DeliveredAccount, DeliveredCustomer } from './vendors/delivery.js';
 
 /** Whether a removal has suppressed an account that only its number and day of registration name. */
@@ -30,20 +30,20 @@ export async function claimImportedAccount(
   isThorough: boolean,
   context: CallContext,
 ): Promise<void> {
-  const { parts } = people;
+  const { services } = people;
   if (account === undefined) return;
   const { number, identifier } = account;
-  await parts.hiddenIds.load(context);
-  if (!isThorough && (await parts.claims.holder(identifier, context)) !== undefined) return;
+  await services.hiddenIds.load(context);
+  if (!isThorough && (await services.claims.holder(identifier, context)) !== undefined) return;
   const email = named.identifiers.find(({ kind }) => kind === EMAIL)?.value;
-  for (const customerId of await customersOfNumber(parts, number, context)) {
-    const proof = await proofFor(parts, customerId, account, email, context);
+  for (const customerId of await customersOfNumber(services, number, context)) {
+    const proof = await proofFor(services, customerId, account, email, context);
     if (proof === 'none') continue;
     // The account gets a customer of its own first, so that the review lists the link, and `unlink` can part the two.
     if (proof === 'weak' && (await people.identify(named, context)).status === 'suppressed') return;
     // The customer keeps the address that is its id only if it claims it before the profile changes.
     const address = { kind: EMAIL, value: customerId };
-    const identifiers = (await parts.addresses.holderById(address, context))
+    const identifiers = (await services.addresses.holderById(address, context))
       ? [identifier, address]
       : [identifier];
     await people.identify(
@@ -55,7 +55,7 @@ export async function claimImportedAccount(
 
 /** Sales under another address than the account's show either a former address or a contact. */
 async function proofFor(
-  parts: IdentityParts,
+  parts: IdentityServices,
   customerId: string,
   { number, registeredAtMs }: DeliveredAccount,
   email: string | undefined,
@@ -67,7 +67,10 @@ async function proofFor(
       ? 'strong'
       : 'none';
   if (stored.some(({ origin }) => origin === 'list')) return 'strong';
-  const addresses = await parts.ownAddresses.everOf([await parts.members.read(customerId, context)], context);
+  const addresses = await parts.ownAddresses.everOf(
+    [await parts.identities.read(customerId, context)],
+    context,
+  );
   if (email !== undefined && (addresses.size === 0 || addresses.has(email))) return 'strong';
   const events = [];
   for await (const event of parts.streams.events(customerId, customer, context)) {

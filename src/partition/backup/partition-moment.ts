@@ -11,7 +11,7 @@ import { decodeRestoration } from '../../codec/restoration.js';
 import { decodeApplied } from '../../codec/rows.js';
 import type { BackupItem, OpenPart, PartSummary } from '../../core/backup-admin.js';
 import { RingfoldError } from '../../core/errors.js';
-import { HistoryMarks, type MarkedPosition } from '../../core/stream/history-marks.js';
+import { type MarkedPosition, TermMarks } from '../../core/stream/history-marks.js';
 import { NEVER_RESTORED } from '../../core/stream/restoration.js';
 import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
@@ -24,11 +24,11 @@ import { SnapshotRows } from './snapshot-rows.js';
  * A partition's share of a backup, as it is stored when this is constructed. Construct it between two batches. It reads
  * open scans only, so it outlasts a split, a change of owner and the replacement of the copy.
  */
-export class PartitionMoment {
+export class PartitionSnapshot {
   readonly position: Omit<OpenPart, 'partition' | 'nodeId'>;
   isRead = false;
   private readonly partition: Partition;
-  private readonly marks: HistoryMarks;
+  private readonly marks: TermMarks;
   private readonly counters: Pick<PartSummary, 'restoredAtIndex' | 'indexBase' | 'versionsUntil'>;
   private readonly rows: SnapshotRows;
   private readonly checkpoints: CheckpointsSnapshot;
@@ -46,7 +46,7 @@ export class PartitionMoment {
     const restoration = storedRestoration(storage.getSync(keys.restoration()));
     const versionsUntil = highestVersion(storage.getSync(keys.valueVersions()), index);
     this.counters = { ...restoration, versionsUntil };
-    this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
+    this.marks = new TermMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
     const isQuietAfter = (from: number) =>
       partition.appliedIndex >= index && partition.copy.tail.countAfter(from) === 0;
     this.checkpoints = new CheckpointsSnapshot({

@@ -5,7 +5,7 @@ import type { Job } from '../jobs.js';
 import type { PartitionScope } from '../scope.js';
 import { checkFilter, consumersOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer } from './consumer-context.js';
-import { Consumption } from './consumption.js';
+import { ConsumerRun } from './consumption.js';
 import { Pacer } from './pacer.js';
 
 /** Serves one consumer in one partition. */
@@ -16,7 +16,7 @@ export class ConsumerJob implements Job {
   readonly logFields: { consumer: string };
   private readonly partition: ConsumedPartition;
   private readonly consumer: Consumer;
-  private latest: Consumption | undefined;
+  private latest: ConsumerRun | undefined;
 
   constructor(partition: ConsumedPartition, consumer: Consumer) {
     this.partition = partition;
@@ -25,7 +25,7 @@ export class ConsumerJob implements Job {
   }
 
   /** Undefined while the job does not run. */
-  get consumption(): Consumption | undefined {
+  get consumption(): ConsumerRun | undefined {
     return this.latest?.isEnded ? undefined : this.latest;
   }
 
@@ -34,7 +34,7 @@ export class ConsumerJob implements Job {
     const recorded = consumersOf(scope.checkpoints()).find(({ name }) => name === consumer.name);
     try {
       const context = { ...partition, scope, consumer, pacer: new Pacer(scope) };
-      this.latest = new Consumption(context, this.settings(recorded));
+      this.latest = new ConsumerRun(context, this.settings(recorded));
       await this.latest.run();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);

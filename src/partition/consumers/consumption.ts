@@ -42,7 +42,7 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
  * One run of a consumer's job. It reads events for the dispatcher, and saves the position and the handlers' results in the
  * partition's log. The next run, here or on another leader, goes on from there.
  */
-export class Consumption {
+export class ConsumerRun {
   readonly failures: FailedEvents;
   /** Whether the stored rows of earlier runs are loaded. Until then, `failures` may be incomplete. */
   isResumed = false;

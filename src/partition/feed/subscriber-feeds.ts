@@ -26,7 +26,7 @@ export class Feeds {
   }
 
   /**
-   * Encodes a cursor with the fields that validate it later: its history mark, and its range if a split has changed
+   * Encodes a cursor with the fields that validate it later: its term mark, and its range if a split has changed
    * that.
    */
   encodeCursor(cursor: Cursor, range = this.copy.keys.range): Uint8Array {

@@ -9,7 +9,7 @@ import {
   indexOfCommit,
 } from '../../codec/rows.js';
 import { exportCodec } from '../../codec/wire/history.js';
-import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
+import type { SnapshotChunk, SnapshotMoment, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved.js';
@@ -65,7 +65,7 @@ export async function* snapshotHistories(
   scope: PartitionScope,
   digest: Digest,
   { since, removalsOnly, withSuppressions = false }: SnapshotRequest,
-): AsyncGenerator<SnapshotPiece> {
+): AsyncGenerator<SnapshotChunk> {
   const { clock, partition } = scope;
   const source = { partition, rows: scope, digest };
   const { moment, rows } = await openMoment(scope, since);
@@ -161,7 +161,7 @@ async function* chunksOf(
   rows: MomentRows,
   moment: SnapshotMoment,
   since: MarkedPosition | undefined,
-): AsyncGenerator<SnapshotPiece> {
+): AsyncGenerator<SnapshotChunk> {
   const sinceIndex = since?.index ?? -1;
   const chunks = new CountedChunks(source, moment.start);
   yield { moment, ...chunks.take() };
@@ -220,7 +220,7 @@ async function* removalChunks(
   { tombstones, customers }: MomentRows,
   moment: SnapshotMoment,
   withSuppressions: boolean,
-): AsyncGenerator<SnapshotPiece> {
+): AsyncGenerator<SnapshotChunk> {
   const chunks = new CountedChunks(source, moment.start);
   yield { moment, ...(withSuppressions && { hasSuppressions: true }), ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
@@ -245,7 +245,7 @@ async function* suppressionChunks(
   customers: ScanCursor,
   endHash: number,
   chunks: CountedChunks,
-): AsyncGenerator<SnapshotPiece> {
+): AsyncGenerator<SnapshotChunk> {
   const { rows } = source;
   for (let row = await customers.peek(); row && hashOf(row.key) < endHash; row = await customers.peek()) {
     await customers.next();
@@ -409,7 +409,7 @@ class CountedChunks {
     this.counts.values++;
   }
 
-  take(): Omit<SnapshotPiece, 'moment'> {
+  take(): Omit<SnapshotChunk, 'moment'> {
     const { firstHash, lastHash, counts } = this;
     const customers = this.chunks.take();
     const histories = exportCodec.response.encode({ customers, cursor: NO_BYTES });

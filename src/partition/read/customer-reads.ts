@@ -342,7 +342,7 @@ export class CustomerReads {
     if (isSame && isComparable && !isRedacted && this.positions.isOfThisHistory(since, request.held)) {
       return { status: 'not_modified', revision, stateVersion, recordedAtMs, sessionToken };
     }
-    room?.claim(state.length);
+    room?.charge(state.length);
     return { status: 'found', state, revision, stateVersion, recordedAtMs, sessionToken };
   }
 
@@ -360,7 +360,7 @@ export class CustomerReads {
     const address = customerAddress('', request.customerId, hash);
     const read = () => {
       const values = copy.guard(() => readValues(copy, address, request));
-      room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
+      room?.charge(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
       return values && { values, sessionToken: this.#tokenOf(request, hash) };
     };
     const result = withRows(copy, read, (hold) => {

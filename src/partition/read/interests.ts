@@ -1,5 +1,5 @@
 /** A watcher of a state. It is notified once. */
-export interface Interest {
+export interface StateWatcher {
   readonly customerId: string;
   readonly aggregateType: string;
   /** The state has changed, or this copy of the partition can no longer be relied on. */
@@ -7,39 +7,39 @@ export interface Interest {
 }
 
 /** The watchers of a partition's states. The caller that adds them bounds their number. */
-export class Interests {
-  private readonly byState = new Map<string, Set<Interest>>();
+export class StateWatchers {
+  private readonly byState = new Map<string, Set<StateWatcher>>();
 
-  add(interest: Interest): void {
-    const key = keyOf(interest.customerId, interest.aggregateType);
+  add(watcher: StateWatcher): void {
+    const key = keyOf(watcher.customerId, watcher.aggregateType);
     const others = this.byState.get(key);
-    if (others === undefined) this.byState.set(key, new Set([interest]));
-    else others.add(interest);
+    if (others === undefined) this.byState.set(key, new Set([watcher]));
+    else others.add(watcher);
   }
 
-  delete(interest: Interest): void {
-    const key = keyOf(interest.customerId, interest.aggregateType);
-    const interests = this.byState.get(key);
-    if (interests?.delete(interest) && interests.size === 0) this.byState.delete(key);
+  delete(watcher: StateWatcher): void {
+    const key = keyOf(watcher.customerId, watcher.aggregateType);
+    const watchers = this.byState.get(key);
+    if (watchers?.delete(watcher) && watchers.size === 0) this.byState.delete(key);
   }
 
   /** Call it after readers can see the change, so that a watcher that asks again gets the new state. */
   changed(customerId: string, aggregateType: string): void {
     if (this.byState.size === 0) return;
     const key = keyOf(customerId, aggregateType);
-    const interests = this.byState.get(key);
-    if (interests === undefined) return;
+    const watchers = this.byState.get(key);
+    if (watchers === undefined) return;
     this.byState.delete(key);
-    for (const interest of interests) interest.over();
+    for (const watcher of watchers) watcher.over();
   }
 
-  /** Ends the interests in customers that the partition no longer has. */
+  /** Ends the watchers of customers that the partition no longer has. */
   endUnless(isHere: (customerId: string) => boolean): void {
-    for (const [key, interests] of [...this.byState]) {
-      const [first] = interests;
+    for (const [key, watchers] of [...this.byState]) {
+      const [first] = watchers;
       if (first === undefined || isHere(first.customerId)) continue;
       this.byState.delete(key);
-      for (const interest of interests) interest.over();
+      for (const watcher of watchers) watcher.over();
     }
   }
 
@@ -47,7 +47,7 @@ export class Interests {
   close(): void {
     const all = [...this.byState.values()];
     this.byState.clear();
-    for (const interests of all) for (const interest of interests) interest.over();
+    for (const watchers of all) for (const watcher of watchers) watcher.over();
   }
 }
 

@@ -9,13 +9,13 @@ import type { SlotKeys } from '../rows/keys.js';
 import { ROW_KINDS } from '../rows/row-kinds.js';
 import { applyRestoredSet } from '../write/apply-set.js';
 import type { Outcome } from '../write/outcome.js';
-import type { Restoration } from './restoration.js';
+import type { RestoreStatus } from './restoration.js';
 
 export interface RestorationTarget {
   keys: SlotKeys;
   rows: CustomerRows;
   checkpoints: CheckpointRows;
-  restoration: Restoration;
+  restoration: RestoreStatus;
 }
 
 /** Decides a step of a restore. A step that is repeated, or comes late, changes nothing. */

@@ -4,7 +4,7 @@ import { NEVER_RESTORED, type RestorationRecord } from '../../core/stream/restor
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { SlotKeys } from '../rows/keys.js';
 
-export interface RestorationOptions {
+export interface RestoreStatusOptions {
   storage: PartitionStorage;
   keys: SlotKeys;
   /** The last restore that this node knows to be finished, so that its accounts are in force here. */
@@ -14,14 +14,14 @@ export interface RestorationOptions {
 const RETRY_MS = 200;
 
 /** Whether a restore has filled a partition, or is doing so. A partition is closed until that is finished. */
-export class Restoration {
-  private readonly options: RestorationOptions;
+export class RestoreStatus {
+  private readonly options: RestoreStatusOptions;
   private durable = NEVER_RESTORED;
   private sealed = NEVER_RESTORED;
   /** The state after the last applied entry, which the next decision must see. */
   latest = NEVER_RESTORED;
 
-  constructor(options: RestorationOptions) {
+  constructor(options: RestoreStatusOptions) {
     this.options = options;
   }
 

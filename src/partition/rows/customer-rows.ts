@@ -19,7 +19,7 @@ import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { TailCommit } from '../feed/packed-entries.js';
 import { ValueVersions } from '../values/value-versions.js';
-import { AppendIdTimes } from '../write/append-id-times.js';
+import { NewAppendIdFilter } from '../write/append-id-times.js';
 import type { ByteBoundedCache } from './byte-bounded-cache.js';
 import { CachedCustomer } from './cached-customer.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
@@ -104,7 +104,7 @@ export class CustomerRows {
   private readonly cache: CustomerRecordCache;
   private staged = new StagedRows();
   private sealed = new StagedRows();
-  private appendIds = new AppendIdTimes(undefined);
+  private appendIds = new NewAppendIdFilter(undefined);
 
   constructor(storage: PartitionStorage, keys: SlotKeys, digest: Digest, cache: CustomerRecordCache) {
     this.storage = storage;
@@ -116,7 +116,7 @@ export class CustomerRows {
 
   /** Starts from the rows on disk. @param appendIdsUntilMs as it was stored with them */
   startFrom(appendIdsUntilMs: number | undefined): void {
-    this.appendIds = new AppendIdTimes(appendIdsUntilMs);
+    this.appendIds = new NewAppendIdFilter(appendIdsUntilMs);
   }
 
   /** As in StateMachine. */

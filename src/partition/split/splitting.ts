@@ -20,7 +20,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { SplitEntry } from '../../core/stream/log-entry.js';
 import type { PartitionCopy } from '../copy.js';
-import type { Interests } from '../read/interests.js';
+import type { StateWatchers } from '../read/interests.js';
 import type { SlotKeys } from '../rows/keys.js';
 import type { RowBatch } from '../scope.js';
 import type { Outcome } from '../write/outcome.js';
@@ -53,16 +53,16 @@ export class Splitting {
   opened: Promise<void> = Promise.resolve();
   private readonly parent: PartitionCopy;
   private readonly engine: PartitionSplits;
-  private readonly interests: Interests;
+  private readonly watchers: StateWatchers;
   /** The index of the entry that gave the partition its range. */
   private splitIndex = 0;
   private isOpeningChild = false;
   private resolveOpened: () => void = () => undefined;
 
-  constructor(parent: PartitionCopy, engine: PartitionSplits, interests: Interests) {
+  constructor(parent: PartitionCopy, engine: PartitionSplits, watchers: StateWatchers) {
     this.parent = parent;
     this.engine = engine;
-    this.interests = interests;
+    this.watchers = watchers;
   }
 
   /** Reads the range and the copy from the partition's rows. @throws STORAGE_DAMAGED, STORAGE_FAILED */
@@ -173,6 +173,6 @@ export class Splitting {
   }
 
   private endForeignInterests(): void {
-    this.interests.endUnless((customerId) => this.parent.keys.has(customerHash('', customerId)));
+    this.watchers.endUnless((customerId) => this.parent.keys.has(customerHash('', customerId)));
   }
 }

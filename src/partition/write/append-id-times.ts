@@ -24,7 +24,7 @@ interface Filter {
  * is new if it is not among the recent ids and is later than all older ones. A caller with a wrong clock only costs
  * lookups (docs/internals/decisions/0021).
  */
-export class AppendIdTimes {
+export class NewAppendIdFilter {
   /** No id of version 7 that was put is later; undefined when that is not known. */
   private knownUntilMs: number | undefined;
   /** No such id is later, except for the ids in the filters. */

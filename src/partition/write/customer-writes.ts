@@ -48,7 +48,7 @@ import { type Answerer, EntryRuns, type WriteCall } from './entry-runs.js';
 import { IncomingWrite, meetsStages } from './incoming-write.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
-import { RuledWrites, type RuleEnvironment } from './ruled-writes.js';
+import { RuleCheckedWrites, type RuleEnvironment } from './ruled-writes.js';
 import { answeredStreams, firstAnswer, stagedDigest } from './staged-answer.js';
 import { checkStoredRequest } from './stored-request.js';
 import { UnansweredEntries } from './unanswered-entries.js';
@@ -70,7 +70,7 @@ export class CustomerWrites {
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
   /** Undefined if the model has no rules. */
-  readonly rules: RuledWrites | undefined;
+  readonly rules: RuleCheckedWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
 
   constructor(
@@ -84,7 +84,7 @@ export class CustomerWrites {
     this.positions = positions;
     const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
     this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined);
-    this.rules = hasRules ? new RuledWrites(environment, copy, reads, this.runs) : undefined;
+    this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs) : undefined;
   }
 
   append(call: WriteCall<AppendRequest, AppendResult>): void {

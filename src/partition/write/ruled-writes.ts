@@ -39,7 +39,7 @@ export interface RuleEnvironment {
 type States = readonly (GetResult | RingfoldError | undefined)[];
 
 /** Proposes the entries that the model's rules allow. See docs/internals/decisions/0056-rules-on-the-owner.md. */
-export class RuledWrites {
+export class RuleCheckedWrites {
   readonly #environment: RuleEnvironment;
   readonly #copy: PartitionCopy;
   readonly #reads: CustomerReads;

@@ -26,10 +26,10 @@ import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
 import { redactionNotice } from '../feed/removal-scan.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
-import type { Interests } from '../read/interests.js';
+import type { StateWatchers } from '../read/interests.js';
 import { applyRedaction } from '../redaction/apply-redaction.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
-import { beingRestored, type Restoration } from '../restore/restoration.js';
+import { beingRestored, type RestoreStatus } from '../restore/restoration.js';
 import { applyTruncation } from '../retention/apply-truncation.js';
 import type { RetentionJob } from '../retention/retention-job.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
@@ -47,7 +47,7 @@ import { EVERY_CUSTOMER, UnpublishedEntries } from './unpublished-entries.js';
 export interface StateMachineOptions {
   copy: PartitionCopy;
   foldCache: SlotFoldCache;
-  interests: Interests;
+  watchers: StateWatchers;
   splitting: Splitting;
   /** The jobs learn of new work as soon as its rows are durable. */
   expiry: ExpiryJob;
@@ -81,7 +81,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     keys: SlotKeys;
     rows: CustomerRows;
     checkpoints: CheckpointRows;
-    restoration: Restoration;
+    restoration: RestoreStatus;
   };
   private applied: Applied[] = [];
   private sealed: Applied[] = [];
@@ -262,7 +262,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   /** Ends all scopes and watches after a restore has closed or opened the partition, because they have seen it empty. */
   private publishRestoration(): void {
     this.copy.endScopes(beingRestored());
-    this.options.interests.close();
+    this.options.watchers.close();
     this.options.expiry.expect(0);
   }
 
@@ -363,7 +363,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private publishCommit(entry: TailCommit): void {
     this.options.foldCache.outdate(entry.customerId, entry.aggregateType);
     this.copy.tail.append(entry);
-    this.options.interests.changed(entry.customerId, entry.aggregateType);
+    this.options.watchers.changed(entry.customerId, entry.aggregateType);
   }
 
   private publishRedaction(entry: RedactEntry, notice: TailRemoval): void {
@@ -372,14 +372,14 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.copy.lastRedactionIndex = notice.index;
     this.copy.tail.redact({ customerId, aggregateType, firstRevision, row }, notice);
     this.options.foldCache.delete(customerId, aggregateType);
-    this.options.interests.changed(customerId, aggregateType);
+    this.options.watchers.changed(customerId, aggregateType);
   }
 
   private publishRemoval(removal: TailRemoval): void {
     this.copy.tail.remove(removal);
     for (const { customerId, aggregateType } of removal.removals) {
       this.options.foldCache.delete(customerId, aggregateType);
-      this.options.interests.changed(customerId, aggregateType);
+      this.options.watchers.changed(customerId, aggregateType);
     }
     this.options.erasure.eraser.hasErasures = true;
   }

@@ -3,7 +3,7 @@ import type { BackupItem, OpenPart, ReadBackupRequest } from '../../core/backup-
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { expectNamedCustomers } from '../../partition/backup/checkpoints-moment.js';
-import { PartitionMoment } from '../../partition/backup/partition-moment.js';
+import { PartitionSnapshot } from '../../partition/backup/partition-moment.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import { type ExpectRows, withRows } from '../../partition/rows/with-rows.js';
@@ -41,7 +41,7 @@ interface Moment {
   digestsOnly: boolean;
   held: HeldPartition[];
   /** By partition, until a part has been read. */
-  parts: Map<number, PartitionMoment>;
+  parts: Map<number, PartitionSnapshot>;
   cancelExpiry: Cancel;
 }
 
@@ -133,7 +133,7 @@ export class LocalMoments {
     const openScans = () => {
       this.get(momentId);
       for (const { partition } of held)
-        if (!parts.has(partition.number)) parts.set(partition.number, new PartitionMoment(partition));
+        if (!parts.has(partition.number)) parts.set(partition.number, new PartitionSnapshot(partition));
     };
     // After each missing row, the remaining scans would be opened at another moment, with another connection.
     const expect: ExpectRows = (hold) => {

@@ -15,7 +15,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { onAbort } from '../../lib/on-abort.js';
 import type { Consumer } from '../../partition/consumers/consumer-context.js';
-import type { Consumption } from '../../partition/consumers/consumption.js';
+import type { ConsumerRun } from '../../partition/consumers/consumption.js';
 import type { Demand } from '../../partition/consumers/demand.js';
 import type { OnFinished, Task } from '../../partition/consumers/dispatcher.js';
 import { isSuspect } from '../../partition/consumers/lanes.js';
@@ -54,7 +54,7 @@ const ENDED_SESSIONS_MAX = 1000;
 
 interface HeldTask {
   readonly task: Task;
-  readonly consumption: Consumption;
+  readonly consumption: ConsumerRun;
 }
 
 /** A process of the consumer. */
@@ -260,7 +260,7 @@ export class ConsumerGroup implements Consumer {
     for (const session of this.sessions.values()) session.wake?.();
   }
 
-  private get consumptions(): Consumption[] {
+  private get consumptions(): ConsumerRun[] {
     return [...this.served.values()].flatMap(({ job }) => job.consumption ?? []);
   }
 
@@ -313,7 +313,7 @@ export class ConsumerGroup implements Consumer {
     let sizeBytes = 0;
     const { held } = session;
     const all = this.consumptions;
-    const drained = new Set<Consumption>();
+    const drained = new Set<ConsumerRun>();
     while (drained.size < all.length && held.size < session.capacity && sizeBytes < ANSWER_BYTES_MAX) {
       this.turn = (this.turn + 1) % all.length;
       const consumption = all[this.turn]!;

@@ -6,7 +6,7 @@ import type { KeyRange } from '../../core/key-range.js';
 import type { Figures } from '../../features/directory/order.js';
 import type { IdSource } from '../../features/directory/parts.js';
 import { scannedFigures } from '../../features/directory/scanned-figures.js';
-import type { IdentityParts } from '../../features/identity/parts.js';
+import type { IdentityServices } from '../../features/identity/parts.js';
 import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { scanCustomers } from '../../partition/read/customer-scan.js';
@@ -41,14 +41,14 @@ export class PersonScan {
   readonly #engine: EngineParts;
   readonly #partitions: LocalPartitions;
   readonly #ownerWatch: OwnerWatch;
-  readonly #parts: IdentityParts;
+  readonly #parts: IdentityServices;
   readonly #model: string;
 
   constructor(
     engine: EngineParts,
     partitions: LocalPartitions,
     ownerWatch: OwnerWatch,
-    parts: IdentityParts,
+    parts: IdentityServices,
   ) {
     this.#engine = engine;
     this.#partitions = partitions;

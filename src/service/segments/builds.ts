@@ -98,8 +98,8 @@ export function buildBackfill(
   return { cause, untilMs: Math.max(untilMs, lastChangeMs) };
 }
 
-function hasFailed({ rule }: Definition): boolean {
-  return rule instanceof RingfoldError;
+function hasFailed({ predicate }: Definition): boolean {
+  return predicate instanceof RingfoldError;
 }
 
 function gapOf({ revision }: Definition, { built }: Progress): Gap | undefined {

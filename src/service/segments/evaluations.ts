@@ -49,7 +49,7 @@ export class Evaluations {
 
   /** Resolves after an evaluation that began after the call. It waits for partitions that do not answer. */
   add(customerId: string, trigger: Trigger): Promise<void> {
-    const tick = this.parts.parts.readings.tick();
+    const tick = this.parts.services.readings.tick();
     const known = this.waiting.get(customerId);
     if (known !== undefined) {
       known.tick = tick;
@@ -79,7 +79,7 @@ export class Evaluations {
   ): Promise<number> {
     const { parts } = this;
     const { signal } = this.scope;
-    const { clock } = parts.parts;
+    const { clock } = parts.services;
     await earlier;
     for (;;) {
       try {
@@ -108,7 +108,7 @@ export class Evaluations {
 
   private rest(readEvents: number): Promise<void> | undefined {
     if (readEvents <= LIGHT_EVENTS_MAX) return undefined;
-    return sleep(this.parts.parts.clock, readEvents * REST_MS_PER_EVENT, this.scope.signal);
+    return sleep(this.parts.services.clock, readEvents * REST_MS_PER_EVENT, this.scope.signal);
   }
 }
 

@@ -10,7 +10,7 @@ import {
   type ReconcileParts,
   reconcile,
 } from '../../features/segments/reconcile.js';
-import { lastPersonIdOf, wasSettledAfter } from '../../features/segments/settlements.js';
+import { lastPersonIdOf, wasEvaluatedAfter } from '../../features/segments/settlements.js';
 import { KeyedQueue } from '../../lib/keyed-queue.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Engine } from '../../ports/engine.js';
@@ -50,12 +50,12 @@ export class HomeRouter {
     this.#engine = engine;
     this.#parts = parts;
     this.#homes = homes;
-    this.#pace = new EvaluationPace(parts.parts.clock);
+    this.#pace = new EvaluationPace(parts.services.clock);
     engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) => {
       const { customerId, trigger } = evaluationCodec.request.decode(bytes);
       const begun = {
         trigger,
-        tick: parts.parts.readings.tick(),
+        tick: parts.services.readings.tick(),
         context: { principal, deadlineMs, signal },
       };
       const evaluate = (id: string) => this.#inTurn(id, () => this.#evaluateHere(id, begun));
@@ -93,7 +93,7 @@ export class HomeRouter {
 
   /** Several partitions may ask for one person. Their evaluations would make each other's appends fail. */
   #inTurn<Result>(customerId: string, evaluation: () => Promise<Result>): Promise<Result> {
-    const personId = lastPersonIdOf(this.#parts.parts.readings, customerId);
+    const personId = lastPersonIdOf(this.#parts.services.readings, customerId);
     return this.#running.run(personId, () => this.#pace.run(evaluation));
   }
 
@@ -106,12 +106,12 @@ export class HomeRouter {
     { trigger, tick, context }: Begun,
     standIn?: Home,
   ): Promise<Reconciled> {
-    const { parts, histories, definitions } = this.#parts;
-    if (wasSettledAfter(parts.readings, customerId, tick)) return { readEvents: 0 };
+    const { services, histories, definitions } = this.#parts;
+    if (wasEvaluatedAfter(services.readings, customerId, tick)) return { readEvents: 0 };
     const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId)) ?? standIn;
     const onEvaluation = () => this.evaluationCount++;
     return await reconcile(
-      { parts, histories, definitions, homeOf, onEvaluation },
+      { services, histories, definitions, homeOf, onEvaluation },
       customerId,
       trigger,
       context,

@@ -110,7 +110,7 @@ export class PartitionSegments implements Home {
   /** Returns when the cluster has no segments left. */
   async run(): Promise<void> {
     const { scope, pacer } = this;
-    const { model } = this.environment.parts;
+    const { model } = this.environment.services;
     const aggregateTypes = new Set([...model.aggregates, identity, segmentEvents].map(({ type }) => type));
     const filter = {
       aggregateTypes,
@@ -327,7 +327,7 @@ export class PartitionSegments implements Home {
   }
 
   private async evaluateLinked(customerHash: number, afterMs: number): Promise<void> {
-    const { calls } = this.environment.parts.streams;
+    const { calls } = this.environment.services.streams;
     const request = {
       index: linksIndex.name,
       keys: { equals: customerHash },

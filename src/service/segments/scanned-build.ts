@@ -3,7 +3,7 @@ import type { KeyRange } from '../../core/key-range.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { Trigger } from '../../core/segment-trigger.js';
-import { unlinkedMember } from '../../features/identity/unlinked-member.js';
+import { scannedIdentity } from '../../features/identity/unlinked-member.js';
 import type { Reading } from '../../features/reading/reading.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 import {
@@ -94,13 +94,13 @@ export class ScannedBuild {
   }
 
   #plan(customer: ScannedCustomer, trigger: Trigger, context: CallContext) {
-    const member = unlinkedMember(customer);
+    const identity = scannedIdentity(customer);
     // A pending evaluation may know the cause of a change, such as a removal.
-    if (member === undefined || this.#evaluations.has(customer.customerId)) return undefined;
+    if (identity === undefined || this.#evaluations.has(customer.customerId)) return undefined;
     const parts = this.#parts;
     const plan = (reading: Reading) =>
-      planScanned(parts, new ScannedFacts(parts, customer, member, reading), trigger, context);
-    return parts.parts.readings.glance(context, plan).catch(() => undefined);
+      planScanned(parts, new ScannedFacts(parts, customer, identity, reading), trigger, context);
+    return parts.services.readings.glance(context, plan).catch(() => undefined);
   }
 
   async #append(
@@ -109,7 +109,7 @@ export class ScannedBuild {
     basis: Basis,
     context: CallContext,
   ): Promise<boolean> {
-    const { streams, random } = this.#parts.parts;
+    const { streams, random } = this.#parts.services;
     const appendId = random.uuid();
     if (this.#appends.size < REMEMBERED_APPENDS_MAX)
       this.#appends.set(customerId, { basis, appendId, eventsLeft: plan.events.length });

@@ -63,15 +63,15 @@ export class SegmentService {
   constructor(
     engine: Parts,
     partitions: LocalPartitions,
-    { parts, histories }: Omit<FactSources, 'definitions'>,
+    { services, histories }: Omit<FactSources, 'definitions'>,
   ) {
     const { catalog, peers } = engine;
-    const definitions = new DefinitionStore(parts, catalog);
+    const definitions = new DefinitionStore(services, catalog);
     this.engine = engine;
     this.partitions = partitions;
-    this.sources = { parts, histories, definitions };
+    this.sources = { services, histories, definitions };
     this.definitions = definitions;
-    const shared = { parts, histories, definitions, catalog };
+    const shared = { services, histories, definitions, catalog };
     const router = new HomeRouter(engine, shared, this.running);
     this.#router = router;
     const pages = new Semaphore(PAGES_AT_ONCE_MAX);
@@ -112,8 +112,8 @@ export class SegmentService {
 
   /** The segments that do not fit this node's model, as of its last read of the definitions. */
   get failedSegments(): readonly { name: string; reason: string }[] {
-    return this.definitions.latest.segments.flatMap(({ name, rule }) =>
-      rule instanceof RingfoldError ? { name, reason: String(rule.details.reason) } : [],
+    return this.definitions.latest.segments.flatMap(({ name, predicate }) =>
+      predicate instanceof RingfoldError ? { name, reason: String(predicate.details.reason) } : [],
     );
   }
 
@@ -134,7 +134,7 @@ export class SegmentService {
 
   /** Asks the owners until their answers cover every hash once. @throws UNAVAILABLE */
   private async progress(names: readonly string[], context: CallContext): Promise<SegmentProgress> {
-    const { clock } = this.sources.parts;
+    const { clock } = this.sources.services;
     const { ownership } = this.engine;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + RETRY_FOR_MS);
     for (;;) {
@@ -178,7 +178,7 @@ export class SegmentService {
   }
 
   private async progressHere(names: readonly string[], context: CallContext): Promise<SegmentProgress> {
-    const { clock } = this.sources.parts;
+    const { clock } = this.sources.services;
     const { running } = this;
     const untilMs = clock.monotonicMs() + SETTLE_MS_MAX;
     const { segments } = await this.definitions.current();
@@ -194,8 +194,8 @@ export class SegmentService {
     });
     const answers = await Promise.all(reports);
     const counts = sumsOf(names, answers).map((count, at) => {
-      const rule = segments.find(({ name }) => name === names[at])?.rule;
-      return rule instanceof RingfoldError ? { ...count, failure: rule.message } : count;
+      const predicate = segments.find(({ name }) => name === names[at])?.predicate;
+      return predicate instanceof RingfoldError ? { ...count, failure: predicate.message } : count;
     });
     return { parts: answers.flatMap(({ parts }) => parts), counts };
   }

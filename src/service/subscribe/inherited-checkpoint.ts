@@ -13,7 +13,7 @@ import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { LIMITS } from '../../core/limits.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import { FORGOTTEN_MARK, HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
+import { FORGOTTEN_MARK, OMITTED_MARK, TermMarks } from '../../core/stream/history-marks.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import { momentText } from '../../lib/moment.js';
 import { type Cursors, wantedPartitions } from './subscription-start.js';
@@ -84,7 +84,7 @@ function reasonToRefuse({ cursor, part }: Share, { untilMs }: Origin): Reason | 
   const reached = reachedIndex(cursor);
   if (reached > (endOfMark(mark, part) ?? Number.POSITIVE_INFINITY)) return 'otherHistory';
   if (reached > part.index) return 'newerThanBackup';
-  const known = new HistoryMarks(part.marks).at(reached);
+  const known = new TermMarks(part.marks).at(reached);
   if (mark !== OMITTED_MARK && known !== mark) return known === FORGOTTEN_MARK ? 'tooOld' : 'otherHistory';
   return untilMs === undefined ? undefined : 'restoredUntil';
 }

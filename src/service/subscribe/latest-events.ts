@@ -29,7 +29,7 @@ const ROUND_ENTRIES = [64, 512, 4096, 32_768, SEARCHED_ENTRIES_MAX];
 const PROBE_ENTRIES = 4096;
 /** After this time, the last round would only add work for a node that is busy already. */
 const BEFORE_LAST_ROUND_MS_MAX = SEARCH_MS_MAX / 8;
-/** A node below feature level 7 refuses a cursor without its history mark. */
+/** A node below feature level 7 refuses a cursor without its term mark. */
 const ENDS_OF_SEARCH = new Set(['DEADLINE_EXCEEDED', 'INVALID_CHECKPOINT']);
 
 export interface LatestRequest extends Pick<SubscribeRequest, 'aggregateTypes' | 'eventTypes'> {

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import { type HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
+import { OMITTED_MARK, type TermMarks } from '../../core/stream/history-marks.js';
 import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
 
 /** Encoded cursors by partition. */
@@ -107,7 +107,7 @@ export interface CursorPartition {
   readonly number: number;
   readonly range: KeyRange;
   readonly foundedRange: KeyRange | undefined;
-  readonly marks: HistoryMarks;
+  readonly marks: TermMarks;
 }
 
 /**

@@ -6,7 +6,7 @@ import { AgeOrder } from '../../lib/age-order.js';
 import { assert } from '../../lib/assert.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
-import type { Interest } from '../../partition/read/interests.js';
+import type { StateWatcher } from '../../partition/read/interests.js';
 import { type Clock, within } from '../../ports/clock.js';
 
 export interface NodeStateWatchesOptions {
@@ -73,7 +73,7 @@ interface Epoch {
 }
 
 /** A state that a client has cached, or is about to cache. */
-class Watch implements Interest {
+class Watch implements StateWatcher {
   readonly number: number;
   readonly customerId: string;
   readonly aggregateType: string;
@@ -145,7 +145,7 @@ class StreamStateWatch implements StateWatch {
     this.byState.set(stateKey(watch), watch);
     this.byAge.add(watch);
     epoch.watches.add(watch);
-    partition.interests.add(watch);
+    partition.watchers.add(watch);
     return epoch.number;
   }
 
@@ -238,7 +238,7 @@ class StreamStateWatch implements StateWatch {
     this.watches.delete(watch.number);
     this.byState.delete(stateKey(watch));
     epoch.watches.delete(watch);
-    epoch.partition.interests.delete(watch);
+    epoch.partition.watchers.delete(watch);
     watch.release();
     this.byAge.markEnded();
     this.all.markEnded();

@@ -21,7 +21,7 @@ export function objectInEvent(outer: StripeEvent, types: RegExp): object {
 }
 
 /** Copies the event's API version and time onto its charge. Both are needed to interpret the refunded amount. */
-export function withEventFacts(charge: object, { api_version, created }: StripeEvent) {
+export function withEventContext(charge: object, { api_version, created }: StripeEvent) {
   return { ...charge, event: { api_version, created } };
 }
 

@@ -10,7 +10,7 @@ import type { Remark } from '../remark.js';
 import { labelOf, plainWord, yesOrNo } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, withFormerAmount } from './shop-order.js';
-import { objectInEvent, otherEvent, withEventFacts } from './stripe-events.js';
+import { objectInEvent, otherEvent, withEventContext } from './stripe-events.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
 /** The outcomes of a dispute that cost the shop no further money: https://docs.stripe.com/api/disputes/object. */
@@ -67,7 +67,7 @@ export const STRIPE_PAYMENTS: ReadyMapping = {
   unwrap(outer) {
     const object = objectInEvent(outer, /^(?:charge|payment_intent)\.\w+$/);
     const charge = chargeOf(object) ?? object;
-    return object === outer ? charge : withEventFacts(charge, outer);
+    return object === outer ? charge : withEventContext(charge, outer);
   },
   reasonToLeaveOut: (record) => otherEvent(record) ?? reasonToLeaveOut(record),
   sales: {

@@ -20,7 +20,7 @@ import type { WritePolicy } from './compare/comparison.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
 import { BATCH_DEADLINE_MS, type Connection, importStoreOf } from './import-store.js';
 import type { FileNotes } from './read/file-notes.js';
-import { ImportAudience } from './report/import-audience.js';
+import { ConsumerNotices } from './report/import-audience.js';
 import { ImportPreview } from './report/import-preview.js';
 import { emptyResults, type ImportTotals, totalsOf } from './report/import-totals.js';
 import { warningsOf } from './report/import-warnings.js';
@@ -55,7 +55,7 @@ export interface ImportReport {
   readonly warnings: readonly string[];
   readonly badLines: BadLines;
   /** The consumers that receive the imported events. */
-  readonly consumers: ImportAudience['consumers'];
+  readonly consumers: ConsumerNotices['consumers'];
   /** What a dry run would have written. */
   readonly preview: ImportPreview | undefined;
   /** What ended the import early, other than a bad line. */
@@ -117,7 +117,7 @@ export class FileImport {
 
   /** @param announce receives what the user should know before events are written */
   async run(announce: (text: string) => Promise<void>): Promise<ImportReport> {
-    const audience = new ImportAudience(announce);
+    const audience = new ConsumerNotices(announce);
     // The code of a dry run is loaded only when it is needed.
     const dryRun =
       this.#options.dryRun === true ? new (await import('./write/dry-run.js')).DryRun() : undefined;
@@ -153,7 +153,7 @@ export class FileImport {
   }
 
   /** @param client undefined in a dry run that reaches no node */
-  #stages(client: Client | undefined, audience: ImportAudience, dryRun: DryRun | undefined): ImportParts {
+  #stages(client: Client | undefined, audience: ConsumerNotices, dryRun: DryRun | undefined): ImportParts {
     const options = this.#options;
     const badLines = this.#badLines;
     const { read, resolved, compared, written } = this.#results;

@@ -67,7 +67,7 @@ export interface NumberedAppend extends ImportedAppend {
   /** An earlier row of the file produced an event with the same key. */
   isRepeatInFile: boolean;
   /** Describes how its values were converted to fit the model. Undefined if they were not. */
-  mending?: string;
+  repair?: string;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
   /** For a sale, the last revision that its comparison has read. Anything later comes from another writer. */

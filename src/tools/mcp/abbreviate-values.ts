@@ -1,5 +1,5 @@
 /** Writes stored values for an assistant, whose context is small, and which would read 4990 cents as 4,990 euros. */
-import { currencyOf, type Field, isTime, memberOf } from '../../lib/json-fields.js';
+import { childOf, currencyOf, type Field, isTime } from '../../lib/json-fields.js';
 import { moneyText } from '../../lib/money.js';
 import { shorten } from '../../lib/shorten.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
@@ -32,11 +32,11 @@ function show(field: Field, width: number): unknown {
   if (typeof value !== 'object' || value === null) return moneyOf(field) ?? value;
   if (path.length >= DEPTH_MAX) return TOO_LARGE;
   const names = Object.keys(value);
-  const money = names.length === 2 && 'currency' in value && moneyOf(memberOf(field, 'amountMinor'));
+  const money = names.length === 2 && 'currency' in value && moneyOf(childOf(field, 'amountMinor'));
   if (money) return money;
   const shown = names
     .slice(0, width)
-    .map((name) => [shorten(name, TEXT_LENGTH_MAX), show(memberOf(field, name), width)]);
+    .map((name) => [shorten(name, TEXT_LENGTH_MAX), show(childOf(field, name), width)]);
   if (names.length > width) shown.push(['…', `(${names.length - width} more)`]);
   return Array.isArray(value) ? shown.map(([, item]) => item) : Object.fromEntries(shown);
 }

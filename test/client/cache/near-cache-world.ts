@@ -14,7 +14,7 @@ import { utf8Bytes } from '../../../src/lib/bytes.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import { promised } from '../../../src/lib/reply.js';
 import type { Partition } from '../../../src/partition/partition.js';
-import { Interests } from '../../../src/partition/read/interests.js';
+import { StateWatchers } from '../../../src/partition/read/interests.js';
 import { OpenCalls } from '../../../src/server/call-environment.js';
 import { exchange } from '../../../src/server/grpc/exchange.js';
 import { NodeStateWatches } from '../../../src/service/watches/state-watches.js';
@@ -32,7 +32,7 @@ const gone = () => new RingfoldError('UNAVAILABLE', 'not now');
 /** A copy of the one partition that there is: what `NodeStateWatches` sees of it. */
 class WorldCopy {
   readonly number = 0;
-  readonly interests = new Interests();
+  readonly watchers = new StateWatchers();
   readonly node: WorldNode;
   isRetired = false;
 
@@ -97,7 +97,7 @@ class WorldNode {
   /** By a snapshot: what that brings, nobody is told of. */
   replaceCopy(): void {
     this.copy.isRetired = true;
-    this.copy.interests.close();
+    this.copy.watchers.close();
     this.copy = new WorldCopy(this);
     this.lag = [];
   }
@@ -124,7 +124,7 @@ class WorldNode {
 
   private applyOne(): void {
     const customerId = this.lag.shift();
-    if (customerId !== undefined) this.copy.interests.changed(customerId, 'customer');
+    if (customerId !== undefined) this.copy.watchers.changed(customerId, 'customer');
   }
 }
 

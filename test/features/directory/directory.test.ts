@@ -3,7 +3,7 @@ import type { Segment } from '../../../src/api/segment-calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { customerModel } from '../../../src/core/model/index.js';
 import { membersOf } from '../../../src/features/directory/audience.js';
-import { Censuses } from '../../../src/features/directory/censuses.js';
+import { PersonCountCache } from '../../../src/features/directory/censuses.js';
 import { DIRECTORY_LIMITS } from '../../../src/features/directory/limits.js';
 import type { CallerParts } from '../../../src/features/directory/parts.js';
 import { search } from '../../../src/features/directory/search.js';
@@ -19,7 +19,7 @@ async function partsWith(calls: Partial<CallerParts['calls']>) {
     model: customerModel,
     catalog: node.engine.catalog,
     clock: new ManualClock(),
-    readings: node.people.parts.readings,
+    readings: node.people.services.readings,
     logger: silentLogger,
     limits: DIRECTORY_LIMITS,
   };
@@ -47,16 +47,16 @@ it('a segment is not listed while it is being built', async () => {
 
 it('a stopped count that ends late does not replace the next one', async () => {
   const parts = await partsWith({});
-  const censuses = new Censuses(parts);
+  const personCounts = new PersonCountCache(parts);
   const nobody = async () => ({ ids: [], nextPageToken: '' });
   let answer = () => {};
   const answered = new Promise<void>((resolve) => {
     answer = resolve;
   });
-  const slow = censuses.get('', () => answered.then(nobody), 'now');
+  const slow = personCounts.get('', () => answered.then(nobody), 'now');
   await parts.clock.advance(60_000);
-  const { census } = await censuses.get('', nobody, 'now');
+  const { personCount } = await personCounts.get('', nobody, 'now');
   answer();
-  await (await slow).census.ended;
-  expect((await censuses.get('', nobody, 'never')).census).toBe(census);
+  await (await slow).personCount.ended;
+  expect((await personCounts.get('', nobody, 'never')).personCount).toBe(personCount);
 });

@@ -12,15 +12,15 @@ import { foldedEvent } from '../../../src/core/model/folded-event.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { comparableTimes } from '../../../src/features/identity/merge-events.js';
-import { identityParts } from '../../../src/features/identity/parts.js';
+import { identityServices } from '../../../src/features/identity/parts.js';
 import { PersonHistories } from '../../../src/features/identity/person-histories.js';
-import { PersonMembers, storedPerson } from '../../../src/features/identity/person-reading.js';
+import { LinkedCustomers, storedPerson } from '../../../src/features/identity/person-reading.js';
 import { featureCalls } from '../../../src/features/own-streams.js';
 import type { Reading } from '../../../src/features/reading/reading.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { PersonFacts } from '../../../src/features/segments/person-facts.js';
-import { parseRule, type Rule } from '../../../src/features/segments/rule.js';
+import { type Predicate, parsePredicate } from '../../../src/features/segments/rule.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../../src/lib/bytes.js';
 import type { Prng } from '../../../src/lib/prng.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
@@ -88,7 +88,7 @@ class Trial {
   readonly people = peopleOf(() => this.node.store);
   readonly catalog = { featureLevel: FEATURE_LEVEL };
   readonly definitions = { latest: { leaves: [], additiveTypes: new Set<string>() } };
-  readonly parts = identityParts(
+  readonly services = identityServices(
     {
       calls: featureCalls(() => this.node.ownCalls),
       readCustomer: (wanted, context) => this.node.readCustomer(wanted, context),
@@ -98,7 +98,7 @@ class Trial {
     },
     this.catalog,
   );
-  readonly histories = new PersonHistories(this.parts);
+  readonly histories = new PersonHistories(this.services);
   readonly random: Prng;
   readonly aggregate: Aggregate;
 
@@ -221,14 +221,14 @@ const parsed = (state: Uint8Array) => (state.length === 0 ? undefined : parseJso
 /** Customers without a key for the cache are folded from the start. */
 async function stateFromScratch(
   { histories, aggregate }: Trial,
-  { members }: PersonMembers,
+  { customers }: LinkedCustomers,
   reading: Reading,
 ) {
   if (aggregate.type !== 'activity')
-    return parsed((await histories.state(new PersonMembers(members), aggregate, reading)).state);
+    return parsed((await histories.state(new LinkedCustomers(customers), aggregate, reading)).state);
   const comparable = comparableTimes();
   let state: unknown;
-  await (await histories.events(members, { aggregateType: 'activity' }, reading)).visit((event) => {
+  await (await histories.events(customers, { aggregateType: 'activity' }, reading)).visit((event) => {
     state = aggregate.fold(state ?? aggregate.initial, comparable(foldedEvent(event)));
   });
   return state;
@@ -236,23 +236,23 @@ async function stateFromScratch(
 
 async function verdictsOf(
   trial: Trial,
-  person: PersonMembers,
-  rules: Set<Rule>,
+  person: LinkedCustomers,
+  predicates: Set<Predicate>,
   lagMs: number,
   reading: Reading,
 ) {
   trial.nowMs -= lagMs;
   const remembering = new PersonFacts(trial, person, reading);
-  const facts = new PersonFacts(trial, new PersonMembers(person.members), reading);
+  const facts = new PersonFacts(trial, new LinkedCustomers(person.customers), reading);
   const explained = new PersonFacts(trial, person, reading).explained();
   trial.nowMs += lagMs;
   const verdicts = [];
-  for (const rule of rules)
+  for (const predicate of predicates)
     verdicts.push({
-      rule,
-      uncached: await evaluate(rule, explained),
-      cached: await evaluate(rule, facts),
-      remembered: await evaluate(rule, remembering),
+      predicate,
+      uncached: await evaluate(predicate, explained),
+      cached: await evaluate(predicate, facts),
+      remembered: await evaluate(predicate, remembering),
     });
   return verdicts;
 }
@@ -261,10 +261,10 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
   'cached and continued answers equal those from scratch, seed %i',
   async (seed) => {
     const trial = new Trial(seededPrng(seed - RUN_SEED), TYPES[seed % TYPES.length]!);
-    const { random, aggregate, histories, parts } = trial;
+    const { random, aggregate, histories, services } = trial;
     // Every other round of the aggregates reads as a node does before the upgrade.
     if (Math.floor(seed / TYPES.length) % 2 === 1) trial.catalog.featureLevel = FEATURE_LEVELS.readings - 1;
-    const rules = conditionsOn(aggregate.type).map((one) => parseRule(JSON.stringify(one), model));
+    const predicates = conditionsOn(aggregate.type).map((one) => parsePredicate(JSON.stringify(one), model));
     await trial.open();
     onTestFinished(() => trial.node.close());
     for (const id of IDS) await trial.append(id, random.pick([1, 1, 100]));
@@ -276,9 +276,9 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
       if (random.between(0, 3) === 0) continue;
       // An evaluation that began earlier may come to the cache later.
       const lagMs = random.pick([0, 0, 0, 4000]);
-      const picked = new Set([random.pick(rules), random.pick(rules)]);
-      const { state, fromScratch, verdicts } = await parts.readings.run(anyCall, async (reading) => {
-        const { person } = await storedPerson(parts, 'ana', reading);
+      const picked = new Set([random.pick(predicates), random.pick(predicates)]);
+      const { state, fromScratch, verdicts } = await services.readings.run(anyCall, async (reading) => {
+        const { person } = await storedPerson(services, 'ana', reading);
         return {
           state: parsed((await histories.state(person, aggregate, reading)).state),
           fromScratch: await stateFromScratch(trial, person, reading),
@@ -286,12 +286,12 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
         };
       });
       expect(state, `step ${step}`).toEqual(fromScratch);
-      for (const { rule, cached, uncached, remembered } of verdicts) {
+      for (const { predicate, cached, uncached, remembered } of verdicts) {
         const { holds, value, untilMs } = uncached;
-        const stopsEarly = holds && rule.kind === 'did' && rule.comparison.gte !== undefined;
+        const stopsEarly = holds && predicate.kind === 'did' && predicate.comparison.gte !== undefined;
         const expected = stopsEarly ? { holds, untilMs } : { holds, untilMs, value };
-        expect(cached, `step ${step}: ${rule.text}`).toMatchObject(expected);
-        expect(remembered, `step ${step}: ${rule.text}`).toMatchObject({ holds, untilMs });
+        expect(cached, `step ${step}: ${predicate.text}`).toMatchObject(expected);
+        expect(remembered, `step ${step}: ${predicate.text}`).toMatchObject({ holds, untilMs });
       }
     }
   },
@@ -299,18 +299,22 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
 
 it('counts the events that replace those lost during an evaluation', async () => {
   const trial = new Trial(seededPrng(0), 'trail');
-  const rule = parseRule(JSON.stringify({ did: 'page', aggregate: 'trail', eq: 0 }), model);
+  const predicate = parsePredicate(JSON.stringify({ did: 'page', aggregate: 'trail', eq: 0 }), model);
   await trial.open();
   onTestFinished(() => trial.node.close());
   await trial.append('ana', 10);
   await backUp(trial, 'ana');
   await trial.append('ana', 100);
   const countAfter = (interrupt: () => Promise<unknown>) =>
-    trial.parts.readings.run(anyCall, async (reading) => {
-      const facts = new PersonFacts(trial, (await storedPerson(trial.parts, 'ana', reading)).person, reading);
+    trial.services.readings.run(anyCall, async (reading) => {
+      const facts = new PersonFacts(
+        trial,
+        (await storedPerson(trial.services, 'ana', reading)).person,
+        reading,
+      );
       await collect(facts.recordedAfter('ana', 'trail', trial.nowMs));
       await interrupt();
-      return (await evaluate(rule, facts)).value;
+      return (await evaluate(predicate, facts)).value;
     });
   let restored: Promise<unknown> | undefined;
   expect(await countAfter(() => (restored ??= restore(trial, 'ana')))).toBe(20);

@@ -6,7 +6,7 @@ import { activity } from '../../../src/core/shop/activity.js';
 import { storedPerson } from '../../../src/features/identity/person-reading.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { PersonFacts } from '../../../src/features/segments/person-facts.js';
-import { parseRule } from '../../../src/features/segments/rule.js';
+import { parsePredicate } from '../../../src/features/segments/rule.js';
 import { parseJsonBytes } from '../../../src/lib/bytes.js';
 import { anyCall } from '../../support/open-node.js';
 import { onDay } from '../../support/people.js';
@@ -23,10 +23,10 @@ async function openPerson(aggregateType: string) {
   const { node, calls, reader, owner, link, append, clock } = await openFeatureNode(model);
   for (const id of ['ben', 'ana']) await append(id, tagged);
   await link('ana', 'ben');
-  const { parts, histories } = reader;
-  const { person } = await storedPerson(parts, 'ana', anyCall);
+  const { services, histories } = reader;
+  const { person } = await storedPerson(services, 'ana', anyCall);
   const sources = {
-    parts,
+    services,
     histories,
     definitions: { latest: { leaves: [], additiveTypes: new Set<string>() } },
   };
@@ -48,16 +48,16 @@ async function openPerson(aggregateType: string) {
       node.store.append(anAppend(id, events, { aggregateType }), anyCall),
     async state() {
       readEvents = 0;
-      const { state } = await parts.readings.run(anyCall, (reading) =>
+      const { state } = await services.readings.run(anyCall, (reading) =>
         histories.state(person, model.aggregate(aggregateType), reading),
       );
       return { ...Object(parseJsonBytes(state)), readEvents };
     },
     async verdict(condition: Condition) {
       readEvents = 0;
-      const rule = parseRule(JSON.stringify(condition), model);
-      const verdict = await parts.readings.run(anyCall, (reading) =>
-        evaluate(rule, new PersonFacts(sources, person, reading)),
+      const predicate = parsePredicate(JSON.stringify(condition), model);
+      const verdict = await services.readings.run(anyCall, (reading) =>
+        evaluate(predicate, new PersonFacts(sources, person, reading)),
       );
       return { ...verdict, readEvents };
     },

@@ -98,10 +98,10 @@ describe('a request is refused', () => {
 
 it('a claim for a removed customer fails, and leaves the identifier free', async () => {
   const { node, people, identify } = await openFeatureNode();
-  const { claims, hiddenIds } = people.parts;
+  const { claims, hiddenIds } = people.services;
   await identify({ customerId: 'ana' });
   await hiddenIds.load(anyCall);
-  const rule = await claims.ruleOf(EMAIL, anyCall);
+  const rule = await claims.restrictionOf(EMAIL, anyCall);
   await node.store.remove({ customerId: 'ana' }, anyCall);
   await expect(claims.take(EMAIL, rule, { customerId: 'ana' }, anyCall)).rejects.toMatchObject({
     code: 'CUSTOMER_REMOVED',
@@ -121,11 +121,11 @@ it('a link fails if a customer is removed between its two halves', async () => {
 });
 
 it('a walk over too many linked customers is refused', async () => {
-  const { members } = (await openFeatureNode()).people.parts;
+  const { identities } = (await openFeatureNode()).people.services;
   const links = Array.from({ length: IDENTITY_LIMITS.walkedCustomersMax }, (_, at) => halfTo(`c${at}`));
-  await expect(members.walk({ ...(await members.read('ana', anyCall)), links }, anyCall)).rejects.toThrow(
-    'linked to more than 4000 customers',
-  );
+  await expect(
+    identities.walk({ ...(await identities.read('ana', anyCall)), links }, anyCall),
+  ).rejects.toThrow('linked to more than 4000 customers');
 });
 
 it.each(['FOLD_FAILED', 'MODEL_OUTDATED'] as const)(
@@ -160,7 +160,7 @@ describe('the removal of a person', () => {
       ['ben', 'ana'],
     ] as const) {
       const events = [{ type: 'linked', data: halfTo(otherId) }] as const;
-      await people.parts.streams.append(id, identity, { events, expected: ANY }, anyCall);
+      await people.services.streams.append(id, identity, { events, expected: ANY }, anyCall);
     }
     await expect(removePerson('ana')).rejects.toThrow('was not removed, because only shared identifiers');
     expect(await eventsOf(node.store, 'ben')).toHaveLength(1);

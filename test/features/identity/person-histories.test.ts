@@ -29,8 +29,8 @@ const modelWith = (options: { merge?: true; retain?: { maxCount: number } }) =>
     }),
   ]);
 
-const shortHistory = ({ parts }: NodePeople, request: HistoryRequest) =>
-  parts.readings.run(anyCall, (reading) => MergedHistory.ifShort(parts.clock, request, reading));
+const shortHistory = ({ services }: NodePeople, request: HistoryRequest) =>
+  services.readings.run(anyCall, (reading) => MergedHistory.ifShort(services.clock, request, reading));
 
 async function visit({ store }: RingfoldNode, customerId: string, count: number, sizeBytes = 1) {
   const events = [anEvent('seen', { page: 'a'.repeat(sizeBytes) })];

@@ -26,7 +26,7 @@ type Chain = Awaited<ReturnType<typeof openChain>>;
 async function addHalf({ people }: Chain, ownId: string, customerId: string) {
   const data = { customerId, isAnonymous: false, atMs: 1, actor: '', by: '', evidence: '' };
   const change = { events: [{ type: 'linked', data }], expected: ANY } as const;
-  await people.parts.streams.append(ownId, identity, change, anyCall);
+  await people.services.streams.append(ownId, identity, change, anyCall);
 }
 
 it('an unchanged person takes one round of heads', async () => {
@@ -49,7 +49,7 @@ it.each<[string, (chain: Chain) => Promise<unknown>]>([
   ['an unlink', ({ unlink }) => unlink('ben', 'cy')],
   ['an identifier', ({ identify }) => identify({ customerId: 'cy', email: 'cy@example.com' })],
   ['a presumed link', ({ append }) => append(email, anOrder('2'))],
-  ['a redaction', ({ people }) => people.parts.streams.redact('ana', identity, 1, 'evidence', anyCall)],
+  ['a redaction', ({ people }) => people.services.streams.redact('ana', identity, 1, 'evidence', anyCall)],
   ['the removal of a customer', async ({ node }) => node.store.remove({ customerId: 'cy' }, anyCall)],
   ['the removal of the person', ({ removePerson }) => removePerson('ana')],
   [

@@ -27,7 +27,10 @@ it.for([1, 2])(
     expect((await person({ email: contact })).ids).toHaveLength(1);
     await people.identify(anIdentify(BEA), anyCall);
     expect(
-      await people.parts.members.walk(await people.parts.members.read(customerId, anyCall), anyCall),
+      await people.services.identities.walk(
+        await people.services.identities.read(customerId, anyCall),
+        anyCall,
+      ),
     ).toHaveLength(1);
     await identify({ stripe: BEA.stripe, email: contact });
     expect((await person(BEA)).links).toMatchObject([{ by: 'email', evidence: '' }]);

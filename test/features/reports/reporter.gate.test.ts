@@ -24,7 +24,7 @@ async function open(featureLevel = FEATURE_LEVEL) {
   const opened = await openFeatureNode(builtInModel);
   const { node, calls } = opened;
   const catalog = { featureLevel, requireLevel: async () => {} };
-  const environment = { ...opened.people.parts, calls };
+  const environment = { ...opened.people.services, calls };
   const parts = { ...environment, catalog, digest, people: new NodePeople(environment, catalog) };
   const newReporter = () => {
     const reporter = new Reporter(parts, new SaleWriter(parts));
@@ -209,7 +209,7 @@ it('stores a profile without its traits and times below feature level 8, and say
     events: [{ type: 'registered', data: { name: 'Ana' } }],
     warnings: [{ code: 'not-stored', message: expect.stringContaining('traits.plan') }],
   });
-  expect(await people.parts.streams.lookUp('ana', '$profile', anyCall)).toMatchObject({
+  expect(await people.services.streams.lookUp('ana', '$profile', anyCall)).toMatchObject({
     status: 'not_found',
   });
 });

@@ -5,12 +5,12 @@ import { Caller } from '../../../src/core/access/caller.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import { checkRule } from '../../../src/features/segments/check-rule.js';
+import { checkPredicate } from '../../../src/features/segments/check-rule.js';
 import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
-import { parseRule, type SalesRule } from '../../../src/features/segments/rule.js';
-import { checkSalesRule } from '../../../src/features/segments/shapes.js';
+import { parsePredicate, type SalesPredicate } from '../../../src/features/segments/rule.js';
+import { checkSalesPredicate } from '../../../src/features/segments/shapes.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;
@@ -49,10 +49,10 @@ const model = createModel([
     mask: ['list.*.number'],
   }),
 ]);
-const parse = (condition: unknown) => parseRule(JSON.stringify(condition), model);
+const parse = (condition: unknown) => parsePredicate(JSON.stringify(condition), model);
 
 async function check(condition: unknown, sample: unknown[] = []): Promise<void> {
-  await checkRule(parse(condition), model, async () => sample);
+  await checkPredicate(parse(condition), model, async () => sample);
 }
 
 describe('a condition is refused', () => {
@@ -226,7 +226,7 @@ it('a masked account may use an aggregate without masks, but no condition that t
 
 it("refuses 'consent' if the model replaces the built-in customer", () => {
   const own = createModel([defineAggregate({ type: 'customer', stateVersion: 1, initial: {}, events })]);
-  expect(() => parseRule('{"consent":"mail"}', own)).toThrow('needs the built-in customer');
+  expect(() => parsePredicate('{"consent":"mail"}', own)).toThrow('needs the built-in customer');
 });
 
 it.each([
@@ -242,8 +242,8 @@ it('an evaluation reads no further once the answer is known', async () => {
     yield* facts.events(...given);
     throw new Error('read too far');
   };
-  const rule = parse({ any: [{ did: 'order-placed' }, { did: 'tagged' }] });
-  expect((await evaluate(rule, { ...facts, events })).holds).toBe(true);
+  const predicate = parse({ any: [{ did: 'order-placed' }, { did: 'tagged' }] });
+  expect((await evaluate(predicate, { ...facts, events })).holds).toBe(true);
 });
 
 it('net sales count the orders of one currency until they leave the window', async () => {
@@ -269,7 +269,7 @@ it("refuses 'netSales' if a model's totals are masked, or have another form", ()
     mask: [],
     events: { 'order-placed': placed },
   });
-  const rule = parseRule('{"netSales":"EUR","gt":1}', createModel([own])) as SalesRule;
-  expect(refusalOf(maskedReaderOf('customer'), rule)?.message).toContain('total, which is masked');
-  expect(() => checkSalesRule(rule)).toThrow("has no 'total.amountMinor'");
+  const predicate = parsePredicate('{"netSales":"EUR","gt":1}', createModel([own])) as SalesPredicate;
+  expect(refusalOf(maskedReaderOf('customer'), predicate)?.message).toContain('total, which is masked');
+  expect(() => checkSalesPredicate(predicate)).toThrow("has no 'total.amountMinor'");
 });

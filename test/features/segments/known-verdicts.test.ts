@@ -5,7 +5,7 @@ import type { RecordedEvent } from '../../../src/core/customer-store.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { knownVerdict, withEvents } from '../../../src/features/segments/known-verdicts.js';
-import { type LeafRule, parseRule } from '../../../src/features/segments/rule.js';
+import { type LeafPredicate, parsePredicate } from '../../../src/features/segments/rule.js';
 import { utf8Bytes } from '../../../src/lib/bytes.js';
 import { factsAt } from './facts.js';
 
@@ -33,7 +33,7 @@ it('new events keep a verdict only if it is still right', async () => {
   const steps = fc.array(fc.tuple(between(0, 2), drawnEvents), { minLength: 2, maxLength: 4 });
   const law = fc.asyncProperty(conditions, steps, async (parts, drawn) => {
     const condition = Object.assign({ did: 'seen', aggregate: 'activity' }, ...parts);
-    const leaf = parseRule(JSON.stringify(condition), builtInModel) as LeafRule;
+    const leaf = parsePredicate(JSON.stringify(condition), builtInModel) as LeafPredicate;
     const seen: { atMs: number; data: unknown }[] = [];
     let nowMs = START_MS;
     let known: ReturnType<typeof withEvents>;

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { evaluate, type Facts } from '../../../src/features/segments/evaluate.js';
-import { parseRule } from '../../../src/features/segments/rule.js';
+import { parsePredicate } from '../../../src/features/segments/rule.js';
 import { factsAt } from './facts.js';
 
 const HOUR_MS = 3_600_000;
@@ -90,12 +90,15 @@ function passes(values: Drawn[], clauses: Clause[], nowMs: number): boolean {
 }
 
 async function expectAgreement(condition: object, facts: Facts, oracle: (nowMs: number) => boolean) {
-  const rule = parseRule(JSON.stringify(condition), builtInModel);
+  const predicate = parsePredicate(JSON.stringify(condition), builtInModel);
   const holds = oracle(facts.nowMs);
   const untilMs = CLOCK.find((ms) => ms > facts.nowMs && oracle(ms) !== holds) ?? Number.POSITIVE_INFINITY;
-  expect(await evaluate(rule, { ...facts, eventsBehind: async () => [] })).toMatchObject({ holds, untilMs });
+  expect(await evaluate(predicate, { ...facts, eventsBehind: async () => [] })).toMatchObject({
+    holds,
+    untilMs,
+  });
   // An unexplained verdict may stop reading, and then ends too early.
-  const quick = await evaluate(rule, facts);
+  const quick = await evaluate(predicate, facts);
   expect([quick.holds, quick.untilMs > facts.nowMs, quick.untilMs <= untilMs]).toEqual([holds, true, true]);
 }
 

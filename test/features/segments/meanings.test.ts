@@ -4,10 +4,10 @@ import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import type { Comparison, Condition } from '../../../src/core/segments.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import { checkRule } from '../../../src/features/segments/check-rule.js';
+import { checkPredicate } from '../../../src/features/segments/check-rule.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
-import { parseRule } from '../../../src/features/segments/rule.js';
+import { parsePredicate } from '../../../src/features/segments/rule.js';
 import { DECIMAL_LENGTH_MAX } from '../../../src/lib/decimal.js';
 import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
 import { factsAt } from './facts.js';
@@ -34,8 +34,9 @@ const plan = defineAggregate({
 });
 const extended = customer.extend({ stateVersion: 1, initial: { trialEndsAt: 0 }, events: {} });
 const model = createModel([extended, activity, plan]);
-const parse = (condition: Condition, level?: number) => parseRule(JSON.stringify(condition), model, level);
-const check = async (condition: Condition) => await checkRule(parse(condition), model, async () => []);
+const parse = (condition: Condition, level?: number) =>
+  parsePredicate(JSON.stringify(condition), model, level);
+const check = async (condition: Condition) => await checkPredicate(parse(condition), model, async () => []);
 const seen = { did: 'seen', aggregate: 'activity' };
 const chosen = { did: 'chosen', aggregate: 'plan' };
 const completed = { did: 'Order Completed', aggregate: 'activity' };
@@ -156,8 +157,10 @@ describe('a new condition', () => {
     '$5',
     tooFar,
   ])('cannot have the bound %j, but a stored one can', async (lt) => {
-    const rule = parse(trait({ lt }));
-    await expect(checkRule(rule, model, async () => [])).rejects.toThrow('neither a number nor a time');
+    const predicate = parse(trait({ lt }));
+    await expect(checkPredicate(predicate, model, async () => [])).rejects.toThrow(
+      'neither a number nor a time',
+    );
   });
 
   it.each<[Condition, string]>([

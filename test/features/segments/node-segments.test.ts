@@ -23,12 +23,12 @@ const isCustomer = ({ aggregateType }: { aggregateType: string }) => aggregateTy
 /** Ana has an order. The test evaluates persons itself, in place of the job. */
 async function withSegment(condition: Condition) {
   const opened = await openFeatureNode();
-  const { parts, histories } = opened.people;
+  const { services, histories } = opened.people;
   const shared = {
-    parts,
+    services,
     histories,
     homeOf: () => ({ admit: () => () => undefined, check() {} }),
-    definitions: new DefinitionStore(parts, opened.node.engine.catalog),
+    definitions: new DefinitionStore(services, opened.node.engine.catalog),
     catalog: opened.node.engine.catalog,
   };
   const part = { start: 0, end: HASH_SPACE_SIZE, nextHash: 0, builtRevision: 0, asOfMs: 0 };
@@ -94,7 +94,10 @@ describe('a preview of 606 customers on a busy node', () => {
     };
     const segments = new NodeSegments({
       ...shared,
-      parts: { ...shared.parts, clock: { ...clock, monotonicMs: () => startMs + evaluated.size * eachMs } },
+      services: {
+        ...shared.services,
+        clock: { ...clock, monotonicMs: () => startMs + evaluated.size * eachMs },
+      },
       progress: async () => ({ parts: [], counts: [] }),
     });
     const previewWith = (customerMs: number) => {

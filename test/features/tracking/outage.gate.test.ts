@@ -32,7 +32,7 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
       !lost.every((nodeId) => cluster.holdersOf(cluster.partitionOf(id)).includes(nodeId));
     const userIds = Array.from({ length: 250 }, (_, number) => `user-${number}`);
     const storable = userIds.filter((value) =>
-      [value, ...people.parts.hiddenIds.of({ kind: 'customer', value })].every(survives),
+      [value, ...people.services.hiddenIds.of({ kind: 'customer', value })].every(survives),
     );
     expect(storable.length).toBeGreaterThan(0);
     for (const nodeId of lost) await cluster.crash(cluster.byId(nodeId));

@@ -17,7 +17,7 @@ const ADA = { customerId: 'ada', ...DEVICE };
 async function open() {
   const opened = await openFeatureNode(builtInModel);
   const { node, calls, reader: people, owner } = opened;
-  await people.parts.hiddenIds.loadOrCreate(anyCall);
+  await people.services.hiddenIds.loadOrCreate(anyCall);
   let steps = { entries: 0, gets: 0 };
   const beforeEntry = new Map<number, () => Promise<unknown>>();
   calls.get = (request, context) => {
@@ -42,7 +42,7 @@ async function open() {
     beforeEntry,
     newTracker,
     logIn: () => people.identify(anIdentify(ADA, { isPassive: true }), anyCall),
-    halvesOf: async (id: string) => (await people.parts.members.read(id, anyCall)).links,
+    halvesOf: async (id: string) => (await people.services.identities.read(id, anyCall)).links,
     async stepsOf(message: object, isBrowser = false, tracker = newTracker()) {
       steps = { entries: 0, gets: 0 };
       await tracker.track({ ...KEY, isBrowser }, undefined, { batch: [message] });
@@ -130,7 +130,7 @@ describe.each([0, 1, 2])('before entry %i for a new user and device,', (at) => {
     expect(await logIn()).toMatchObject({ status: 'suppressed' });
     expect((await person('ada')).ids).toEqual([]);
     expect(
-      await people.parts.claims.lookUp({ kind: 'anonymous', value: 'phone' }, anyCall).claim(),
+      await people.services.claims.lookUp({ kind: 'anonymous', value: 'phone' }, anyCall).claim(),
     ).toBeUndefined();
   });
 });
@@ -189,7 +189,7 @@ describe.each([0, 1, 2])('before entry %i for a new user with an address and a k
     expect(await logIn()).toMatchObject({ status: 'suppressed' });
     expect((await person('ada')).ids).toEqual([]);
     expect(
-      await people.parts.claims.lookUp({ kind: 'email', value: ADDRESS.email }, anyCall).claim(),
+      await people.services.claims.lookUp({ kind: 'email', value: ADDRESS.email }, anyCall).claim(),
     ).toBeUndefined();
   });
 });
@@ -263,7 +263,8 @@ describe('the claim of a crashed log-in, whose user is removed before her first 
       visitAsGuest: () => reader.identify(anIdentify(address), anyCall),
       async identityEvents() {
         const events: unknown[] = [];
-        for await (const { data } of people.parts.streams.events('ada', identity, anyCall)) events.push(data);
+        for await (const { data } of people.services.streams.events('ada', identity, anyCall))
+          events.push(data);
         return events;
       },
     };
@@ -302,5 +303,5 @@ it('a user with events is not new, and keeps its age', async () => {
   const { append, logIn, people } = await open();
   await append('ada', orderOnDay(10_000, 'A', 100));
   expect(await logIn()).toMatchObject({ status: 'found', linked: [expect.any(String)] });
-  expect((await people.parts.members.read('ada', anyCall)).sinceMs).toBe(10_000 * 86_400_000);
+  expect((await people.services.identities.read('ada', anyCall)).sinceMs).toBe(10_000 * 86_400_000);
 });

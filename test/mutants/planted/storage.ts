@@ -19,8 +19,8 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/rows/customer-rows.ts',
-        'new AppendIdTimes(appendIdsUntilMs)',
-        'new AppendIdTimes(0)',
+        'new NewAppendIdFilter(appendIdsUntilMs)',
+        'new NewAppendIdFilter(0)',
       ),
     ],
     caughtBy: ['appends-kept', 'same-state'],

@@ -126,7 +126,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: 'src/features/identity/identify.ts',
-        find: '!isOnlyDevice || !isKnown(member)',
+        find: '!isOnlyDevice || !isKnown(customer)',
         replace: 'true',
       },
     ],

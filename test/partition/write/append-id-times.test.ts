@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { randomUuid } from '../../../src/lib/random-uuid.js';
 import { timedUuid } from '../../../src/lib/uuid.js';
-import { AppendIdTimes } from '../../../src/partition/write/append-id-times.js';
+import { NewAppendIdFilter } from '../../../src/partition/write/append-id-times.js';
 
 const idAt = (timeMs: number) => Buffer.from(timedUuid(randomUuid(), timeMs));
 
 it('knows nearly all new ids without a look, however many there were', () => {
-  const times = new AppendIdTimes(0);
+  const times = new NewAppendIdFilter(0);
   let newCount = 0;
   for (let at = 0; at < 20_000; at++) {
     const id = idAt(1000 + at);
@@ -23,10 +23,10 @@ it('never takes one for new that was there, in whatever order they come and afte
   const step = fc.record({ timeMs: fc.nat(20), isTimed: fc.boolean(), doesStart: fc.nat(9) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-      let times = new AppendIdTimes(0, 3);
+      let times = new NewAppendIdFilter(0, 3);
       const before: Buffer[] = [];
       for (const { timeMs, isTimed, doesStart } of steps) {
-        if (doesStart === 0) times = new AppendIdTimes(times.untilMs, 3);
+        if (doesStart === 0) times = new NewAppendIdFilter(times.untilMs, 3);
         const id = isTimed ? idAt(timeMs) : Buffer.from(randomUuid());
         if (times.isNew(id, 0)) newCount++;
         times.add(id, 0);
@@ -39,7 +39,7 @@ it('never takes one for new that was there, in whatever order they come and afte
 });
 
 it('knows nothing of rows that an older version has written', () => {
-  const times = new AppendIdTimes(undefined);
+  const times = new NewAppendIdFilter(undefined);
   times.add(idAt(5), 0);
   expect(times.isNew(idAt(9), 0)).toBe(false);
   expect(times.untilMs).toBeUndefined();

@@ -17,7 +17,7 @@ import { PartitionCopy } from '../../../src/partition/copy.js';
 import { Eraser } from '../../../src/partition/erasure/eraser.js';
 import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.js';
 import { FoldCache } from '../../../src/partition/read/fold-cache.js';
-import { Interests } from '../../../src/partition/read/interests.js';
+import { StateWatchers } from '../../../src/partition/read/interests.js';
 import { ByteBoundedCache } from '../../../src/partition/rows/byte-bounded-cache.js';
 import {
   customerDigest,
@@ -331,13 +331,13 @@ async function replicaOf(
     onDamage: () => undefined,
   });
   const { keys } = copy;
-  const interests = new Interests();
+  const watchers = new StateWatchers();
   const noSplits = { splitOffAt: () => undefined, putReplica: () => false, open: async () => undefined };
-  const splitting = new Splitting(copy, noSplits, interests);
+  const splitting = new Splitting(copy, noSplits, watchers);
   const machine = new PartitionStateMachine({
     copy,
     splitting,
-    interests,
+    watchers,
     foldCache: new FoldCache(1000).of(1),
     expiry: new ExpiryJob(),
     retention: { hasLimit: () => false, isTooLong: () => false, queue: () => undefined },

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
 import type { Cursor } from '../../../src/core/stream/cursor.js';
-import { HistoryMarks } from '../../../src/core/stream/history-marks.js';
+import { TermMarks } from '../../../src/core/stream/history-marks.js';
 import { Semaphore } from '../../../src/lib/semaphore.js';
 import type { PartitionDirectory } from '../../../src/service/partition-directory.js';
 import { subscribe } from '../../../src/service/subscribe/subscription.js';
@@ -23,7 +23,7 @@ async function subscribeToFollower(cursor: Cursor, readIndex: () => Promise<numb
     whenApplied: async (index: number) => void waitedFor.push(index),
     checkServing: () => undefined,
     range: equalKeyRanges(1)[0],
-    marks: new HistoryMarks(),
+    marks: new TermMarks(),
     encodeCursor,
     follow: () => () => undefined,
     feeds: {

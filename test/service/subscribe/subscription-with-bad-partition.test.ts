@@ -9,7 +9,7 @@ import type {
 } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { Cursor } from '../../../src/core/stream/cursor.js';
-import { HistoryMarks } from '../../../src/core/stream/history-marks.js';
+import { TermMarks } from '../../../src/core/stream/history-marks.js';
 import { Semaphore } from '../../../src/lib/semaphore.js';
 import type { PartitionDirectory } from '../../../src/service/partition-directory.js';
 import { RoutedSubscription } from '../../../src/service/subscribe/routed-subscription.js';
@@ -38,7 +38,7 @@ class Replica {
   readonly number: number;
   readonly appliedIndex = COMMITTED;
   readonly range = { start: 0, end: 0 };
-  readonly marks = new HistoryMarks();
+  readonly marks = new TermMarks();
   readonly encodeCursor = encodeCursor;
   private ring: () => void = () => undefined;
 

@@ -3,7 +3,7 @@ import type { PersistedReplica, ReplicaId } from '../../../core/raft/types.js';
 export interface RaftOptions<Payload> {
   readonly replicaId: ReplicaId;
   readonly persisted: PersistedReplica<Payload>;
-  /** Returns the history mark for a term that this replica leads, or undefined while others may not support marks. */
+  /** Returns the term mark for a term that this replica leads, or undefined while others may not support marks. */
   readonly newMark?: () => number | undefined;
   /** Returns a number in [0, 1), for election timeouts. */
   readonly random: () => number;

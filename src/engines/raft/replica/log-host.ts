@@ -71,7 +71,7 @@ export class LogHost {
     return this.options.cluster.notOwner(group);
   }
 
-  /** Returns the history mark for a new term, or undefined while other members may not support marks. */
+  /** Returns the term mark for a new term, or undefined while other members may not support marks. */
   newMark(): number | undefined {
     const { cluster, random } = this.options;
     return cluster.featureLevel >= FEATURE_LEVELS.historyMarks ? markOf(random.uuid()) : undefined;

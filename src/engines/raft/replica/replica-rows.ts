@@ -11,7 +11,7 @@ import {
 import { type AppliedPosition, decodeApplied, encodeApplied } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { Configuration, HardState, PersistedReplica, Position } from '../../../core/raft/types.js';
-import { FORGOTTEN_MARK, type HistoryMark, HistoryMarks } from '../../../core/stream/history-marks.js';
+import { FORGOTTEN_MARK, type TermMark, TermMarks } from '../../../core/stream/history-marks.js';
 import { indexOfEntryKey, type SlotKeys } from '../../../partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import { Command, type CommandCodec } from './command.js';
@@ -32,7 +32,7 @@ export class ReplicaRows {
   private logStart: Position = NO_POSITION;
   private hardState: HardState = NO_HARD_STATE;
   /** The marks of the applied terms. */
-  marks = new HistoryMarks();
+  marks = new TermMarks();
   /** `StateMachine.appendIdsUntilMs` as it was when the rows were read. */
   appendIdsUntilMs: number | undefined;
 
@@ -111,13 +111,13 @@ export class ReplicaRows {
     batch.delete(this.keys.mark(forgotten.lastIndex));
   }
 
-  private async readMarks(): Promise<HistoryMarks> {
+  private async readMarks(): Promise<TermMarks> {
     const scan = this.storage.scan(this.keys.all('mark'));
-    const marks: HistoryMark[] = [];
+    const marks: TermMark[] = [];
     try {
       for (;;) {
         const rows = await scan.next(PAGE_ROWS);
-        if (rows.length === 0) return new HistoryMarks(marks);
+        if (rows.length === 0) return new TermMarks(marks);
         for (const { key, value } of rows)
           marks.push({ firstIndex: indexOfEntryKey(key), mark: decodeMark(value) });
       }

@@ -9,7 +9,7 @@ import type {
   Ready,
   SnapshotMetadata,
 } from '../../../core/raft/types.js';
-import type { HistoryMarks } from '../../../core/stream/history-marks.js';
+import type { TermMarks } from '../../../core/stream/history-marks.js';
 import { assert } from '../../../lib/assert.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';
@@ -152,7 +152,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.rows.appendIdsUntilMs;
   }
 
-  get marks(): HistoryMarks {
+  get marks(): TermMarks {
     return this.rows.marks;
   }
 

@@ -13,7 +13,7 @@ import { type AppliedPosition, decodeApplied, encodeApplied } from '../../../cod
 import { RingfoldError } from '../../../core/errors.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
-import type { HistoryMark } from '../../../core/stream/history-marks.js';
+import type { TermMark } from '../../../core/stream/history-marks.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
 import { replicaKey, SlotKeys } from '../../../partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
@@ -53,7 +53,7 @@ export interface SplitOffReplica {
   readonly index: number;
   /** The position of its rows: the split entry, unless this replica has missed that. */
   readonly applied: AppliedPosition;
-  readonly marks: readonly HistoryMark[];
+  readonly marks: readonly TermMark[];
 }
 
 /**

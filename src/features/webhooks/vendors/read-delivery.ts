@@ -16,7 +16,7 @@ import { DeliveredRecord } from './delivered-record.js';
 import type { Delivery, DeliverySource, Meaning, Reading } from './delivery.js';
 import { type Content, type Envelope, type EnvelopeReader, type Payload, textIn } from './envelope.js';
 import { readConsent, readCustomer, readDeletion, readTagChange } from './read-customer.js';
-import { readOwnEvents } from './read-own-events.js';
+import { readMappedEvents } from './read-own-events.js';
 import { readDeletedOrder, readDispute, readRefund, readSale } from './read-sale.js';
 import { shopifyEnvelope } from './shopify.js';
 import { stripeEnvelope } from './stripe.js';
@@ -90,7 +90,7 @@ function readByMapping(
   const { mapping } = source;
   if (mapping === undefined) return undefined;
   const record = new DeliveredRecord(source, { topic, ...payload }, { name: 'own', mapping, needs: [] });
-  return readOwnEvents(record, textIn(customerNumber));
+  return readMappedEvents(record, textIn(customerNumber));
 }
 
 /** Adds the events of the key's own mapping to what Ringfold reads by itself. */

@@ -5,7 +5,7 @@ import type { Meaning } from './delivery.js';
  * Reads a payload through the write key's own mapping.
  * @param number the vendor's id of the payload's customer. If the mapping chooses it, it leads to that customer's person.
  */
-export function readOwnEvents(record: DeliveredRecord, number: string): Meaning {
+export function readMappedEvents(record: DeliveredRecord, number: string): Meaning {
   const { vendor } = record.source;
   const { aggregate } = record.chosen.mapping;
   return record.map((customerId, events) => {

@@ -1,5 +1,5 @@
 /** https://docs.stripe.com/api/events/object */
-import { withEventFacts } from '../../../sources/ready/stripe-events.js';
+import { withEventContext } from '../../../sources/ready/stripe-events.js';
 import { type Content, type Envelope, type Payload, textIn } from './envelope.js';
 
 const CHARGE_FIELDS = ['id', 'created', 'amount', 'amount_refunded', 'currency', 'status'];
@@ -40,7 +40,7 @@ function contentOf(topic: string, object: Payload, event: Payload): Content | un
     case 'charge.captured':
     case 'charge.updated':
     case 'charge.refunded':
-      return { kind: 'sale', mapping, object: withEventFacts(object, event), needs: CHARGE_FIELDS, asOf };
+      return { kind: 'sale', mapping, object: withEventContext(object, event), needs: CHARGE_FIELDS, asOf };
     case 'charge.dispute.closed':
     case 'charge.dispute.updated':
     case 'charge.dispute.funds_reinstated':

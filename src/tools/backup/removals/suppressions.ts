@@ -5,7 +5,7 @@ import type { StoredEvent } from '../../../core/customer-store.js';
 import {
   DIGEST_KEYS_AGGREGATE,
   HIDDEN_ID_PREFIX,
-  RULE_AGGREGATE,
+  RESTRICTION_AGGREGATE,
   SUPPRESSION_AGGREGATES,
 } from '../../../core/reserved.js';
 import { asBuffer, parseJsonBytes } from '../../../lib/bytes.js';
@@ -51,7 +51,7 @@ export function missingEvents(
 ): { aggregateType: string; events: { type: string; data: object }[] } {
   if (keys === undefined)
     return {
-      aggregateType: RULE_AGGREGATE,
+      aggregateType: RESTRICTION_AGGREGATE,
       events: atMs > (stored?.atMs ?? 0) ? [{ type: 'suppressed', data: { atMs } }] : [],
     };
   const missing = keys.filter((key) => !stored?.keys?.includes(key));

@@ -11,8 +11,8 @@ import type { NumberedAppend } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
 import { correctingEvents } from './correcting-events.js';
-import { changeOf, type Statement, withoutItems } from './event-difference.js';
-import { RecordedStatements } from './recorded-statements.js';
+import { changeOf, type EventContent, withoutItems } from './event-difference.js';
+import { StoredVersions } from './recorded-statements.js';
 
 const AT_ONCE_MAX = 64;
 /** With more than this waiting, corrections are written before the end of the file. */
@@ -31,7 +31,7 @@ const MISREAD_STAYS: Remark = {
  * because the last version of an event in the file wins.
  */
 export class ChangedLines {
-  readonly #recorded: RecordedStatements;
+  readonly #recorded: StoredVersions;
   readonly #onChange: OnChange;
   readonly #remarks: Remarks;
   readonly #waiting = new Map<string, [NumberedAppend, bigint]>();
@@ -43,7 +43,7 @@ export class ChangedLines {
     onChange: OnChange,
     remarks: Remarks,
   ) {
-    this.#recorded = new RecordedStatements(client, callOptions, writes);
+    this.#recorded = new StoredVersions(client, callOptions, writes);
     this.#onChange = onChange;
     this.#remarks = remarks;
   }
@@ -91,7 +91,7 @@ export class ChangedLines {
     return fates;
   }
 
-  #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly Statement[]): Fate {
+  #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly EventContent[]): Fate {
     const difference = changeOf(contents, append.events);
     if (difference === undefined) {
       this.#waiting.delete(nameOf(append));
@@ -137,7 +137,7 @@ export function changedError(difference: string): RingfoldError {
 }
 
 /** Whether the line is unchanged, but an earlier version of Ringfold read it differently. */
-function wasMisread(stored: readonly Statement[], { events, formerData }: NumberedAppend): boolean {
+function wasMisread(stored: readonly EventContent[], { events, formerData }: NumberedAppend): boolean {
   const { type, data } = events[0]!;
   const readings = [
     withoutItems({ type, data: formerData?.() }),
@@ -150,7 +150,7 @@ function wasMisread(stored: readonly Statement[], { events, formerData }: Number
 
 /** Corrections exist only for the built-in customer, because only there the meaning of a difference is known. */
 function correctionsOf(
-  before: readonly Statement[],
+  before: readonly EventContent[],
   { aggregate, events }: NumberedAppend,
 ): NewEvent[] | undefined {
   if (aggregate !== 'customer' || before.length !== events.length) return undefined;

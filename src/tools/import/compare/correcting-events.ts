@@ -1,14 +1,14 @@
 import type { NewEvent } from '../../../client/types.js';
 import type { Address, CustomerEventData, Money } from '../../../core/shop/customer-events.js';
 import { isSame } from '../../../lib/is-same.js';
-import type { Statement } from './event-difference.js';
+import type { EventContent } from './event-difference.js';
 
 /**
  * Returns the built-in customer events that turn the recorded version into the file's version, such as the difference
  * of an amount or the new value of a field.
  * @returns undefined if no event can express the change
  */
-export function correctingEvents(before: Statement, now: Statement): NewEvent[] | undefined {
+export function correctingEvents(before: EventContent, now: EventContent): NewEvent[] | undefined {
   if (before.type !== now.type) return undefined;
   const correct = CORRECTIONS[now.type];
   return correct?.(before.data as never, now.data as never);

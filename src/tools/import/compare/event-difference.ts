@@ -2,7 +2,7 @@ import { isSame } from '../../../lib/is-same.js';
 import { shorten } from '../../../lib/shorten.js';
 
 /** The content of an event, without its time and metadata. */
-export interface Statement {
+export interface EventContent {
   readonly type: string;
   readonly data: unknown;
 }
@@ -14,7 +14,10 @@ const DIFFERENCES_SHOWN_MAX = 3;
  * Describes how two versions of an append differ, as in `total.amountMinor: 100 became 200`.
  * @returns undefined if they are equal
  */
-export function differenceOf(before: readonly Statement[], now: readonly Statement[]): string | undefined {
+export function differenceOf(
+  before: readonly EventContent[],
+  now: readonly EventContent[],
+): string | undefined {
   if (before.length !== now.length) return `it had ${before.length} events and has ${now.length}`;
   const differences = before.flatMap((event, at) => eventDifferences(event, now[at]!));
   if (differences.length === 0) return undefined;
@@ -23,7 +26,7 @@ export function differenceOf(before: readonly Statement[], now: readonly Stateme
 }
 
 /** Like `differenceOf`, for a line that was imported before. If an order has no items, the stored items are ignored. */
-export function changeOf(before: readonly Statement[], now: readonly Statement[]): string | undefined {
+export function changeOf(before: readonly EventContent[], now: readonly EventContent[]): string | undefined {
   const lacksItems = (at: number) =>
     now[at]?.type === 'order-placed' && Object(now[at].data).items === undefined;
   return differenceOf(
@@ -32,13 +35,13 @@ export function changeOf(before: readonly Statement[], now: readonly Statement[]
   );
 }
 
-export function withoutItems<Event extends Statement>(event: Event): Event {
+export function withoutItems<Event extends EventContent>(event: Event): Event {
   if (event.type !== 'order-placed' || !isObject(event.data)) return event;
   const { items: _, ...data } = event.data;
   return { ...event, data };
 }
 
-function eventDifferences(before: Statement, now: Statement): string[] {
+function eventDifferences(before: EventContent, now: EventContent): string[] {
   if (before.type !== now.type) return [`type: ${before.type} became ${now.type}`];
   return [...fieldDifferences('', before.data, now.data)];
 }

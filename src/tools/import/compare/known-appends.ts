@@ -2,7 +2,7 @@ import type { AppendItem, CallOptions } from '../../../client/types.js';
 import { groupBy } from '../../../lib/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend, streamOf } from '../imported-append.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 
 const STREAMS_REMEMBERED_MAX = 100_000;
 
@@ -18,9 +18,9 @@ export class KnownAppends {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   /** By stream: whether it had events or was removed before this import. */
-  readonly #existedBefore = recentEntries<boolean>(STREAMS_REMEMBERED_MAX);
+  readonly #existedBefore = lruCache<boolean>(STREAMS_REMEMBERED_MAX);
   /** By stream: a revision that is still stored. Events are dropped oldest first, so all later ones are stored too. */
-  readonly #storedFrom = recentEntries<bigint>(STREAMS_REMEMBERED_MAX);
+  readonly #storedFrom = lruCache<bigint>(STREAMS_REMEMBERED_MAX);
 
   constructor(store: ImportStore, callOptions: CallOptions) {
     this.#store = store;

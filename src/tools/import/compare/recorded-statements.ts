@@ -6,12 +6,12 @@ import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
 import { firstRevisionOf } from '../imported-append.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
-import { type Statement, withoutItems } from './event-difference.js';
+import { type EventContent, withoutItems } from './event-difference.js';
 
 /** The latest stored version of a line that has a key. */
-export interface Recorded {
+export interface StoredVersion {
   /** The content of its events, including corrections. */
-  readonly contents: readonly Statement[];
+  readonly contents: readonly EventContent[];
   readonly corrections: number;
 }
 
@@ -22,7 +22,7 @@ export interface Recorded {
 const CORRECTIONS_MAX = 1000;
 
 /** Reads and corrects the events that earlier imports wrote under the keys that a file uses again. */
-export class RecordedStatements {
+export class StoredVersions {
   readonly #writes: GuardedWrites;
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
@@ -34,7 +34,7 @@ export class RecordedStatements {
   }
 
   /** @param firstRevision where the original events begin */
-  async read(append: ImportedAppend, firstRevision: bigint): Promise<Recorded> {
+  async read(append: ImportedAppend, firstRevision: bigint): Promise<StoredVersion> {
     let last: bigint | undefined;
     let corrections = 0;
     while (corrections < CORRECTIONS_MAX) {
@@ -45,7 +45,7 @@ export class RecordedStatements {
     }
     const events = await this.#eventsFrom(append, last ?? firstRevision);
     const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_FIELD];
-    return { contents: (corrected as Statement[] | undefined) ?? events, corrections };
+    return { contents: (corrected as EventContent[] | undefined) ?? events, corrections };
   }
 
   /** Returns the appends that have a stored correction. Such a line may equal its first version and still be a change. */
@@ -57,7 +57,7 @@ export class RecordedStatements {
   /** Appends the events that turn the recorded version into the file's version. */
   async correct(
     append: NumberedAppend,
-    { corrections }: Recorded,
+    { corrections }: StoredVersion,
     events: readonly NewEvent[],
   ): Promise<void> {
     if (corrections >= CORRECTIONS_MAX) {

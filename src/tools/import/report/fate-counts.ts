@@ -14,7 +14,7 @@ export class FateCounts {
   add(fate: Exclude<Fate, RingfoldError>, append: NumberedAppend, eventCount: number): void {
     const counted = fate === 'repeated' && append.isRepeatInFile ? 'repeatInFile' : fate;
     this.#counts.set(counted, this.of(counted) + eventCount);
-    if (append.mending === undefined) return;
+    if (append.repair === undefined) return;
     this.firstMended ??= append;
     this.mendedCount++;
   }

@@ -19,7 +19,7 @@ interface Cluster {
 }
 
 /** Marks an import's appends as imported, and announces each consumer before the first event for it is written. */
-export class ImportAudience {
+export class ConsumerNotices {
   /** The consumers that get events of the import. */
   readonly consumers: string[] = [];
   readonly warnings: string[] = [];

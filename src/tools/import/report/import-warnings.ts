@@ -48,7 +48,7 @@ export function warningsOf({
     assumedZone !== undefined &&
       `Times without a time zone were read as ${assumedZone}. To change that, set --time-zone.`,
     mended &&
-      `${counted(mendedEvents, 'event')} had values that were converted to fit the model, first in line ${mended.lineNumber}: ${mended.mending}.`,
+      `${counted(mendedEvents, 'event')} had values that were converted to fit the model, first in line ${mended.lineNumber}: ${mended.repair}.`,
     backwards &&
       `${counted(backwardsCount, 'event')} happened earlier than a line above for the same customer, first in line ${backwards.lineNumber} (${backwards.customerId}). ` +
         'The built-in model uses the time, not the order. For your own model, see docs/reference/models.md.',

@@ -1,4 +1,4 @@
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import { type KnownCustomer, united } from './known-customer.js';
 import { phoneEnding } from './phone-numbers.js';
 
@@ -8,11 +8,11 @@ const CUSTOMERS_PER_PHONE_MAX = 20;
 
 /** What earlier records of the file have said about their customers. The store may not show it yet. */
 export class CustomersInFile {
-  readonly #byId = recentEntries<KnownCustomer>(REMEMBERED_MAX);
-  readonly #idsByNumber = recentEntries<string>(REMEMBERED_MAX);
-  readonly #idsByOrder = recentEntries<string>(REMEMBERED_MAX);
+  readonly #byId = lruCache<KnownCustomer>(REMEMBERED_MAX);
+  readonly #idsByNumber = lruCache<string>(REMEMBERED_MAX);
+  readonly #idsByOrder = lruCache<string>(REMEMBERED_MAX);
   /** Maps the last digits of a phone number to the customers that have it. */
-  readonly #idsByPhone = recentEntries<readonly string[]>(REMEMBERED_MAX);
+  readonly #idsByPhone = lruCache<readonly string[]>(REMEMBERED_MAX);
 
   /** @param orderKey empty unless the record is an order */
   add(customer: KnownCustomer, orderKey: string): void {

@@ -3,7 +3,7 @@ import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence, type ResolvedRecord, readCustomers } from './candidate-customers.js';
 import { holderIdOf, type Identities, isUsable } from './identities.js';
@@ -33,7 +33,7 @@ export class AddressClaims {
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
   readonly #isDated: boolean;
-  readonly #claimed = recentEntries<true>(REMEMBERED_MAX);
+  readonly #claimed = lruCache<true>(REMEMBERED_MAX);
 
   constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, isDated: boolean) {
     this.#identities = identities;

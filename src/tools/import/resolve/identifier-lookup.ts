@@ -6,7 +6,7 @@ import { canonicalJson } from '../../../lib/canonical-json.js';
 import { accountOf, derivedCustomerId, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 import { readCustomers } from './candidate-customers.js';
 import { type Answer, holderIdOf, type Identities, removedAtMs } from './identities.js';
@@ -56,7 +56,7 @@ export class IdentifierLookup {
   readonly #remarks: Remarks;
   readonly #source: string;
   /** Maps a customer id to the first shop account that the file gives it. */
-  readonly #accounts = recentEntries<string>(REMEMBERED_MAX);
+  readonly #accounts = lruCache<string>(REMEMBERED_MAX);
 
   constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string) {
     this.#identities = identities;

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { Semaphore } from '../../../lib/semaphore.js';
 import type { Occurrence } from '../../../sources/occurrence.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 
 const CALLS_AT_ONCE_MAX = 256;
 const REMEMBERED_MAX = 200_000;
@@ -25,8 +25,8 @@ export class Identities {
   readonly #callOptions: CallOptions;
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
   /** Removed persons whom a newer record has brought back in this dry run. The node does not know of them. */
-  readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
-  readonly #linkedIds = recentEntries<true>(REMEMBERED_MAX);
+  readonly #begunAnew = lruCache<true>(REMEMBERED_MAX);
+  readonly #linkedIds = lruCache<true>(REMEMBERED_MAX);
   #hasProfiles: Promise<boolean> | undefined;
   #hasContacts: Promise<boolean> | undefined;
   #existed: Promise<boolean> | undefined;

@@ -5,7 +5,7 @@ import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sourc
 import type { OnRemoved } from '../choices.js';
 import { isSale } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 import {
   customersIn,
@@ -64,17 +64,17 @@ type Identification =
 export class OpaqueIds implements IdScheme<LookedUpRecord> {
   readonly #parts: Parts;
   /** Maps a provisional id to the real one, which is empty until the node has answered. */
-  readonly #realIds = recentEntries<string>(REMEMBERED_MAX);
+  readonly #realIds = lruCache<string>(REMEMBERED_MAX);
   /** Maps the real id of each customer that this import has created to its provisional id. */
-  readonly #provisionalIds = recentEntries<string>(REMEMBERED_MAX);
+  readonly #provisionalIds = lruCache<string>(REMEMBERED_MAX);
   /** Maps a phone number to the first customer of the file that has it. */
-  readonly #phoneHolderIds = recentEntries<string>(REMEMBERED_MAX);
+  readonly #phoneHolderIds = lruCache<string>(REMEMBERED_MAX);
   /** Caches the answers of `identify`, so that records with the same ids share one call. */
-  readonly #answers = recentEntries<Answer>(REMEMBERED_MAX);
+  readonly #answers = lruCache<Answer>(REMEMBERED_MAX);
   /** The stored customers whose id is their customer number in a shop. */
-  readonly #guestIds = recentEntries<true>(REMEMBERED_MAX);
+  readonly #guestIds = lruCache<true>(REMEMBERED_MAX);
   /** The customers whose profile has an email address, or is getting one from this import. */
-  readonly #addressedIds = recentEntries<true>(REMEMBERED_MAX);
+  readonly #addressedIds = lruCache<true>(REMEMBERED_MAX);
   #storesPayers = false;
   #plannedCount = 0;
 

@@ -7,7 +7,7 @@ import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
 import type { OnChange, OnRemoved } from '../choices.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence } from './candidate-customers.js';
 import { CustomersInFile } from './customers-in-file.js';
@@ -67,7 +67,7 @@ export class PersonResolver {
   readonly #identities: Identities | undefined;
   readonly #options: ResolverOptions;
   /** Maps a customer id in the file to the customer that was chosen for it. */
-  readonly #decided = recentEntries<string>(REMEMBERED_MAX);
+  readonly #decided = lruCache<string>(REMEMBERED_MAX);
   readonly #file = new CustomersInFile();
 
   /** @param identities undefined without a node */

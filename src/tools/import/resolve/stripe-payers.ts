@@ -3,7 +3,7 @@ import { isProvider } from '../../../core/shop/vendors.js';
 import { counted } from '../../../lib/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { recentEntries } from '../recent-entries.js';
+import { lruCache } from '../recent-entries.js';
 import type { Remarks } from '../report/remarks.js';
 
 /**
@@ -25,7 +25,7 @@ const TWO_PAYERS: Remark = {
  */
 export class StripePayers {
   readonly #remarks: Remarks;
-  readonly #payers = recentEntries<string>(CHARGE_IDS_MAX);
+  readonly #payers = lruCache<string>(CHARGE_IDS_MAX);
 
   constructor(remarks: Remarks) {
     this.#remarks = remarks;

@@ -28,7 +28,7 @@ import { DeduplicatingWriter } from './deduplicating-writer.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
-import { StoredAppends } from './stored-appends.js';
+import { ExportRestorer } from './stored-appends.js';
 import { SideFieldRepairer } from './values/side-field-mender.js';
 import { ValueRepairer } from './values/value-mender.js';
 
@@ -44,7 +44,7 @@ export class AppendWriter {
   readonly #sideFields: SideFieldRepairer;
   readonly #writer: DeduplicatingWriter;
   readonly #changedLines: ChangedLines;
-  readonly #storedAppends: StoredAppends;
+  readonly #restorer: ExportRestorer;
   readonly #lists: ListComparison;
   readonly #statements: StatementWriter;
   /** Each comparison gets the appends that the previous one left to send. */
@@ -64,7 +64,7 @@ export class AppendWriter {
     this.streams = streams;
     this.#people = people;
     this.#changedLines = changedLines;
-    this.#storedAppends = new StoredAppends(writes);
+    this.#restorer = new ExportRestorer(writes);
     this.#repairer = new ValueRepairer(store, callOptions);
     this.#sideFields = new SideFieldRepairer(store, callOptions, compared);
     this.#writer = new DeduplicatingWriter({ store, callOptions, policy, writes, streams, changedLines });
@@ -75,7 +75,7 @@ export class AppendWriter {
   }
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
-    const fates = await this.#storedAppends.restore(batch);
+    const fates = await this.#restorer.restore(batch);
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
     await this.#writer.applyOnRemoved(removed, fates);

@@ -6,7 +6,7 @@ import type { NumberedAppend } from '../imported-append.js';
 import type { GuardedWrites } from './guarded-writes.js';
 
 /** Restores export lines unchanged, if the cluster can. */
-export class StoredAppends {
+export class ExportRestorer {
   readonly #writes: GuardedWrites;
   /** Becomes false once an answer shows that the cluster cannot restore histories. */
   #isUnderstood = true;

@@ -11,12 +11,12 @@
 import { compareConsents, consentEvents } from './consent-difference.js';
 import { consentIn } from './dated-row.js';
 import {
-  deciding,
   fieldOf,
   GIVEN,
   isAboutConsent,
   isAboutTraits,
   type ListHistory,
+  latestEventOf,
   listDateOf,
   WITHDRAWN,
 } from './list-history.js';
@@ -67,7 +67,7 @@ export function renewedConsents(
   const consents = added.filter(isAboutConsent);
   return consents.filter((event) => {
     const purpose = fieldOf(event, 'purpose');
-    const stored = deciding(consentEvents(history.events, purpose));
+    const stored = latestEventOf(consentEvents(history.events, purpose));
     if (stored?.type !== WITHDRAWN || event.occurredAtMs === undefined || event.occurredAtMs > nowMs)
       return false;
     const isAlone = consents.every((other) => other === event || fieldOf(other, 'purpose') !== purpose);

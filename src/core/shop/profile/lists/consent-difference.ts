@@ -1,11 +1,11 @@
 import { TAG_EVENTS } from '../tags.js';
 import {
-  deciding,
   fieldOf,
   GIVEN,
   isAboutConsent,
   isFromTable,
   type ListHistory,
+  latestEventOf,
   listDateOf,
   WITHDRAWN,
 } from './list-history.js';
@@ -50,7 +50,7 @@ class StoredConsent {
     this.#difference = difference;
     this.#events = consentEvents(history.events, purpose);
     this.#own = this.#events.filter((event) => history.isOwn(event));
-    this.#deciding = deciding(this.#events);
+    this.#deciding = latestEventOf(this.#events);
     this.#withdrawal = { type: WITHDRAWN, data: { purpose } };
   }
 
@@ -58,7 +58,7 @@ class StoredConsent {
     const { added, changes, repeated, skipped, remarks } = this.#difference;
     const last = this.#deciding;
     const wasOverridden = last !== undefined && isUndatedYes(last);
-    const withdrawal = deciding(this.#events.filter((other) => !isUndatedYes(other)));
+    const withdrawal = latestEventOf(this.#events.filter((other) => !isUndatedYes(other)));
     if (withdrawal?.type === WITHDRAWN && !isAfter(event, withdrawal)) {
       skipped.push(['withdrawal-stands', event]);
       if (!wasOverridden) return;

@@ -14,12 +14,12 @@ import { STATED_TAGS_MAX, type StatedTags } from '../tags.js';
 import type { TraitChanges } from '../traits.js';
 import { consentEvents } from './consent-difference.js';
 import {
-  deciding,
   fieldOf,
   GIVEN,
   isAboutConsent,
   isAboutProfile,
   isAboutTraits,
+  latestEventOf,
   profileStateOf,
 } from './list-history.js';
 import { LIST_FIELD, type ListRow, type RowEvent } from './list-row.js';
@@ -46,7 +46,7 @@ export function compareDatedRow(
   const consents = consentsOf(events, row, nowMs);
   for (const purpose of row.refusals.keys()) {
     if (consents.some((consent) => consent.purpose === purpose)) continue;
-    const stored = deciding(consentEvents(history.events, purpose));
+    const stored = latestEventOf(consentEvents(history.events, purpose));
     if (stored?.type === GIVEN && history.isOwn(stored)) difference.remarks.push('blank-consent');
   }
   const profile = {

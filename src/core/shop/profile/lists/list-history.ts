@@ -95,7 +95,7 @@ export function fieldOf({ data }: { data: unknown }, field: string): unknown {
 }
 
 /** Returns the event whose value the built-in folds would keep: the newest by time. */
-export function deciding(events: readonly StoredEvent[]): StoredEvent | undefined {
+export function latestEventOf(events: readonly StoredEvent[]): StoredEvent | undefined {
   let newest: StoredEvent | undefined;
   for (const event of events) if (!isOutdated(event, newest?.occurredAtMs)) newest = event;
   return newest;

@@ -3,11 +3,11 @@ import { normalEmail } from '../../../model/normal-forms.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
 import { hasEmptyPart, isPartOf } from '../partial-address.js';
 import {
-  deciding,
   fieldOf,
   isAboutProfile,
   isFromTable,
   type ListHistory,
+  latestEventOf,
   listDateOf,
 } from './list-history.js';
 import { LIST_FIELD, type ListRow, type RowEvent, type StoredEvent } from './list-row.js';
@@ -42,7 +42,7 @@ export function compareProfile(compared: ComparedRow, difference: RowDifference)
 export function withoutKnownAddress(event: RowEvent, row: ListRow, history: ListHistory): RowEvent {
   const { address, ...data } = Object(event.data);
   if (!hasEmptyPart(address)) return event;
-  const stored = deciding(
+  const stored = latestEventOf(
     history.events.filter((other) => isAboutProfile(other) && fieldOf(other, 'address') !== undefined),
   );
   const isKnown =
@@ -78,7 +78,7 @@ export function compareValue(
 ): 'same' | 'change' | 'kept' | 'stands' {
   const own = events.findLast((event) => history.isOwn(event));
   if (isSame(value, own === undefined ? null : valueIn(own))) return 'same';
-  const stored = deciding(events);
+  const stored = latestEventOf(events);
   const isOthers = stored !== undefined && !history.isOwn(stored);
   // Protect a value from a program or a dated list. Also protect it if this list was ever imported with a date: such a
   // row may have left no event, so `own` need not be what the list said last.
@@ -94,7 +94,7 @@ export function compareValue(
 /** Replaces an email address that came from the same shop's orders. The shop's customer list has the current one. */
 function emailChange(registration: RowEvent, { row, history }: ComparedRow): RowEvent[] {
   const email = fieldOf(registration, 'email');
-  const stored = deciding(
+  const stored = latestEventOf(
     history.events.filter((event) => isAboutProfile(event) && fieldOf(event, 'email') !== undefined),
   );
   if (typeof email !== 'string' || stored?.type !== 'email-changed' || LIST_FIELD in stored.metadata)
@@ -122,7 +122,7 @@ export function compareTags(
     all.findLast((event) => history.isOwn(event))?.type === 'tagged';
   for (const event of stated) {
     const all = stored.get(fieldOf(event, 'tag')) ?? [];
-    const last = deciding(all);
+    const last = latestEventOf(all);
     if (last?.type !== 'untagged') (isSetByList(all) ? difference.repeated : difference.added).push(event);
     else if (history.isOwn(last)) changes.push({ type: event.type, data: event.data });
     else if (event.occurredAtMs !== undefined && event.occurredAtMs > last.occurredAtMs)
@@ -132,7 +132,7 @@ export function compareTags(
   if (!row.hasAllTags) return;
   for (const event of stated) stored.delete(fieldOf(event, 'tag'));
   for (const [tag, all] of stored) {
-    if (!isSetByList(all) || deciding(all)?.type !== 'tagged') continue;
+    if (!isSetByList(all) || latestEventOf(all)?.type !== 'tagged') continue;
     const setters = all.slice(all.findLastIndex(({ type }) => type === 'untagged') + 1);
     const change = { type: 'untagged', data: { tag } };
     if (setters.every((event) => history.isOwn(event))) changes.push(change);

@@ -2,10 +2,10 @@ import { groupBy } from '../../../../lib/group-by.js';
 import { ownField } from '../../../model/by-label.js';
 import { type TraitChanges, type TraitValue, withTraits } from '../traits.js';
 import {
-  deciding,
   fieldOf,
   isAboutTraits,
   type ListHistory,
+  latestEventOf,
   profileStateOf,
   TRAITS_CHANGED,
 } from './list-history.js';
@@ -64,7 +64,7 @@ export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] 
   const traits = traitsIn(events.find(isAboutTraits));
   const stored = eventsByTrait(history);
   const reread = [...(row.traitTexts ?? [])].flatMap(([name, text]) => {
-    const event = deciding(stored.get(name) ?? []);
+    const event = latestEventOf(stored.get(name) ?? []);
     const value = ownField(traits, name) ?? text;
     const isText = event !== undefined && history.isOwn(event) && traitsIn(event)[name] === text;
     return isText && value !== text ? [{ trait: [name, value] as Trait, atMs: event.occurredAtMs }] : [];

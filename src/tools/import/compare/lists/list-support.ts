@@ -4,7 +4,7 @@ import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history
 import { LIST_FIELD } from '../../../../core/shop/profile/lists/list-row.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { ModelProbe } from '../sales/model-probe.js';
+import { SupportedEvents } from '../sales/model-probe.js';
 import { reportOf } from './row-statement.js';
 
 /** The checks use this made-up customer, because a row's own customer id may be invalid. */
@@ -26,7 +26,7 @@ export class ListSupport {
   }
 
   hasTraits(row: NumberedAppend): Promise<boolean> {
-    this.#hasTraits ??= new ModelProbe(this.#store, this.#callOptions)
+    this.#hasTraits ??= new SupportedEvents(this.#store, this.#callOptions)
       .ask([
         { ...row, customerId: ANY_CUSTOMER, events: [{ type: TRAITS_CHANGED, data: { traits: { a: 1 } } }] },
       ])

@@ -1,7 +1,12 @@
 import { consentEvents } from '../../../../core/shop/profile/lists/consent-difference.js';
-import { deciding, fieldOf, GIVEN, WITHDRAWN } from '../../../../core/shop/profile/lists/list-history.js';
+import {
+  fieldOf,
+  GIVEN,
+  latestEventOf,
+  WITHDRAWN,
+} from '../../../../core/shop/profile/lists/list-history.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { recentEntries } from '../../recent-entries.js';
+import { lruCache } from '../../recent-entries.js';
 import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
@@ -16,7 +21,7 @@ const WITHDRAWALS_REMEMBERED_MAX = 100_000;
  */
 export class UndatedConsents implements Comparison {
   readonly #result: CompareResult;
-  readonly #withdrawalsOfFile = recentEntries<true>(WITHDRAWALS_REMEMBERED_MAX);
+  readonly #withdrawalsOfFile = lruCache<true>(WITHDRAWALS_REMEMBERED_MAX);
 
   constructor(result: CompareResult) {
     this.#result = result;
@@ -32,7 +37,9 @@ export class UndatedConsents implements Comparison {
         this.#withdrawalsOfFile.set(customerId + appendId, true);
       const stream = stored?.get(append);
       if (stream === undefined || stream.events.some((event) => event.appendId === appendId)) continue;
-      const last = deciding(consentEvents(stream.events.map(storedEventOf), fieldOf(events[0]!, 'purpose')));
+      const last = latestEventOf(
+        consentEvents(stream.events.map(storedEventOf), fieldOf(events[0]!, 'purpose')),
+      );
       if (last?.type !== WITHDRAWN || this.#withdrawalsOfFile.has(customerId + last.appendId)) continue;
       this.#result.skip(listRemark('withdrawal-stands'), append);
       decisions.set(append, []);

@@ -11,7 +11,7 @@ import type { Fate } from '../../fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf } from '../event-difference.js';
-import { statementsOf } from './planned-stream.js';
+import { contentsOf } from './planned-stream.js';
 import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
   AMOUNT_MISREAD,
@@ -136,7 +136,7 @@ export class ChangedSales {
       return 'repeat';
     }
     const isEarlierVersion =
-      statementsOf(versions)
+      contentsOf(versions)
         .slice(0, -1)
         .some((one) => says(dataOf(one))) &&
       (!says(last) || areSame(dataOf(versions.events[0]!).items, now.items));

@@ -16,7 +16,7 @@ import { IndexLookup } from '../../resolve/index-lookup.js';
 import type { WritePolicy } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
 import { unlessOlderNode } from './other-holders.js';
-import { PlannedStream } from './planned-stream.js';
+import { PlannedLedger } from './planned-stream.js';
 import { BUYER_ERASED, cannotCompareDates, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
 
 const BATCH_ORDERS_MAX = 500;
@@ -71,7 +71,7 @@ export class LeftOutOrders {
     );
     const ledgers = new Map<string, Ledger>();
     for (const [order, stream] of (await this.#parts.streams.readIfAllowed(candidates)) ?? []) {
-      const ledger = ledgers.get(order.customerId) ?? new PlannedStream(stream).ledger;
+      const ledger = ledgers.get(order.customerId) ?? new PlannedLedger(stream).ledger;
       ledgers.set(order.customerId, ledger);
       const entry = ledger.index
         .withId(order.appendId)

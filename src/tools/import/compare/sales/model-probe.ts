@@ -21,7 +21,7 @@ const SAMPLES = {
 } as const;
 
 /** Finds out which events the cluster accepts. A user's own model may have an event with other fields, so it checks samples. */
-export class ModelProbe {
+export class SupportedEvents {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #answers = new Map<string, Support>();

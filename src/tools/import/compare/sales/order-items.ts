@@ -3,7 +3,7 @@ import { areTooMany } from '../../../../sources/item-limits.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { withoutItems } from '../event-difference.js';
-import type { ModelProbe } from './model-probe.js';
+import type { SupportedEvents } from './model-probe.js';
 import { ITEMS_LEFT_OUT, TOO_MANY_ITEMS } from './sales-remarks.js';
 
 /** Undefined unless the append is one order with items. */
@@ -19,7 +19,7 @@ export function itemsLeftOut(append: NumberedAppend): NumberedAppend {
 /** The orders whose items the cluster cannot store, each with the reason. */
 export async function unstorableItems(
   appends: readonly NumberedAppend[],
-  probe: ModelProbe,
+  probe: SupportedEvents,
 ): Promise<Map<NumberedAppend, Remark>> {
   const unstorable = new Map<NumberedAppend, Remark>();
   const orders = appends.filter((append) => itemsOf(append) !== undefined);

@@ -11,7 +11,7 @@ import { isSame } from '../../../../lib/is-same.js';
 import { shortSha256 } from '../../../../lib/sha256.js';
 import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import type { Statement } from '../event-difference.js';
+import type { EventContent } from '../event-difference.js';
 import type { StoredStream } from '../stored-streams.js';
 import { StreamOverlay } from '../stream-overlay.js';
 
@@ -26,7 +26,7 @@ export interface Versions {
 }
 
 /** A customer's ledger as it will be after the appends of the current batch. It follows an overlay of the stream. */
-export class PlannedStream {
+export class PlannedLedger {
   readonly ledger = new Ledger(shortSha256);
   readonly #firstEvents = new Map<string, SaleEvent>();
   #stored: StoredStream;
@@ -119,7 +119,7 @@ export class PlannedStream {
 }
 
 /** What the file said when the event was imported and at each correction, oldest first. */
-export function statementsOf({ events }: Versions): Statement[] {
+export function contentsOf({ events }: Versions): EventContent[] {
   return events.map((event) => quoteIn(event.metadata) ?? event);
 }
 

@@ -1,7 +1,7 @@
 /**
  * A shop's export, a payment provider's export and a webhook may all report the same money, and it must count once. The
  * ledger in core/shop/sales decides that, for nodes and imports alike. This file reads the streams of a batch's buyers and of
- * other customers who hold their orders. `SalesPlan` then asks the ledgers, and turns their answers into appends.
+ * other customers who hold their orders. `SalesBatch` then asks the ledgers, and turns their answers into appends.
  *
  * Each append expects the revision that it was decided on, so two imports at once cannot both count a payment. An event keeps
  * the append id of its line, so that later imports recognise the line even after a removal.
@@ -18,13 +18,13 @@ import type { Identities } from '../../resolve/identities.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
 import { ChangedSales } from './changed-sales.js';
-import { ModelProbe } from './model-probe.js';
+import { SupportedEvents } from './model-probe.js';
 import { itemsLeftOut, unstorableItems } from './order-items.js';
 import { OtherHolders, unlessOlderNode } from './other-holders.js';
-import { PlannedStream } from './planned-stream.js';
+import { PlannedLedger } from './planned-stream.js';
 import { RemovedOrders } from './removed-orders.js';
 import { isSale, SaleRecord } from './sale-record.js';
-import { type RecordPart, type SalesContext, SalesPlan } from './sales-plan.js';
+import { type RecordPart, SalesBatch, type SalesContext } from './sales-plan.js';
 import {
   cannotCompareDates,
   DATE_NOT_KEPT,
@@ -45,12 +45,12 @@ export class SalesComparison implements Comparison {
   readonly #callOptions: CallOptions;
   readonly #policy: WritePolicy;
   readonly #remarks: Remarks;
-  readonly #probe: ModelProbe;
+  readonly #probe: SupportedEvents;
   readonly #identities: Identities | undefined;
   readonly #holders: OtherHolders;
   readonly #removed: RemovedOrders;
   readonly #records = new WeakMap<object, SaleRecord>();
-  readonly #longStreams = new LRUCache<string, PlannedStream>({ maxSize: KEPT_EVENTS_MAX });
+  readonly #longStreams = new LRUCache<string, PlannedLedger>({ maxSize: KEPT_EVENTS_MAX });
   #context: Promise<SalesContext> | undefined;
   #mayRead = true;
   #hasCheckedGuests = false;
@@ -67,7 +67,7 @@ export class SalesComparison implements Comparison {
     this.#callOptions = callOptions;
     this.#policy = policy;
     this.#remarks = remarks;
-    this.#probe = new ModelProbe(store, callOptions);
+    this.#probe = new SupportedEvents(store, callOptions);
     this.#holders = new OtherHolders(store, callOptions);
     this.#removed = new RemovedOrders(store, callOptions, policy.onRemoved);
   }
@@ -108,12 +108,12 @@ export class SalesComparison implements Comparison {
     const context = await this.#context;
     const parts = await this.#partsOf([...sales.keys()], context);
     const others = await streams.read([...parts.values()].flatMap(({ candidates }) => candidates));
-    const planned = new Map<string, PlannedStream>();
+    const planned = new Map<string, PlannedLedger>();
     for (const [{ customerId }, stream] of [...sales, ...others])
       if (!planned.has(customerId)) planned.set(customerId, this.#plannedStream(customerId, stream));
     const streamOf = ({ aggregate, customerId }: NumberedAppend) =>
       aggregate === 'customer' ? planned.get(customerId) : undefined;
-    const plan = new SalesPlan(context, planned);
+    const plan = new SalesBatch(context, planned);
     for (const line of lines) {
       const part = parts.get(line);
       if (!sales.has(line)) streamOf(line)?.plan(line);
@@ -132,9 +132,9 @@ export class SalesComparison implements Comparison {
   #guard(
     lines: readonly NumberedAppend[],
     decisions: Map<NumberedAppend, Decision>,
-    streamOf: (append: NumberedAppend) => PlannedStream | undefined,
+    streamOf: (append: NumberedAppend) => PlannedLedger | undefined,
   ): void {
-    const guarded = new Set<PlannedStream | undefined>();
+    const guarded = new Set<PlannedLedger | undefined>();
     for (const line of lines) {
       const decision = decisions.get(line);
       if (decision === undefined) {
@@ -177,9 +177,9 @@ export class SalesComparison implements Comparison {
     );
   }
 
-  #plannedStream(customerId: string, stored: StoredStream): PlannedStream {
+  #plannedStream(customerId: string, stored: StoredStream): PlannedLedger {
     const kept = this.#longStreams.get(customerId);
-    const stream = kept?.continueWith(stored) ? kept : new PlannedStream(stored);
+    const stream = kept?.continueWith(stored) ? kept : new PlannedLedger(stored);
     this.#longStreams.delete(customerId);
     if (stored.events.length >= LONG_STREAM_EVENTS)
       this.#longStreams.set(customerId, stream, {

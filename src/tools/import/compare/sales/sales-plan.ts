@@ -35,10 +35,10 @@ import type { NumberedAppend } from '../../imported-append.js';
 import type { Decision, WritePolicy } from '../comparison.js';
 import type { ChangedSales } from './changed-sales.js';
 import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
-import type { ModelProbe } from './model-probe.js';
+import type { SupportedEvents } from './model-probe.js';
 import { itemsLeftOut, itemsOf } from './order-items.js';
 import type { Candidate, Holders } from './other-holders.js';
-import { areMasked, type PlannedStream, type Versions } from './planned-stream.js';
+import { areMasked, type PlannedLedger, type Versions } from './planned-stream.js';
 import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
 import {
   ITEMS_LEFT_OUT,
@@ -52,7 +52,7 @@ import {
 export interface SalesContext {
   readonly policy: WritePolicy;
   readonly changes: ChangedSales;
-  readonly probe: ModelProbe;
+  readonly probe: SupportedEvents;
   /**
    * The new holder of each moved entry, by entry id and old holder. Batches run concurrently, and must not move one
    * charge to two customers.
@@ -76,12 +76,12 @@ interface Submission {
 }
 
 /** Asks the ledger about the records of one batch, and turns its decisions into appends. */
-export class SalesPlan {
+export class SalesBatch {
   readonly decisions = new Map<NumberedAppend, Decision>();
   /** The sales that are stored for someone else, each with the customer whom its record names. */
   readonly namedSales: { readonly customerId: string; readonly sale: string }[] = [];
   readonly #context: SalesContext;
-  readonly #streams: ReadonlyMap<string, PlannedStream>;
+  readonly #streams: ReadonlyMap<string, PlannedLedger>;
   readonly #nowMs = Date.now();
   /**
    * Possible duplicates are decided at the end of the batch, so that none takes a payment that a later line provably
@@ -90,7 +90,7 @@ export class SalesPlan {
   readonly #postponed: (() => void)[] = [];
 
   /** @param streams the planned stream of each customer that the batch may write to, by customer id */
-  constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedStream>) {
+  constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedLedger>) {
     this.#context = context;
     this.#streams = streams;
   }
@@ -340,12 +340,12 @@ export class SalesPlan {
     return new RingfoldError('APPEND_ID_REUSED', `the store has counted another amount for it; ${remedy}`);
   }
 
-  #streamOf(customerId: string): PlannedStream {
+  #streamOf(customerId: string): PlannedLedger {
     return this.#streams.get(customerId)!;
   }
 }
 
-function isHeld(stream: PlannedStream, append: NumberedAppend): boolean {
+function isHeld(stream: PlannedLedger, append: NumberedAppend): boolean {
   return stream.ledger.index.withId(append.appendId).some(({ move }) => move !== 'out');
 }
 

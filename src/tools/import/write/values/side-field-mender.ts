@@ -9,7 +9,7 @@ import { counted } from '../../../../lib/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { CompareResult } from '../../compare/compare-result.js';
 import { differenceOf } from '../../compare/event-difference.js';
-import { ModelProbe } from '../../compare/sales/model-probe.js';
+import { SupportedEvents } from '../../compare/sales/model-probe.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { issuesOf } from './mend-values.js';
@@ -57,7 +57,7 @@ export class SideFieldRepairer {
         .filter(({ data }) => hasEmptyPart(Object(data).address))
         .map((event) => ({ append, event })),
     );
-    const probe = new ModelProbe(this.#store, this.#callOptions);
+    const probe = new SupportedEvents(this.#store, this.#callOptions);
     const answers = await probe.ask(
       partial.map(({ append, event }) => ({ ...append, appendId: randomUUID(), events: [event] })),
     );
@@ -106,7 +106,7 @@ export class SideFieldRepairer {
     if (usable === undefined) return event;
     const repaired = { ...event, data: usable.data };
     for (const remark of usable.remarks) this.#result.remarks.add(remark, append);
-    if (usable.remarks.length === 0) append.mending ??= differenceOf([withWholeAddress(event)], [repaired]);
+    if (usable.remarks.length === 0) append.repair ??= differenceOf([withWholeAddress(event)], [repaired]);
     if (usable.data !== undefined) return repaired;
     this.#result.skippedEvents++;
     return undefined;

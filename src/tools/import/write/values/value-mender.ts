@@ -32,7 +32,7 @@ export class ValueRepairer {
         const isRepaired = data !== undefined && (await this.#refuses(append, event));
         events.push(isRepaired ? { ...event, data } : event);
       }
-      append.mending = differenceOf(append.events, events);
+      append.repair = differenceOf(append.events, events);
       append.events = events;
     }
   }
