@@ -1,7 +1,7 @@
 import type { AppendRequest, CallContext, GetRequest } from '../src/core/customer-store.js';
 import type { Aggregate } from '../src/core/model/index.js';
 import { type RunningNode, startNode } from '../src/embedded.js';
-import { NO_BYTES, utf8Bytes } from '../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../src/lib/binary/bytes.js';
 import type { Scale } from './harness.js';
 
 export const anyCall: CallContext = { principal: 'bench', deadlineMs: Number.POSITIVE_INFINITY };

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { type Client, type Consumer, connect } from '../src/client/index.js';
 import type { CustomerState } from '../src/core/model/index.js';
-import { groupBy } from '../src/lib/group-by.js';
+import { groupBy } from '../src/lib/collections/group-by.js';
 import {
   checkState,
   customerNames,

@@ -1,4 +1,4 @@
-import type { Prng } from '../src/lib/prng.js';
+import type { Prng } from '../src/lib/numbers/prng.js';
 
 /**
  * Draws 0 … count-1, the first ones most often: the chance of a place is 1 / (place + 1)^skew of the first one's. With a

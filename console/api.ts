@@ -1,4 +1,4 @@
-import { parseKeepingDigits } from '../src/lib/exact-json.js';
+import { parseKeepingDigits } from '../src/lib/json/exact-json.js';
 import type { Problem } from '../src/server/http/schemas.js';
 import { type Query, withQuery } from './route.js';
 

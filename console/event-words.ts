@@ -1,5 +1,5 @@
 /** Events in plain words. Any field may be missing, because masks omit fields. */
-import { localMoneyText } from '../src/lib/money.js';
+import { localMoneyText } from '../src/lib/numbers/money.js';
 import type { RecordedEvent } from '../src/server/http/schemas.js';
 import { counted, inWords, plainText, printable, rawText, timeText, valueAt } from './format.js';
 

@@ -1,6 +1,7 @@
 /** Text for other programs. Customers' data stays data in each of them. */
-import { csvLine } from '../src/lib/csv-line.js';
-import { TraitColumns } from '../src/lib/trait-columns.js';
+
+import { TraitColumns } from '../src/core/shop/trait-columns.js';
+import { csvLine } from '../src/lib/text/csv-line.js';
 import { leavesOf, pathText, printable, rawText } from './format.js';
 
 /** With more, nested values stay JSON instead of getting a column each. */

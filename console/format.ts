@@ -1,13 +1,13 @@
+import { currencyOf, type Field, isTime, rawText, valueAt } from '../src/core/display-fields.js';
 import { pathText } from '../src/core/model/path-text.js';
-import { currencyOf, type Field, isTime, rawText, valueAt } from '../src/lib/json-fields.js';
-import { parseMoment } from '../src/lib/moment.js';
-import { localMoneyText } from '../src/lib/money.js';
-import { printable } from '../src/lib/printable.js';
-import { UNDATED_AT_MS, UNDATED_TEXT } from '../src/lib/undated.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../src/core/undated-time.js';
+import { localMoneyText } from '../src/lib/numbers/money.js';
+import { printable } from '../src/lib/text/printable.js';
+import { parseMoment } from '../src/lib/time/moment.js';
 
-export * from '../src/lib/json-fields.js';
-export { counted } from '../src/lib/printable.js';
-export { shorten } from '../src/lib/shorten.js';
+export * from '../src/core/display-fields.js';
+export { counted } from '../src/lib/text/printable.js';
+export { shorten } from '../src/lib/text/shorten.js';
 export { pathText, printable };
 
 const DATE_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });

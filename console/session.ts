@@ -1,6 +1,6 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import { allowsChanging, allowsEvent, allowsSomeEvent } from '../src/core/access/narrow-rights.js';
+import { allowsChanging, allowsEvent, allowsSomeEvent } from '../src/core/access/fine-grained-rights.js';
 import type { Caller, ModelNames } from './api.js';
 
 export interface Session extends Caller {

@@ -1,5 +1,5 @@
 /** What the console reads into the keys and totals of a projection: times, and amounts of money. */
-import { decimalsOf, localMoneyText } from '../src/lib/money.js';
+import { decimalsOf, localMoneyText } from '../src/lib/numbers/money.js';
 import type { ProjectionPage } from '../src/server/http/schemas.js';
 import { currencyOf, type Field, fieldText, leavesOf, printable } from './format.js';
 

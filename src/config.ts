@@ -18,10 +18,10 @@ import {
   POSTGRES_PARTITIONS,
 } from './config/options.js';
 import { RingfoldError } from './core/errors.js';
-import { checkInputDepth } from './lib/exact-json.js';
-import { withManualPaths } from './lib/manual-paths.js';
-import { shorten } from './lib/shorten.js';
-import { similarName } from './lib/similar-name.js';
+import { checkInputDepth } from './lib/json/exact-json.js';
+import { withManualPaths } from './lib/system/manual-paths.js';
+import { shorten } from './lib/text/shorten.js';
+import { similarName } from './lib/text/similar-name.js';
 
 export { CONFIG_OPTIONS, type Config, type ConfigOption, type OptionName } from './config/options.js';
 

@@ -8,8 +8,8 @@ import { type Config, parseConfig } from './config.js';
 import { RingfoldError } from './core/errors.js';
 import type { Stage } from './core/model/index.js';
 import type { Logger } from './ports/logger.js';
-import { runNode } from './run-node.js';
-import type { RunningNode } from './running-node.js';
+import { runNode } from './wiring/run-node.js';
+import type { RunningNode } from './wiring/running-node.js';
 
 export type { Config } from './config.js';
 export type { RunningNode };

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { processLauncher } from './cli/local-cluster/launch-process.js';
 import { areFree, connectOrFailFast } from './cli/probe-port.js';
 import { runCommandLine } from './cli/run.js';
-import { SOFTWARE_VERSION } from './software-version.js';
+import { SOFTWARE_VERSION } from './wiring/software-version.js';
 
 /** Time for pending output to be written. */
 const END_MS_MAX = 500;
@@ -21,12 +21,12 @@ process.exitCode = await runCommandLine(
       (await import('./client/connect.js')).connectAdmin(options),
     ),
     startNode: async (config) => (await import('./embedded.js')).startNode(config),
-    startWatchedNode: async (config) => (await import('./watched-node.js')).startWatchedNode(config),
+    startWatchedNode: async (config) => (await import('./wiring/watched-node.js')).startWatchedNode(config),
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
-    loadSegmentCheck: async () => (await import('./features/segments/model-fit.js')).failureUnder,
+    loadSegmentCheck: async () => (await import('./features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
     limitGarbage: () => process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=50'),
-    recover: async (options) => (await import('./recovery.js')).recover(options),
+    recover: async (options) => (await import('./wiring/recovery.js')).recover(options),
     postgresSchema: async (name, isForCitus) =>
       (await import('./engines/postgres/schema.js')).schemaScript(name, isForCitus),
     launchNode,

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { aGet, anAppend, anyCall, startBenchNode } from '../fixture.js';
 import { checkThat, closedLoop, figure, type Scale, SEED, withDirectory } from '../harness.js';
 import type { GrowthPoint, Scenario } from '../scenario.js';

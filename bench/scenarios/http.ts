@@ -3,7 +3,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { connect } from '../../src/client/index.js';
 import type { GetResult } from '../../src/core/customer-store.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { aGet, customerIdOf } from '../fixture.js';
 import {
   checkThat,

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { customerNames, EVENTS_PER_CUSTOMER } from '../customers.js';
 import { checkThat, type Measurement, measurement, SEED, withDirectory } from '../harness.js';
 import { checkedLookup, type RunningRingfold, startRingfold } from '../ringfold-nodes.js';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { checkThat, closedLoop, SEED } from '../harness.js';
 import {
   type Answer,

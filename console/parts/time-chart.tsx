@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { decimalsOf } from '../../src/lib/money.js';
+import { decimalsOf } from '../../src/lib/numbers/money.js';
 import { amountText, type Series } from '../totals.js';
 import { Card } from './page.js';
 

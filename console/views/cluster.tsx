@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { ageText } from '../../src/lib/duration.js';
+import { ageText } from '../../src/lib/time/duration.js';
 import { ask, type Cluster, type Member, type Partition } from '../api.js';
 import { counted, numberText, printable, sentence, sizeText } from '../format.js';
 import { Change } from '../parts/dialog.js';

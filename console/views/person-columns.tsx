@@ -1,7 +1,7 @@
 /** The columns that a list of persons can have, and those that it has unless the user chooses others. */
 import type { ComponentChildren } from 'preact';
-import type { Order } from '../../src/features/directory/order.js';
-import { localMoneyText } from '../../src/lib/money.js';
+import type { Order } from '../../src/features/directory/sort-order.js';
+import { localMoneyText } from '../../src/lib/numbers/money.js';
 import type { ListedPerson } from '../api.js';
 import { traitText } from '../event-words.js';
 import { agoText, dayText, inWords, printable, timeText, valueAt } from '../format.js';

@@ -4,8 +4,8 @@ import {
   type Order,
   type Place,
   placeOf,
-} from '../../src/features/directory/order.js';
-import { decimalsOf } from '../../src/lib/money.js';
+} from '../../src/features/directory/sort-order.js';
+import { decimalsOf } from '../../src/lib/numbers/money.js';
 import type { ListedPerson, PersonPage } from '../api.js';
 import { AFTER_TRAITS, TRAITS } from '../export-text.js';
 import { askPatiently, pagesOf, pause } from '../pages.js';

@@ -1,5 +1,5 @@
-import { type Order, SUM_BY_SORT } from '../../src/features/directory/order.js';
-import { shorten } from '../../src/lib/shorten.js';
+import { type Order, SUM_BY_SORT } from '../../src/features/directory/sort-order.js';
+import { shorten } from '../../src/lib/text/shorten.js';
 import type { ListedPerson } from '../api.js';
 import { printable } from '../format.js';
 import { PersonLink } from '../parts/person-link.js';

@@ -1,6 +1,6 @@
 import type { Argument, Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/program.js';
-import type { ProgramParts } from '../../src/cli/program-parts.js';
+import type { ProgramParts } from '../../src/cli/program-dependencies.js';
 import { CONFIG_OPTIONS } from '../../src/config.js';
 import { EXIT, EXIT_MEANINGS } from '../../src/tools/terminal/exit-codes.js';
 import { code, fromPlainText, linkTo, type Regions, table } from './markdown.js';

@@ -8,7 +8,7 @@
  */
 
 import { assert } from '../lib/assert.js';
-import { Scratch } from '../lib/scratch.js';
+import { Scratch } from '../lib/binary/scratch-buffer.js';
 import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from '../ports/key-value-store.js';
 import type { RecoverableStorage } from '../ports/recoverable-storage.js';
 import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';

@@ -1,5 +1,5 @@
 import { invalidConfiguration } from '../core/errors.js';
-import { isLoopback, parseHostPort } from '../lib/host-port.js';
+import { isLoopback, parseHostPort } from '../lib/network/host-port.js';
 import type { Logger } from '../ports/logger.js';
 import { NodeTls, type TlsPaths } from './node-tls.js';
 import { systemClock } from './system-clock.js';

@@ -1,6 +1,6 @@
 import type { Colors } from 'picocolors/types.js';
-import { printable } from '../lib/printable.js';
-import { wrapWords } from '../lib/wrap-words.js';
+import { printable } from '../lib/text/printable.js';
+import { wrapWords } from '../lib/text/wrap-words.js';
 
 type LogRecord = { level: keyof typeof COLOURS; time: string; msg: string; error?: unknown };
 

@@ -7,11 +7,11 @@ import { RingfoldError } from '../core/errors.js';
 import { adoptAggregate, adoptDerived } from '../core/model/adopt-definitions.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
-import type { Index, Projection } from '../core/model/derived.js';
 import * as modelSurface from '../core/model/index.js';
 import type { Model } from '../core/model/model.js';
 import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
+import type { Index, Projection } from '../core/model/view-types.js';
 import { builtInModel } from '../core/shop/built-in-model.js';
 
 /**

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { RingfoldError } from '../core/errors.js';
-import { expiryText, isExpired, isRenewalLate, type TlsStatus } from '../lib/certificate-status.js';
-import { certificatesIn, checkTlsPem, type Validity, validityOf } from '../lib/pem.js';
-import { canBeReadAgain, type NodePem, type TlsSource, TlsWatcher } from '../lib/tls-watcher.js';
+import { expiryText, isExpired, isRenewalLate, type TlsStatus } from '../lib/network/certificate-status.js';
+import { certificatesIn, checkTlsPem, type Validity, validityOf } from '../lib/network/pem.js';
+import { canBeReadAgain, type NodePem, type TlsSource, TlsWatcher } from '../lib/network/tls-watcher.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { Ticker } from '../ports/ticker.js';

@@ -1,4 +1,4 @@
-import { randomUuid } from '../lib/random-uuid.js';
+import { randomUuid } from '../lib/uuid/random-uuid.js';
 import type { Random } from '../ports/random.js';
 
 /** Chance from the operating system. */

@@ -1,11 +1,11 @@
 /** What the table of calls says about a call. data-calls.ts and control-calls.ts are the two halves of the table. */
 import { type MessageCoding, type Method, method } from '../codec/method.js';
+import type { GateState } from '../core/access/authentication-gate.js';
 import type { Caller } from '../core/access/caller.js';
-import type { GateState } from '../core/access/gate.js';
 import type { CallContext, CustomerStore } from '../core/customer-store.js';
 import type { Model } from '../core/model/model.js';
 import { assert } from '../lib/assert.js';
-import type { Reply } from '../lib/reply.js';
+import type { Reply } from '../lib/async/reply.js';
 
 /** How a call answers. Ports budget their memory by it. */
 export type CallKind = UnaryKind | StreamKind;

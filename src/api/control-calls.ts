@@ -17,7 +17,7 @@ import {
 } from '../codec/wire/cluster-views.js';
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
-import { hasNarrowRights } from '../core/access/narrow-rights.js';
+import { hasNarrowRights } from '../core/access/fine-grained-rights.js';
 import type { SnapshotChunk, SnapshotRequest } from '../core/cluster-admin.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { call, FOR_OPERATORS, type LoggedRead, table } from './call.js';

@@ -10,8 +10,8 @@ import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
 import { getPersonCodec } from '../codec/wire/people.js';
 import { ORDERS_PAGE } from '../codec/wire/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
-import type { ListPersonsRequest, PersonPage } from '../core/directory.js';
 import { ACTIVITY } from '../core/model/check-event.js';
+import type { ListPersonsRequest, PersonPage } from '../core/person-directory.js';
 import { call, type Filter } from './call.js';
 
 const getPersonOverviewCodec = callCodec(

@@ -18,9 +18,9 @@ import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
-import { newestShape } from '../core/model/newest-shape.js';
+import { newestShape } from '../core/model/upcast.js';
 import type { Person, PersonRequest } from '../core/people.js';
-import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
 
 const NO_DATA = utf8Bytes('{}');

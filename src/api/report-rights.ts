@@ -3,8 +3,8 @@
  * then leaves nothing half done, and reveals nothing about the customer.
  */
 import type { Caller } from '../core/access/caller.js';
-import { CUSTOMER } from '../core/access/narrow-rights.js';
-import { refusalOfType } from '../core/model/chosen-events.js';
+import { CUSTOMER } from '../core/access/fine-grained-rights.js';
+import { refusalOfType } from '../core/model/event-type-selection.js';
 import type { Model } from '../core/model/model.js';
 import { CONTACT_FIELDS } from '../core/shop/customer-profile.js';
 import { TAG_EVENTS } from '../core/shop/profile/tags.js';

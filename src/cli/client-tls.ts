@@ -1,8 +1,8 @@
 import { Option } from 'commander';
 import type { TlsOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
-import type { TlsPem } from '../lib/pem.js';
-import { canBeReadAgain, TlsWatcher } from '../lib/tls-watcher.js';
+import type { TlsPem } from '../lib/network/pem.js';
+import { canBeReadAgain, TlsWatcher } from '../lib/network/tls-watcher.js';
 import { readTextFile } from '../tools/input/text-file.js';
 import type { NoteWriter } from '../tools/terminal/note-writer.js';
 import type { TlsFiles } from '../tools/terminal/session.js';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { AdminClient } from '../client/admin-types.js';
 import type { CallOptions } from '../client/types.js';
-import { formatHostPort, parseHostPort, portAfter } from '../lib/host-port.js';
+import { formatHostPort, parseHostPort, portAfter } from '../lib/network/host-port.js';
 import type { Session } from '../tools/terminal/session.js';
-import type { ProgramParts } from './program-parts.js';
+import type { ProgramParts } from './program-dependencies.js';
 import { DEFAULT_ADDRESS } from './settings.js';
 
 export const DEFAULT_CONTROL = '127.0.0.1:7401';

@@ -1,6 +1,6 @@
 import type { ErrorCode, RingfoldError } from '../core/errors.js';
-import { printable } from '../lib/printable.js';
-import { systemFailureOf } from '../lib/system-failure.js';
+import { systemFailureOf } from '../lib/system/system-failure.js';
+import { printable } from '../lib/text/printable.js';
 
 const HELP_OF_COMMAND = 'see `ringfold help <command>`';
 

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../core/errors.js';
-import { IDENTITY_AGGREGATE } from '../core/reserved.js';
-import { printable } from '../lib/printable.js';
+import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
+import { printable } from '../lib/text/printable.js';
 import { AtomicFile } from '../tools/atomic-file.js';
 import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';

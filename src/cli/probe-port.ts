@@ -1,7 +1,7 @@
 import { connect as connectSocket } from 'node:net';
 import type { ConnectOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
-import { formatHostPort, type HostPort, parseHostPort } from '../lib/host-port.js';
+import { formatHostPort, type HostPort, parseHostPort } from '../lib/network/host-port.js';
 
 /** A server that stays silent for this long may just be far away. The real call will find out. */
 const ANSWER_MS_MAX = 1000;

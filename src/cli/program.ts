@@ -9,7 +9,7 @@
 import { Command, Help, type Option } from 'commander';
 import { exitCodesHelp } from '../tools/terminal/exit-codes.js';
 import { TLS_FLAGS } from './client-tls.js';
-import type { ProgramParts } from './program-parts.js';
+import type { ProgramParts } from './program-dependencies.js';
 import { addGlobalOptions } from './settings.js';
 
 /** The same as in package.json and the README. */

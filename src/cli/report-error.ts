@@ -1,9 +1,9 @@
 import { CommanderError } from 'commander';
 import picocolors from 'picocolors';
 import { RingfoldError } from '../core/errors.js';
-import { withManualPaths } from '../lib/manual-paths.js';
-import { printable, printableLines } from '../lib/printable.js';
-import { wrapWords } from '../lib/wrap-words.js';
+import { withManualPaths } from '../lib/system/manual-paths.js';
+import { printable, printableLines } from '../lib/text/printable.js';
+import { wrapWords } from '../lib/text/wrap-words.js';
 import { fileError } from '../tools/input/text-file.js';
 import { EXIT, exitCodeOf } from '../tools/terminal/exit-codes.js';
 import { columnsOf, type OutputStream, type Terminal } from '../tools/terminal/terminal.js';

@@ -7,11 +7,11 @@
  */
 
 import type { Command } from 'commander';
-import { withManualPaths } from '../lib/manual-paths.js';
+import { withManualPaths } from '../lib/system/manual-paths.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import { processTerminal, type Terminal } from '../tools/terminal/terminal.js';
 import { createProgram } from './program.js';
-import type { ProgramParts } from './program-parts.js';
+import type { ProgramParts } from './program-dependencies.js';
 import { type ErrorStyle, reportError, reportOutputFailure } from './report-error.js';
 import { settingsOf } from './settings.js';
 

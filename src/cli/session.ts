@@ -9,7 +9,7 @@ import { NoteWriter } from '../tools/terminal/note-writer.js';
 import type { Session } from '../tools/terminal/session.js';
 import { columnsOf, type Terminal } from '../tools/terminal/terminal.js';
 import { followTlsFiles } from './client-tls.js';
-import type { Connect, ProgramParts } from './program-parts.js';
+import type { Connect, ProgramParts } from './program-dependencies.js';
 import { settingsOf } from './settings.js';
 
 function openSession(command: Command, terminal: Terminal, connect: Connect, ended: AbortSignal): Session {

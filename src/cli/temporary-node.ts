@@ -5,7 +5,7 @@ import { loadConfig } from '../config.js';
 import { ALL } from '../core/access/account.js';
 import type { TemporaryNode } from '../tools/backup/verify/verify-restore.js';
 import { fileError } from '../tools/input/text-file.js';
-import type { ProgramParts } from './program-parts.js';
+import type { ProgramParts } from './program-dependencies.js';
 
 /**
  * Runs `work` with a node in this process. Its data is in the temporary directory, and is always deleted afterwards.

@@ -1,16 +1,16 @@
 import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
+import { RingfoldError } from '../core/errors.js';
 import {
   addressRivalry,
   type CustomerSearch,
   type DoubtfulCustomers,
   doubtfulCustomers,
   knownIdsOf,
-} from '../core/doubtful-customers.js';
-import { RingfoldError } from '../core/errors.js';
-import { isProvisional } from '../core/provisional-marks.js';
-import { IDENTITY_AGGREGATE } from '../core/reserved.js';
-import { printable } from '../lib/printable.js';
+} from '../core/possibly-related-customers.js';
+import { isProvisional } from '../core/provisional-link-evidence.js';
+import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
+import { printable } from '../lib/text/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { identifierIn, looksLikeIdentifier } from './find-person.js';
 

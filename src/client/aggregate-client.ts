@@ -1,5 +1,5 @@
 import type { Aggregate } from '../core/model/aggregate.js';
-import type { StateOf } from '../core/model/definition.js';
+import type { StateOf } from '../core/model/aggregate-definition.js';
 import type { Model } from '../core/model/model.js';
 import type { AggregateClient } from './aggregate-types.js';
 import { invalid, shown } from './check-arguments.js';

@@ -1,5 +1,5 @@
 import type { Aggregate } from '../core/model/aggregate.js';
-import type { EventOf, EventTypeOf, StateOf, StoredEventOf } from '../core/model/definition.js';
+import type { EventOf, EventTypeOf, StateOf, StoredEventOf } from '../core/model/aggregate-definition.js';
 import type {
   AppendOptions,
   AppendResult,

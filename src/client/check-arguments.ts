@@ -1,8 +1,8 @@
+import { checkCustomerId } from '../core/check-names.js';
 import { RingfoldError } from '../core/errors.js';
-import { checkCustomerId } from '../core/names.js';
-import { parseMoment } from '../lib/moment.js';
-import { shorten } from '../lib/shorten.js';
-import { similarName } from '../lib/similar-name.js';
+import { shorten } from '../lib/text/shorten.js';
+import { similarName } from '../lib/text/similar-name.js';
+import { parseMoment } from '../lib/time/moment.js';
 import type { RevisionInput } from './call-types.js';
 
 const SHOWN_LENGTH_MAX = 100;

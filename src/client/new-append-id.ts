@@ -1,4 +1,4 @@
-import { uuidText } from '../lib/uuid.js';
+import { uuidText } from '../lib/uuid/uuid.js';
 import { appendIdBytes } from './calls/append-request.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Key } from '../core/model/derived.js';
+import type { Key } from '../core/model/view-types.js';
 import type { CustomerState } from '../core/shop/customer-state.js';
 import type { CallOptions, LookupOutcome } from './call-types.js';
 

@@ -6,11 +6,11 @@
  */
 import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
 import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
+import { checkCustomerId } from '../core/check-names.js';
 import type { GetResult } from '../core/customer-store.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import type { Key } from '../core/model/derived.js';
 import type { Model } from '../core/model/model.js';
-import { checkCustomerId } from '../core/names.js';
+import type { Key } from '../core/model/view-types.js';
 import type { ReadableModelRequest } from '../core/readable-model.js';
 import { aggregateClient, aggregateOf } from './aggregate-client.js';
 import type { AggregateClient } from './aggregate-types.js';

@@ -1,14 +1,14 @@
 /** The cluster's record and the commands that change it ↔ bytes: proto/ringfold/internal/cluster.proto. */
 
 import type { SignedOutSession } from '../core/access/session-record.js';
-import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
 import type {
   ClusterRecord,
   Member,
   MemberStatus,
   PartitionSplit,
   ReplicaMove,
-} from '../core/cluster/record.js';
+} from '../core/cluster/cluster-record.js';
+import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
 import { RingfoldError } from '../core/errors.js';
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';

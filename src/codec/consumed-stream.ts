@@ -1,6 +1,6 @@
 /** Consumers' stream rows ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
 import type { WriteRequest as Write } from '../core/customer-store.js';
-import type { ConsumedStream, ConsumerTimer, Origin } from '../core/stream/consumed-stream.js';
+import type { ConsumedStream, ConsumerTimer, Origin } from '../core/stream/consumer-stream-state.js';
 import { ringfold } from './generated/messages.js';
 import { writeRequestFromWire, writeRequestToWire } from './wire/write.js';
 

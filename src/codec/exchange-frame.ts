@@ -2,7 +2,7 @@
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
 import type { ConfirmRequest } from '../core/state-watch.js';
-import { asBuffer, NO_BYTES } from '../lib/bytes.js';
+import { asBuffer, NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import type { OrError } from './method.js';

@@ -1,5 +1,5 @@
 /** A page of the journal: `after index · through index · changes`. A change is `index − after index · hash`. */
-import { asBuffer } from '../lib/bytes.js';
+import { asBuffer } from '../lib/binary/bytes.js';
 
 /** Page `n` is for this many indexes after `n` times as many. It is part of the format. */
 export const PAGE_INDEXES = 64;

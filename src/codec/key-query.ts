@@ -1,7 +1,7 @@
 /** Key queries between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
 import { RingfoldError } from '../core/errors.js';
 import type { KeyPage, KeyPlace, KeyQuery } from '../core/key-pages.js';
-import { NO_BYTES } from '../lib/bytes.js';
+import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { seal } from './sealed-text.js';
 

@@ -1,4 +1,4 @@
-import type { Scratch } from '../lib/scratch.js';
+import type { Scratch } from '../lib/binary/scratch-buffer.js';
 
 /** A buffer that grew beyond this size is not reused. */
 const KEPT_BYTES_MAX = 256 * 1024;

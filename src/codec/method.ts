@@ -6,7 +6,7 @@
  */
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
-import { asBuffer } from '../lib/bytes.js';
+import { asBuffer } from '../lib/binary/bytes.js';
 import { checkRequestSize } from './wire/checks.js';
 
 /** A value or the error that stands in its place. */

@@ -1,5 +1,5 @@
 /** Origins ↔ messages: `Origin` in proto/ringfold/internal/cluster.proto. */
-import type { Origin } from '../core/cluster/origin.js';
+import type { Origin } from '../core/cluster/restore-origins.js';
 import { ringfold } from './generated/messages.js';
 
 type OriginMessage = ringfold.internal.IOrigin;

@@ -1,5 +1,5 @@
 /** Messages of a link between nodes ↔ bytes: proto/ringfold/internal/peer.proto. */
-import { asBuffer } from '../lib/bytes.js';
+import { asBuffer } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 
 const messages = ringfold.internal;

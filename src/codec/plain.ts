@@ -8,7 +8,7 @@
  */
 
 import { RingfoldError } from '../core/errors.js';
-import { NO_BYTES } from '../lib/bytes.js';
+import { NO_BYTES } from '../lib/binary/bytes.js';
 import { internal, type PlainType, v1 } from './generated/plain.js';
 import { coding, type MessageCoding } from './method.js';
 

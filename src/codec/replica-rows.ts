@@ -2,7 +2,7 @@
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
 import type { Configuration, HardState, Position, ReplicaId } from '../core/raft/types.js';
-import { asBuffer } from '../lib/bytes.js';
+import { asBuffer } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 
 const { EntryRow, EntryKind, HardStateRow, ConfigurationRow, ReplicaRow, SlotsRow } = ringfold.internal;

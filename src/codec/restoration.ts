@@ -1,8 +1,8 @@
 /** A partition's restoration row and log entries ↔ bytes: proto/ringfold/internal/restore.proto and log.proto. */
 import { RingfoldError } from '../core/errors.js';
 import type { EntryBase, RestorationEntry } from '../core/stream/log-entry.js';
-import type { RestorationRecord } from '../core/stream/restoration.js';
-import { NO_BYTES } from '../lib/bytes.js';
+import type { RestorationRecord } from '../core/stream/restore-state.js';
+import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 

@@ -1,10 +1,10 @@
 /** The steps of a restore and their answers ↔ bytes: proto/ringfold/internal/restore.proto. */
 
 import { PARTITION_ACTIONS, type RestoreAnswer, type RestoreStep } from '../core/backup-restore.js';
-import type { FinishedRestore } from '../core/cluster/record.js';
+import type { FinishedRestore } from '../core/cluster/cluster-record.js';
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from './../core/limits.js';
-import { NO_BYTES } from '../lib/bytes.js';
+import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { coding } from './method.js';
 import { decodeOrigin, encodeOrigin } from './origin.js';

@@ -16,7 +16,7 @@ import type {
   StoredValue,
   Tombstone,
 } from '../core/stream/records.js';
-import type { Scratch } from '../lib/scratch.js';
+import type { Scratch } from '../lib/binary/scratch-buffer.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import { redactionFromWire, redactionToWire } from './wire/redaction.js';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
-import { asBuffer } from '../lib/bytes.js';
-import { continueCrc32 } from '../lib/continue-crc32.js';
+import { asBuffer } from '../lib/binary/bytes.js';
+import { continueCrc32 } from '../lib/binary/continue-crc32.js';
 
 const CHECKSUM_BYTES = 4;
 /** Short texts, such as session tokens, are put together here. */

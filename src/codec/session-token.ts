@@ -1,6 +1,6 @@
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
-import { Scratch } from '../lib/scratch.js';
+import { Scratch } from '../lib/binary/scratch-buffer.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import { seal } from './sealed-text.js';

@@ -1,5 +1,5 @@
 import type { SetChanges } from '../core/stream/log-entry.js';
-import { NO_BYTES } from '../lib/bytes.js';
+import { NO_BYTES } from '../lib/binary/bytes.js';
 import type { ringfold } from './generated/messages.js';
 
 const CHANGE_OVERHEAD_BYTES = 16;

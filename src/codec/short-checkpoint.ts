@@ -10,13 +10,13 @@
  * After a restore the table also has the inherited cursors, which can be as many as the old cluster had partitions.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { mapOfOrigin, type Origin } from '../core/cluster/origin.js';
+import { mapOfOrigin, type Origin } from '../core/cluster/restore-origins.js';
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import type { Cursor, InheritedCursor } from '../core/stream/cursor.js';
-import { OMITTED_MARK } from '../core/stream/history-marks.js';
 import { areWithinBounds, narrowedCursor, PASSED_ALL } from '../core/stream/inherited-cursor.js';
+import { OMITTED_MARK } from '../core/stream/term-marks.js';
 import {
   type Checkpoint,
   decodeCheckpoint,

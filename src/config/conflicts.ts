@@ -1,4 +1,4 @@
-import { isLoopback, PORT_MAX, parseHostPort } from '../lib/host-port.js';
+import { isLoopback, PORT_MAX, parseHostPort } from '../lib/network/host-port.js';
 import { type Config, flagOf, type OptionName } from './options.js';
 
 /** Options that are valid alone, but not together. */

@@ -1,7 +1,7 @@
 import { type ZodType, z } from 'zod';
-import { parseDurationMs } from '../lib/duration.js';
-import { advertisableHost, canonicalAddress, HOST_PORT_RANGE, isLoopback } from '../lib/host-port.js';
-import { parseSizeBytes } from '../lib/size.js';
+import { advertisableHost, canonicalAddress, HOST_PORT_RANGE, isLoopback } from '../lib/network/host-port.js';
+import { parseSizeBytes } from '../lib/numbers/byte-size.js';
+import { parseDurationMs } from '../lib/time/duration.js';
 
 /** How an option is parsed and described. */
 export interface OptionKind<Schema extends ZodType = ZodType> {

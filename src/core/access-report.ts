@@ -1,5 +1,5 @@
 /** The calls `getAccessReport` and `getConsumerStates` in domain types. docs/guides/privacy-requests.md describes them. */
-import type { ConsumerTimer } from './stream/consumed-stream.js';
+import type { ConsumerTimer } from './stream/consumer-stream-state.js';
 
 export interface CustomerRequest {
   readonly customerId: string;

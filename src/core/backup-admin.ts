@@ -1,12 +1,12 @@
 /** The calls with which `ringfold backup` reads the rows of a cluster. See docs/internals/decisions/0035-backups-hold-rows.md. */
 
 import type { Account } from './access/account.js';
-import type { Origin } from './cluster/origin.js';
+import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import { RingfoldError } from './errors.js';
 import type { KeyRange } from './key-range.js';
 import type { ModelSummary } from './model/model-summary.js';
-import type { MarkedPosition, TermMark } from './stream/history-marks.js';
+import type { MarkedPosition, TermMark } from './stream/term-marks.js';
 
 export interface BeginBackupRequest {
   /** The call fails if another cluster answers. */

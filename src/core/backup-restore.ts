@@ -1,7 +1,7 @@
 /** The restore of a whole backup into an empty cluster (docs/internals/decisions/0036). */
 import type { Account } from './access/account.js';
-import type { Origin } from './cluster/origin.js';
-import type { FinishedRestore } from './cluster/record.js';
+import type { FinishedRestore } from './cluster/cluster-record.js';
+import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import type { KeyRange } from './key-range.js';
 import type { ModelSummary } from './model/model-summary.js';

@@ -1,12 +1,12 @@
 /** The control plane in domain types: what a cluster reports to operators and smart clients. */
 
-import type { TlsStatus } from '../lib/certificate-status.js';
+import type { TlsStatus } from '../lib/network/certificate-status.js';
 import type { BackupAdmin } from './backup-admin.js';
-import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/record.js';
+import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/cluster-record.js';
 import type { CallContext } from './customer-store.js';
 import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
-import type { MarkedPosition } from './stream/history-marks.js';
+import type { MarkedPosition } from './stream/term-marks.js';
 
 /** A member as the record and the failure detector see it. */
 export interface MemberView {

@@ -1,5 +1,5 @@
 import type { CallContext } from './customer-store.js';
-import type { Key, KeySelection } from './model/derived.js';
+import type { Key, KeySelection } from './model/view-types.js';
 
 /** Asks for a page of an index, a projection or the list of customers. */
 export interface KeysRequest {

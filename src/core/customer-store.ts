@@ -5,10 +5,10 @@
  * Everything in `core` is pure: it has no I/O, clock or random numbers, so nodes, clients and the simulator share it.
  */
 
-import type { CancelSignal } from '../lib/cancellation.js';
-import type { RequestTrace } from '../lib/request-trace.js';
-import type { Budgeted } from './attempts.js';
+import type { CancelSignal } from '../lib/async/cancellation.js';
+import type { RequestTrace } from '../lib/async/request-trace.js';
 import type { Redaction } from './redaction.js';
+import type { Budgeted } from './retry-budget.js';
 import type { RemovalGuarded } from './stream/removal-guard.js';
 /**
  * The data plane in domain types, shared by the gRPC services and the embedded node. Revisions are plain numbers, and

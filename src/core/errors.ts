@@ -1,4 +1,4 @@
-import { withoutTokens } from '../lib/token-text.js';
+import { withoutTokens } from './access/token-text.js';
 
 /**
  * The closed set of error codes: `code → retryable`. Retryable means that the same

@@ -2,8 +2,9 @@
  * The loop of every writer that must not bring a removed person back, on a node and in an import:
  * docs/internals/decisions/0064-one-guarded-write.md.
  */
-import { type Budgeted, untilDecided } from './attempts.js';
+
 import { FEATURE_LEVELS } from './feature-levels.js';
+import { type Budgeted, untilDecided } from './retry-budget.js';
 import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from './stream/removal-guard.js';
 
 /** The customer that a write is for, with its guard. */

@@ -1,5 +1,5 @@
-import { compareBytes, latin1Text } from '../lib/bytes.js';
-import type { EncodedKeyRange } from './model/derived.js';
+import { compareBytes, latin1Text } from '../lib/binary/bytes.js';
+import type { EncodedKeyRange } from './model/view-types.js';
 
 /** Asks for a page of an index, a projection or the list of customers, in key order. */
 export interface KeyQuery {

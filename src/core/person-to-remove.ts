@@ -1,6 +1,6 @@
 import { CUSTOMER } from './access/caller.js';
 import { RingfoldError } from './errors.js';
-import { IDENTITY_AGGREGATE } from './reserved.js';
+import { IDENTITY_AGGREGATE } from './reserved-names.js';
 
 /** Lists a person before its removal. That needs no state, so a model that cannot fold one does not prevent it. */
 export async function personToRemove<Person>(

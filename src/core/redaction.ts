@@ -1,6 +1,6 @@
 /** The replacement of a value in a stored event, in domain types. docs/internals/decisions/0044-redaction.md explains it. */
-import { hexText, utf8Bytes, utf8Text } from '../lib/bytes.js';
-import { spliceJson } from '../lib/splice-json.js';
+import { hexText, utf8Bytes, utf8Text } from '../lib/binary/bytes.js';
+import { spliceJson } from '../lib/json/splice-json.js';
 import { COPIES_ELSEWHERE } from './erasure.js';
 import type { ValuePath } from './model/json-value.js';
 

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from './customer-store.js';
 import type { Aggregate } from './model/aggregate.js';
-import type { StateOf } from './model/definition.js';
+import type { StateOf } from './model/aggregate-definition.js';
 import type { StreamHead } from './stream/records.js';
 
 /** A customer as a scan of its partition has found it. What the scan cannot give must be read with ordinary calls. */

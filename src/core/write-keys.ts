@@ -1,6 +1,6 @@
 /** The keys of the tracking port, in domain types. docs/reference/tracking.md has the rules. */
 import type { CallContext } from './customer-store.js';
-import { HIDDEN_ID_PREFIX } from './reserved.js';
+import { HIDDEN_ID_PREFIX } from './reserved-names.js';
 
 /** The stream that holds all write keys of a cluster. It exists from the first key on. */
 export const WRITE_KEYS_STREAM = {

@@ -2,12 +2,12 @@
 import type { z } from 'zod';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
-import type { Index, Projection } from '../core/model/derived.js';
 import { isJsonObject } from '../core/model/json-value.js';
 import type { Model } from '../core/model/model.js';
 import { pathText } from '../core/model/path-text.js';
+import type { Index, Projection } from '../core/model/view-types.js';
 import type { ModelField, ModelNames } from '../core/readable-model.js';
-import { isReserved } from '../core/reserved.js';
+import { isReserved } from '../core/reserved-names.js';
 import { customer } from '../core/shop/customer.js';
 import { shapeOf } from './segments/schema-shapes.js';
 

@@ -13,7 +13,7 @@ import {
   removal,
   restriction,
 } from './identity/aggregates.js';
-import { numbersIndex } from './identity/numbered-customers.js';
+import { numbersIndex } from './identity/vendor-number-lookup.js';
 import { statedTimes } from './profiles/stated-times.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';

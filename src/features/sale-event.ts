@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../core/customer-store.js';
 import { metadataOf } from '../core/model/stored-json.js';
 import { entryKindOf, type SaleEvent } from '../core/shop/sales/report.js';
-import { parseJsonBytes } from '../lib/bytes.js';
-import { uuidText } from '../lib/uuid.js';
+import { parseJsonBytes } from '../lib/binary/bytes.js';
+import { uuidText } from '../lib/uuid/uuid.js';
 
 /** Parses an event of the aggregate `customer` for a ledger. Returns undefined if it is not about a sale. */
 export function saleEventOf(event: RecordedEvent): SaleEvent | undefined {

@@ -1,5 +1,5 @@
-import { CORRECTED_TO_FIELD } from '../core/names.js';
-import { SAME_AS, SEPARATE_FROM } from '../core/shop/sales/claim.js';
+import { CORRECTED_TO_FIELD } from '../core/check-names.js';
+import { SAME_AS, SEPARATE_FROM } from '../core/shop/sales/ledger-entry.js';
 import type { SaleEvent } from '../core/shop/sales/report.js';
 import { REPORTED_FIELD } from '../core/shop/sales/stored-report.js';
 

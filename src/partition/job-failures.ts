@@ -1,7 +1,7 @@
 import type { StalledJob } from '../core/cluster-admin.js';
 import type { RingfoldError } from '../core/errors.js';
 import { messageForLog } from '../core/model/failure-for-log.js';
-import { ageText } from '../lib/duration.js';
+import { ageText } from '../lib/time/duration.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 

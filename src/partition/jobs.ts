@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import type { StalledJob } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
-import { WakeUp } from '../lib/wake-up.js';
+import { WakeUp } from '../lib/async/wake-up.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import type { PartitionCopy } from './copy.js';
 import { JobFailures } from './job-failures.js';
-import { PartitionScope, type ScopeOperation } from './scope.js';
+import type { PartitionCopy } from './partition-copy.js';
+import { PartitionScope, type ScopeOperation } from './partition-scope.js';
 
 /** Every job, with the words that log its failure. Each needs a case in test/partition/jobs. */
 export const JOBS = {

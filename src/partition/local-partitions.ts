@@ -4,7 +4,7 @@ import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { PartitionMap } from '../core/partition-map.js';
-import type { MarkedPosition } from '../core/stream/history-marks.js';
+import type { MarkedPosition } from '../core/stream/term-marks.js';
 import type { Engine } from '../ports/engine.js';
 import type { Logger } from '../ports/logger.js';
 import type { LogErasure } from '../ports/partition-log.js';

@@ -4,7 +4,7 @@
  *
  * - Replicated rows change by log entries, which every replica decides alike.
  * - Readers see a row only once it is durable.
- * - A job reaches the partition only through a scope (`scope.ts`). That ends with a split, a restore, damage or a lost
+ * - A job reaches the partition only through a scope (`partition-scope.ts`). That ends with a split, a restore, damage or a lost
  *   leadership, so stale work cannot write.
  */
 
@@ -13,32 +13,32 @@ import type { CallContext } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Cursor } from '../core/stream/cursor.js';
-import type { TermMarks } from '../core/stream/history-marks.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
+import type { TermMarks } from '../core/stream/term-marks.js';
 import type { Cancel } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
 import { PartitionConsumers } from './consumers/partition-consumers.js';
-import { type CopyEnvironment, PartitionCopy } from './copy.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
 import { Feeds } from './feed/subscriber-feeds.js';
 import { Histories } from './history/histories.js';
 import type { Job, JobRunner } from './jobs.js';
+import { type CopyEnvironment, PartitionCopy } from './partition-copy.js';
+import { PartitionScope } from './partition-scope.js';
 import { CustomerReads } from './read/customer-reads.js';
 import type { FoldCache } from './read/fold-cache.js';
 import { FoldedStatesJob } from './read/folded-states-job.js';
-import { StateWatchers } from './read/interests.js';
 import { Lookups } from './read/lookup.js';
-import { type EncodeSessionToken, Positions } from './read/positions.js';
+import { type EncodeSessionToken, Positions } from './read/session-positions.js';
+import { StateWatchers } from './read/state-watchers.js';
 import { Redactions } from './redaction/redactions.js';
 import { PartitionRestore } from './restore/partition-restore.js';
-import type { RestoreStatus } from './restore/restoration.js';
+import type { RestoreStatus } from './restore/restore-status.js';
 import { type RetentionEnvironment, RetentionJob } from './retention/retention-job.js';
 import { refuseOutdatedTruncations } from './retention/truncated-states.js';
 import type { SlotKeys } from './rows/keys.js';
-import { PartitionScope } from './scope.js';
 import { SplitCopyJob } from './split/copy-job.js';
 import { type PartitionSplits, Splitting } from './split/splitting.js';
 import { ExpiryJob } from './values/expiry-job.js';
@@ -46,7 +46,7 @@ import type { ViewEnvironment } from './views/derive-step.js';
 import { ViewsJob } from './views/views-job.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
-import type { RuleEnvironment } from './write/ruled-writes.js';
+import type { RuleEnvironment } from './write/rule-checked-writes.js';
 import { PartitionStateMachine } from './write/state-machine.js';
 
 /** What all partitions of a node share. */

@@ -7,8 +7,8 @@
  * only through them, so the simulator can replace them all.
  */
 
+import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../core/cluster/commands.js';
-import type { ClusterRecord } from '../core/cluster/record.js';
 import type {
   ClusterAdmin,
   DatabaseStatus,

@@ -1,4 +1,4 @@
-import type { VerifiedUser } from '../core/access/listed-people.js';
+import type { VerifiedUser } from '../core/access/sign-in-lists.js';
 
 export interface BegunSignIn {
   /** Where to send the browser. */

@@ -1,5 +1,5 @@
 import type { RingfoldError } from '../core/errors.js';
-import type { TermMarks } from '../core/stream/history-marks.js';
+import type { TermMarks } from '../core/stream/term-marks.js';
 import type { Cancel } from './clock.js';
 import type { RowHold } from './remote-rows.js';
 import type { RowBatch } from './storage.js';

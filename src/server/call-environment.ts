@@ -1,4 +1,4 @@
-import type { Gate } from '../core/access/gate.js';
+import type { Gate } from '../core/access/authentication-gate.js';
 import type { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';

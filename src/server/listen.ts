@@ -2,8 +2,8 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { RingfoldError } from '../core/errors.js';
-import { type HostPort, parseHostPort } from '../lib/host-port.js';
-import { badListenAddress, listenFailureOf } from '../lib/listen-failure.js';
+import { type HostPort, parseHostPort } from '../lib/network/host-port.js';
+import { badListenAddress, listenFailureOf } from '../lib/network/listen-failure.js';
 
 /**
  * Checks a node's addresses before it creates a store.

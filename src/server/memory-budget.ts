@@ -8,7 +8,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { Queue } from '../lib/queue.js';
+import { Queue } from '../lib/collections/queue.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 

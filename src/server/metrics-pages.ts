@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import type { Gate } from '../core/access/gate.js';
+import type { Gate } from '../core/access/authentication-gate.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Logger } from '../ports/logger.js';
 

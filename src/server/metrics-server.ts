@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server, type ServerOptions } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { formatHostPort } from '../lib/host-port.js';
+import { formatHostPort } from '../lib/network/host-port.js';
 import type { Logger } from '../ports/logger.js';
 import { addressToBind, listenError } from './listen.js';
 import { type MetricsPages, metricsRequestHandler } from './metrics-pages.js';

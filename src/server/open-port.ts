@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, isIP, type Server, type Socket } from 'node:net';
-import type { HostPort } from '../lib/host-port.js';
+import type { HostPort } from '../lib/network/host-port.js';
 import type { Logger } from '../ports/logger.js';
 import { listenError } from './listen.js';
 import type { ConnectionMemory, MemoryBudget } from './memory-budget.js';

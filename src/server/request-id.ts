@@ -1,4 +1,4 @@
-import { withoutTokens } from '../lib/token-text.js';
+import { withoutTokens } from '../core/access/token-text.js';
 
 export const REQUEST_ID_HEADER = 'x-request-id';
 

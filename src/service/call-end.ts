@@ -1,5 +1,5 @@
 import type { CallContext } from '../core/customer-store.js';
-import { onAbort } from '../lib/on-abort.js';
+import { onAbort } from '../lib/async/on-abort.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 
 /** Wakes a streaming call that sleeps between its answers when the caller cancels, its deadline passes or the node stops. */

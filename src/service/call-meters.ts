@@ -1,6 +1,6 @@
 import type { AnyCall, CallMetric, Handler, Submit } from '../api/call.js';
 import { RingfoldError } from '../core/errors.js';
-import type { Reply } from '../lib/reply.js';
+import type { Reply } from '../lib/async/reply.js';
 import type { Clock } from '../ports/clock.js';
 import type { Counter, Gauge, Histogram, MetricDefinition, Metrics } from '../ports/metrics.js';
 import { NODE_METRICS as M } from '../ports/node-metrics.js';

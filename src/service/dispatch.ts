@@ -9,9 +9,9 @@ import {
   type Submitter,
 } from '../api/call.js';
 import { CALLS, type CallName, type Calls, type Composite } from '../api/calls.js';
-import type { Gate } from '../core/access/gate.js';
+import type { Gate } from '../core/access/authentication-gate.js';
 import type { Model } from '../core/model/model.js';
-import { ReturnedReply, relay } from '../lib/reply.js';
+import { ReturnedReply, relay } from '../lib/async/reply.js';
 import type { Catalog } from '../ports/engine.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';

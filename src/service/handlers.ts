@@ -10,6 +10,7 @@ import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
+import { runningModel } from '../core/describe-model.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
 import { readableModel } from '../core/readable-model.js';
@@ -18,14 +19,13 @@ import {
   checkOrdinaryAppend,
   checkOrdinaryIndex,
   checkOrdinaryWrite,
-} from '../core/reserved.js';
-import { runningModel } from '../core/running-model.js';
+} from '../core/reserved-names.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
 import type { AccessReports } from '../features/access-report/access-reports.js';
 import type { Directory } from '../features/directory/directory.js';
 import { personOverview } from '../features/directory/person-overview.js';
-import { withRemovalCleanup } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
+import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';

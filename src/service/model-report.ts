@@ -1,6 +1,6 @@
 import type { ModelStatus } from '../core/cluster-admin.js';
-import { changeText, replacementLosses } from '../core/model/change-text.js';
 import type { Model } from '../core/model/model.js';
+import { changeText, replacementLosses } from '../core/model/model-change-text.js';
 import { modelChanges } from '../core/model/model-changes.js';
 import { modelFingerprint } from '../core/model/model-fingerprint.js';
 import { outlineOf } from '../core/model/model-outline.js';

@@ -1,6 +1,6 @@
 import { CONTROL_CALLS } from '../api/control-calls.js';
 import type { BackupAdmin } from '../core/backup-admin.js';
-import type { ClusterRecord } from '../core/cluster/record.js';
+import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type {
   ClusterAdmin,
   ClusterView,
@@ -22,7 +22,7 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
-import { WakeUp } from '../lib/wake-up.js';
+import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';

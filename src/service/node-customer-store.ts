@@ -2,6 +2,7 @@ import type { Submitter } from '../api/call.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
 import type { CheckAppendsRequest, CheckAppendsResult } from '../core/append-checks.js';
+import { checkAggregateType } from '../core/check-names.js';
 import type { CustomerReading, WantedCustomer } from '../core/customer-reading.js';
 import type {
   AppendRequest,
@@ -33,13 +34,12 @@ import { isSameRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
 import { writingModel } from '../core/model/rollout.js';
 import { withBackfills } from '../core/model/segment-events.js';
-import { checkAggregateType } from '../core/names.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { checkHistory } from '../core/stream/check-history.js';
-import type { MarkedPosition } from '../core/stream/history-marks.js';
-import { relay } from '../lib/reply.js';
-import type { Semaphore } from '../lib/semaphore.js';
-import { checkFitsPreviousModel } from '../partition/history/rollout-history.js';
+import type { MarkedPosition } from '../core/stream/term-marks.js';
+import { relay } from '../lib/async/reply.js';
+import type { Semaphore } from '../lib/async/semaphore.js';
+import { checkFitsPreviousModel } from '../partition/history/check-restore-during-rollout.js';
 import type { Partition } from '../partition/partition.js';
 import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';

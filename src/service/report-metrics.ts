@@ -1,5 +1,5 @@
 import type { ConsumerProgress, MemberView, NodeView } from '../core/cluster-admin.js';
-import type { ServedCounts } from '../partition/copy.js';
+import type { ServedCounts } from '../partition/partition-copy.js';
 import type { Report } from '../ports/metrics.js';
 import { NODE_METRICS } from '../ports/node-metrics.js';
 import type { IntakeNumbers } from './intake/intake.js';

@@ -1,8 +1,8 @@
 import { type Handler, rowsOf, type Submit } from '../api/call.js';
 import { CALLS, type Calls } from '../api/calls.js';
 import { RingfoldError } from '../core/errors.js';
-import { ReturnedReply } from '../lib/reply.js';
-import { RequestTrace } from '../lib/request-trace.js';
+import { ReturnedReply } from '../lib/async/reply.js';
+import { RequestTrace } from '../lib/async/request-trace.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { Dispatcher } from './dispatch.js';

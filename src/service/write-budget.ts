@@ -1,5 +1,5 @@
 import { RingfoldError } from '../core/errors.js';
-import type { Reply } from '../lib/reply.js';
+import type { Reply } from '../lib/async/reply.js';
 import { RETRY_WHEN_FULL_MS } from '../ports/partition-log.js';
 
 /**

@@ -1,5 +1,5 @@
-import { decimalsOf } from '../lib/money.js';
-import type { DecimalSign } from './notation.js';
+import { decimalsOf } from '../lib/numbers/money.js';
+import type { DecimalSign } from './date-and-decimal-formats.js';
 
 /** An unreadable amount. The message is shown after the value: `"abc" is no amount like 1,049.00`. */
 export class AmountError extends Error {

@@ -1,5 +1,5 @@
+import { plainWord } from './labels-and-booleans.js';
 import type { Mapping } from './mapping.js';
-import { plainWord } from './words.js';
 
 /** A column, or a list of columns of which the first with a value is used. */
 export type Names = string | readonly string[];

@@ -1,7 +1,7 @@
-import { MomentError, parseMoment } from '../lib/moment.js';
-import type { TimeZone } from '../lib/time-zone.js';
+import { MomentError, parseMoment } from '../lib/time/moment.js';
+import type { TimeZone } from '../lib/time/time-zone.js';
+import type { DateOrder } from './date-and-decimal-formats.js';
 import { monthsNamed } from './months.js';
-import type { DateOrder } from './notation.js';
 
 export interface DateRules {
   /** How to read dates like 03/04/2025. Undefined if it is not known. */

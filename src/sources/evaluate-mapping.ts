@@ -1,20 +1,20 @@
 import Big from 'big.js';
 import type { Money } from '../core/shop/customer-events.js';
 import { assert } from '../lib/assert.js';
-import { countryCode } from '../lib/countries.js';
-import { parseKeepingDigits } from '../lib/exact-json.js';
-import { decimalsOf } from '../lib/money.js';
-import { counted } from '../lib/printable.js';
+import { parseKeepingDigits } from '../lib/json/exact-json.js';
+import { decimalsOf } from '../lib/numbers/money.js';
+import { countryCode } from '../lib/text/countries.js';
+import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 import { CellError, codeOf, EMAIL } from './cells.js';
 import type { Names } from './columns.js';
 import { parseDate } from './dates.js';
+import { labelOf, plainWord, yesOrNo } from './labels-and-booleans.js';
 import { type MappedRecord, parsed, sumOf } from './mapped-record.js';
 import type { AmountValue, CellKind, Condition, Per, Value } from './mapping.js';
 import { checkAmount } from './mapping-warnings.js';
 import { moneyOf, priceOf, roundedMoneyOf } from './minor-units.js';
-import { fieldLeftOut, sideField } from './side-fields.js';
-import { labelOf, plainWord, yesOrNo } from './words.js';
+import { fieldLeftOut, sideField } from './optional-fields.js';
 
 /** An item of the list in a cell. */
 export interface Item {

@@ -1,7 +1,7 @@
 import { LIMITS } from '../core/limits.js';
 import { ORDER_ITEMS_MAX } from '../core/shop/customer-events.js';
-import { utf8Bytes } from '../lib/bytes.js';
-import { counted } from '../lib/printable.js';
+import { utf8Bytes } from '../lib/binary/bytes.js';
+import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 
 /** Leaves room in a request for the rest of the order and its metadata. */

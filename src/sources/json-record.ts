@@ -1,4 +1,4 @@
-import { hasLongNumber, InexactJsonError, isExactNumber, parseExactJson } from '../lib/exact-json.js';
+import { hasLongNumber, InexactJsonError, isExactNumber, parseExactJson } from '../lib/json/exact-json.js';
 import { BadLine } from './bad-line.js';
 
 /** Matches a string, which is kept, or a trailing comma. */

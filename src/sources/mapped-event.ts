@@ -1,5 +1,5 @@
-import { counted } from '../lib/printable.js';
-import { UNDATED_AT_MS } from '../lib/undated.js';
+import { UNDATED_AT_MS } from '../core/undated-time.js';
+import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 import { COLUMN_IN_KEY } from './column-roles.js';
 import { evaluateAll, type Scope } from './evaluate-mapping.js';
@@ -7,8 +7,8 @@ import { type KeyedEvent, keyPart } from './keyed-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import { checkTime } from './mapping-warnings.js';
+import { fieldLeftOut, hasLeftOut, SIDE_FIELDS, sideField } from './optional-fields.js';
 import type { Remark } from './remark.js';
-import { fieldLeftOut, hasLeftOut, SIDE_FIELDS, sideField } from './side-fields.js';
 
 /** Programs write the first day of the year 1, 1900 or 1970 for a missing date. */
 const NO_DATE_YEAR_MAX = 1970;

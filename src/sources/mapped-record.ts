@@ -1,13 +1,13 @@
 import Big from 'big.js';
-import { decimalsOf } from '../lib/money.js';
-import { shorten } from '../lib/shorten.js';
-import { type TimeZone, timeZone } from '../lib/time-zone.js';
+import { decimalsOf } from '../lib/numbers/money.js';
+import { shorten } from '../lib/text/shorten.js';
+import { type TimeZone, timeZone } from '../lib/time/time-zone.js';
 import { AmountError, currencyIn, isOfOtherCurrency, parseDecimal } from './amounts.js';
 import { BadLine } from './bad-line.js';
 import { CellError, codeOf, textOf } from './cells.js';
 import type { Columns, Names } from './columns.js';
+import type { DateOrder, DecimalSign } from './date-and-decimal-formats.js';
 import { DateError, dayAt, parseDate } from './dates.js';
-import type { DateOrder, DecimalSign } from './notation.js';
 import type { Remark } from './remark.js';
 
 /** How the file writes dates, numbers and currencies. */

@@ -1,5 +1,5 @@
 /** Remarks on a mapping that is valid, but probably does not say what its author meant. */
-import { counted } from '../lib/printable.js';
+import { counted } from '../lib/text/printable.js';
 import type { Names } from './columns.js';
 import type { Cells, MappedRecord } from './mapped-record.js';
 import type { AmountValue } from './mapping.js';

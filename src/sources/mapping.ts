@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { DATE_ORDERS, DECIMAL_SIGNS } from './notation.js';
+import { DATE_ORDERS, DECIMAL_SIGNS } from './date-and-decimal-formats.js';
 
 const name = z.string().min(1, 'it is empty');
 /** A column, or a list of columns of which the first with a value is used. */

@@ -1,6 +1,6 @@
 import Big from 'big.js';
 import type { Money } from '../core/shop/customer-events.js';
-import { decimalsOf } from '../lib/money.js';
+import { decimalsOf } from '../lib/numbers/money.js';
 import { CellError } from './cells.js';
 
 /** A unit price keeps this many decimals of a cent. Further digits are usually floating-point noise. */

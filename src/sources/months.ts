@@ -1,4 +1,4 @@
-import { plainWord } from '../lib/plain-word.js';
+import { plainWord } from '../lib/text/normalize-name.js';
 
 /** The languages whose month names are recognised. All use the Gregorian calendar. */
 const LANGUAGES =

@@ -1,9 +1,9 @@
 import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
-import { buyerNames } from '../core/shop/buyer-names.js';
-import { numberKindOf } from '../core/shop/imported-numbers.js';
+import { buyerNames } from '../core/shop/buyer-emails.js';
+import { numberKindOf } from '../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../core/shop/vendors.js';
-import { hexText, utf8Bytes } from '../lib/bytes.js';
-import { shortSha256 } from '../lib/sha256.js';
+import { hexText, utf8Bytes } from '../lib/binary/bytes.js';
+import { shortSha256 } from '../lib/binary/sha256.js';
 import { EMAIL } from './cells.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { NamedMapping } from './ready/index.js';

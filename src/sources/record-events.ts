@@ -13,19 +13,19 @@
  */
 import { isOfErasedBuyer } from '../core/email-address.js';
 import { normalEmail } from '../core/model/normal-forms.js';
-import { counted } from '../lib/printable.js';
-import { shorten } from '../lib/shorten.js';
+import { counted } from '../lib/text/printable.js';
+import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
+import { isList } from './customer-list-cells.js';
 import { evaluateAll, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
-import { isList } from './list-cells.js';
+import { plainWord, yesOrNo } from './labels-and-booleans.js';
 import { mappedEvent, withWholeCharacters } from './mapped-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import type { NamedMapping } from './ready/index.js';
-import { plainWord, yesOrNo } from './words.js';
 
 const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';

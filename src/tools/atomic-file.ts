@@ -3,7 +3,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { RingfoldError } from '../core/errors.js';
-import { syncDirectory } from '../lib/directories.js';
+import { syncDirectory } from '../lib/system/directories.js';
 import { fileError } from './input/text-file.js';
 
 /** The files hold customer data, so only their owner may read them. */

@@ -5,7 +5,7 @@ import { pinoLogger } from '../../src/adapters/pino-logger.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { systemRandom } from '../../src/adapters/system-random.js';
-import { uuidText } from '../../src/lib/uuid.js';
+import { uuidText } from '../../src/lib/uuid/uuid.js';
 
 describe('the system clock', () => {
   it('runs a task once, after its delay', async () => {

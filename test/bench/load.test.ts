@@ -4,7 +4,7 @@ import { closedLoop } from '../../bench/harness.js';
 import { mixed, mixedOperations } from '../../bench/scenarios/mixed.js';
 import { Batcher } from '../../bench/shop-day/batcher.js';
 import { Zipf } from '../../bench/zipf.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 
 describe('the load of a benchmark', () => {
   it('with a zipf distribution visits each place as often as its formula says', () => {

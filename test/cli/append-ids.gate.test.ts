@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { canonicalJson } from '../../src/lib/canonical-json.js';
-import { uuidText } from '../../src/lib/uuid.js';
+import { canonicalJson } from '../../src/lib/json/canonical-json.js';
+import { uuidText } from '../../src/lib/uuid/uuid.js';
 import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { OccurrenceCounter } from '../../src/tools/import/occurrence-counter.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RunningNode } from '../../src/cli/program-parts.js';
+import type { RunningNode } from '../../src/cli/program-dependencies.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { RecoveryReport } from '../../src/core/recovery-report.js';
 import { run } from '../support/command-line.js';

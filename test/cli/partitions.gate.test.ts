@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeView } from '../../src/core/cluster-admin.js';
-import { sizeText } from '../../src/lib/size.js';
+import { sizeText } from '../../src/lib/numbers/byte-size.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';

@@ -3,7 +3,7 @@ import { appendResult, lookup, recordedEvent } from '../../src/client/calls/resu
 import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 
 const at = Date.UTC(2023, 4, 6);
 const time = new Date(at);

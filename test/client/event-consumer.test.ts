@@ -5,7 +5,7 @@ import type { ConsumeOptions, TimerHandler } from '../../src/client/consume-type
 import type { ClusterConnections } from '../../src/client/transport/cluster-connections.js';
 import type { Delivery, FinishedDelivery, FinishRequest, TakeRequest } from '../../src/core/consumers.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { done } from '../support/consumed-node.js';
 
 const { takeEvents, finishEvents } = CUSTOMER_STORE_SERVICE;

@@ -5,7 +5,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js'
 import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { promised } from '../../src/lib/reply.js';
+import { promised } from '../../src/lib/async/reply.js';
 import { serveExchange } from '../support/served-exchange.js';
 import { aGet } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';

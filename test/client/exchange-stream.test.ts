@@ -14,8 +14,8 @@ import {
   UNDER_WAY_MAX,
 } from '../../src/client/transport/exchange-stream.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
-import { promised } from '../../src/lib/reply.js';
+import { promised } from '../../src/lib/async/reply.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { waitUntil } from '../support/wait-until.js';
 
 /** A node's side of a stream that answers when told, if at all. */

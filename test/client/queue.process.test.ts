@@ -8,7 +8,7 @@ import { Connection } from '../../src/client/transport/connection.js';
 import { EXCHANGE_BYTES_MAX, EXCHANGE_QUEUE_MAX } from '../../src/client/transport/exchange-stream.js';
 import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { parseHostPort } from '../../src/lib/host-port.js';
+import { parseHostPort } from '../../src/lib/network/host-port.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { CallsUnderWay } from '../../src/client/transport/calls-under-way.js';
 import type { Connection } from '../../src/client/transport/connection.js';
 import { RouteWatch } from '../../src/client/transport/route-watch.js';
-import { WakeUp } from '../../src/lib/wake-up.js';
+import { WakeUp } from '../../src/lib/async/wake-up.js';
 import { waitUntil } from '../support/wait-until.js';
 
 /** A node that tells nothing, and ends a call a while after it was told to. */

@@ -1,14 +1,14 @@
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { encodeCommit, encodeTombstone } from '../../src/codec/rows.js';
-import { indexBaseAfter, type Origin, originsAfterRestore } from '../../src/core/cluster/origin.js';
+import { indexBaseAfter, type Origin, originsAfterRestore } from '../../src/core/cluster/restore-origins.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
-import { reindexRow } from '../../src/partition/backup/stamp-row.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
+import { reindexRow } from '../../src/partition/backup/reindex-row.js';
+import { Tail } from '../../src/partition/feed/commit-tail.js';
 import type { Feed } from '../../src/partition/feed/feed.js';
-import { Tail } from '../../src/partition/feed/tail.js';
 import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { Storage } from '../../src/ports/storage.js';
 import { type FeedRows, feedOver } from '../support/feed-over.js';

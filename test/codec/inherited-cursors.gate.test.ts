@@ -7,7 +7,7 @@ import {
   encodeCursor,
 } from '../../src/codec/checkpoint.js';
 import { decodeShortCheckpoint } from '../../src/codec/short-checkpoint.js';
-import { type Origin, originsAfterRestore } from '../../src/core/cluster/origin.js';
+import { type Origin, originsAfterRestore } from '../../src/core/cluster/restore-origins.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
@@ -15,7 +15,7 @@ import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { PASSED_ALL } from '../../src/core/stream/inherited-cursor.js';
 import { firstUnreadRevision } from '../../src/partition/consumers/stream-reads.js';
-import type { PartitionScope } from '../../src/partition/scope.js';
+import type { PartitionScope } from '../../src/partition/partition-scope.js';
 import { FeedIds } from '../../src/server/http/feed-ids.js';
 import { inheritedCursors } from '../../src/service/subscribe/inherited-checkpoint.js';
 import {

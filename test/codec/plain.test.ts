@@ -12,7 +12,7 @@ import {
 } from '../../src/codec/plain.js';
 import { STREAM_RULES } from '../../src/codec/wire/checks.js';
 import { SEGMENT } from '../../src/codec/wire/segments.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 
 it('fills in defaults as own properties, also in nested messages', () => {
   const bytes = ringfold.v1.WebhookDeliveries.encode({ counts: [{}] }).finish();

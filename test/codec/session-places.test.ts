@@ -5,7 +5,7 @@ import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { Semaphore } from '../../src/lib/semaphore.js';
+import { Semaphore } from '../../src/lib/async/semaphore.js';
 import type { PlacedRead } from '../../src/partition/read/customer-reads.js';
 import { NodeCustomerStore } from '../../src/service/node-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';

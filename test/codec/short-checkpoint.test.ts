@@ -5,7 +5,7 @@ import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
-import { OMITTED_MARK } from '../../src/core/stream/history-marks.js';
+import { OMITTED_MARK } from '../../src/core/stream/term-marks.js';
 import { FeedIds } from '../../src/server/http/feed-ids.js';
 
 const ID_LENGTH_MAX = 7 * 1024;

@@ -8,7 +8,7 @@ import { seal } from '../../src/codec/sealed-text.js';
 import { encodeSessionToken } from '../../src/codec/session-token.js';
 import type { ExpectedRevision } from '../../src/core/customer-store.js';
 import type { AppendEntry } from '../../src/core/stream/log-entry.js';
-import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
+import { hexText, NO_BYTES } from '../../src/lib/binary/bytes.js';
 
 const { AppendIdRow, Commit, CustomerCommand, CustomerRow, SessionToken } = ringfold.internal;
 const RUNS = { numRuns: 150 };

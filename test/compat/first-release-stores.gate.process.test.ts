@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { type Client, connect, connectAdmin, type NewEvent } from '../../src/client/index.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
-import { recover } from '../../src/recovery.js';
+import { recover } from '../../src/wiring/recovery.js';
 import { silentLogger } from '../support/open-node.js';
 import { runAt } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

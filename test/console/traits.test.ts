@@ -3,8 +3,8 @@ import { csvLines, TRAITS } from '../../console/export-text.js';
 import { contactChanges, eventsFor, traitValueOf } from '../../console/views/person/profile-changes.js';
 import { choicesOf } from '../../console/views/segments/choices.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
+import { TRAIT_COLUMNS_MAX } from '../../src/core/shop/trait-columns.js';
 import { describeAggregate } from '../../src/features/model-names.js';
-import { TRAIT_COLUMNS_MAX } from '../../src/lib/trait-columns.js';
 
 const csvText = (rows: object[]) => [...csvLines(rows)].join('');
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { done, HOUR_MS } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AccessChange } from '../../src/core/access/access-admin.js';
 import { NO_RIGHTS, type PeopleEntry, type Rights } from '../../src/core/access/account.js';
-import { PEOPLE_BYTES_MAX } from '../../src/core/access/listed-people.js';
+import { PEOPLE_BYTES_MAX } from '../../src/core/access/sign-in-lists.js';
 import { customerModel } from '../../src/core/model/index.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { CountingScope, catchUp, cursorAt, model } from '../support/catch-up.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, aRemove } from '../support/store-requests.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anEvent } from '../support/store-requests.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, nameOf } from '../support/consumed-node.js';
 import { anOrder } from '../support/store-requests.js';
 import { openConsumedNode } from './engine.js';

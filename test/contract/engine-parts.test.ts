@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { NO_RIGHTS } from '../../src/core/access/account.js';
-import type { ClusterRecord } from '../../src/core/cluster/record.js';
+import type { ClusterRecord } from '../../src/core/cluster/cluster-record.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { newDatabase, openNode } from './engine.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';

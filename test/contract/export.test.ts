@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ExportChunk, ExportRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';

@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { customer, type Model, z } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { onDay, orderOnDay, peopleOf } from '../support/people.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
+import { hexText, NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';

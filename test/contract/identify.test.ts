@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { customerModel } from '../../src/core/model/index.js';
+import { UNDATED_AT_MS } from '../../src/core/undated-time.js';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
-import type { FeatureCalls } from '../../src/features/own-streams.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
-import { utf8Text } from '../../src/lib/bytes.js';
-import { UNDATED_AT_MS } from '../../src/lib/undated.js';
+import type { FeatureCalls } from '../../src/features/reserved-streams.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { anIdentify, onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';

@@ -14,8 +14,8 @@ import {
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { groupOf } from '../../src/engines/raft/groups.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { groupOf } from '../../src/engines/raft/group-ids.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';

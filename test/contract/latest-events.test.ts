@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { NO_BYTES, parseJsonBytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, parseJsonBytes } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import {
   type LatestEvents,

@@ -3,7 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { RecordedEvent } from '../../src/core/customer-store.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { customer, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import {

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { NO_RIGHTS, type Rights } from '../../src/core/access/account.js';
 import type { ProposedEvent } from '../../src/core/customer-store.js';
 import { type Aggregate, createModel, customer, z } from '../../src/core/model/index.js';
-import { parseJsonBytes } from '../../src/lib/bytes.js';
+import { parseJsonBytes } from '../../src/lib/binary/bytes.js';
 import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';

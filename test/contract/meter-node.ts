@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { AggregateDefinition } from '../../src/core/model/definition.js';
+import type { AggregateDefinition } from '../../src/core/model/aggregate-definition.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';

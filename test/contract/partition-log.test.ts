@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { Outcome } from '../../src/partition/write/outcome.js';
 import type { ProposeOptions } from '../../src/ports/partition-log.js';
 import type { RingfoldNode } from '../../src/service/node.js';

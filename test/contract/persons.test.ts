@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { defineAggregate } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { onDay, orderOnDay, peopleOf } from '../support/people.js';

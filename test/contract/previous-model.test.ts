@@ -4,7 +4,7 @@ import type { ProposedEvent } from '../../src/core/customer-store.js';
 import { customer, defineIndex, defineProjection, type Model, z } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import * as jobs from '../support/job-rounds.js';

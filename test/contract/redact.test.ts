@@ -7,7 +7,7 @@ import { createModel, customer, defineAggregate, defineIndex, z } from '../../sr
 import { encodeKey } from '../../src/core/model/ordered-key.js';
 import { parsePath } from '../../src/core/model/path-text.js';
 import type { RedactRequest } from '../../src/core/redaction.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { NOTES_VIEWS, notes, SECRET } from '../support/notes-model.js';

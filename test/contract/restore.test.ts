@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CustomerHistory, RecordedEvent } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
+import { hexText, NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { aRemoval, aStoredEvent, aHistory as historyOf } from '../support/histories.js';
 import { anyCall } from '../support/open-node.js';

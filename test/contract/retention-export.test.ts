@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { StreamRehearsal } from '../../src/tools/rehearse/stream-rehearsal.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, aRemove, stateOf } from '../support/store-requests.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, defineProjection, z } from '../../src/core/model/index.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import * as jobs from '../support/job-rounds.js';
 import { filesHolding } from '../support/leveldb-files.js';
 import { anyCall, openTestNode } from '../support/open-node.js';

@@ -10,7 +10,7 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite } from '../support/store-requests.js';

@@ -6,7 +6,7 @@ import type { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, enrich, filter, type Model, z } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { done } from '../support/consumed-node.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { MemoryCluster } from '../support/memory-cluster.js';

@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Condition } from '../../src/core/segments.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { comparePlaces, figuresOf, placeOf } from '../../src/features/directory/order.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { comparePlaces, figuresOf, placeOf } from '../../src/features/directory/sort-order.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';

@@ -7,7 +7,7 @@ import { FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { createModel, customer, defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../src/features/segments/aggregates.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';

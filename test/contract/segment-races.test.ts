@@ -6,7 +6,7 @@ import { createModel, customer } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
 import { activity } from '../../src/core/shop/activity.js';
 import { CHEAP_EVENTS_MAX } from '../../src/features/reading/pinned-streams.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';

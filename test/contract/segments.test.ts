@@ -5,7 +5,7 @@ import type { Condition } from '../../src/core/segments.js';
 import { activity } from '../../src/core/shop/activity.js';
 import { DEFINITIONS_ID } from '../../src/features/segments/aggregates.js';
 import { SEGMENT_LIMITS } from '../../src/features/segments/limits.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';

@@ -3,7 +3,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js'
 import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
 import type { SnapshotMoment, SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { ManualClock } from '../support/manual-clock.js';

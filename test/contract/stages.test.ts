@@ -12,7 +12,7 @@ import {
   sanitize,
   z,
 } from '../../src/core/model/index.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';

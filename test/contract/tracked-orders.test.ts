@@ -1,12 +1,12 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
+import { newWriteKey } from '../../src/core/access/write-key-text.js';
 import { FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import type { Aggregate, Retain } from '../../src/core/model/aggregate.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import { activity } from '../../src/core/shop/activity.js';
-import { parseJsonBytes } from '../../src/lib/bytes.js';
-import { newWriteKey } from '../../src/lib/write-key-text.js';
+import { parseJsonBytes } from '../../src/lib/binary/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';

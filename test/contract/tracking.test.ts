@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
+import { newWriteKey } from '../../src/core/access/write-key-text.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, filter } from '../../src/core/model/index.js';
 import { createModel, type Model } from '../../src/core/model/model.js';
@@ -8,8 +9,7 @@ import { activity } from '../../src/core/shop/activity.js';
 import { customer } from '../../src/core/shop/customer.js';
 import type { Fields } from '../../src/features/tracking/message.js';
 import type { Tracker, TrackerParts } from '../../src/features/tracking/tracker.js';
-import { utf8Text } from '../../src/lib/bytes.js';
-import { newWriteKey } from '../../src/lib/write-key-text.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';

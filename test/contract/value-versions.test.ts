@@ -5,7 +5,7 @@ import type { SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory, CustomerStore } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { aHistory } from '../support/histories.js';

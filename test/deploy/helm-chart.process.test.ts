@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { SOFTWARE_VERSION } from '../../src/software-version.js';
+import { SOFTWARE_VERSION } from '../../src/wiring/software-version.js';
 import { codeBlocks } from '../docs/markdown.js';
 import { AppendLoad } from '../support/append-load.js';
 import { hasNamespaces } from '../support/network-namespaces.js';

@@ -11,16 +11,16 @@ import type {
   CheckpointsChunk,
   DerivedRowsChunk,
 } from '../../src/core/stream/checkpoints-chunk.js';
-import { UNKNOWN_STREAM } from '../../src/core/stream/consumed-stream.js';
+import { UNKNOWN_STREAM } from '../../src/core/stream/consumer-stream-state.js';
 import type { Cursor, InheritedCursor } from '../../src/core/stream/cursor.js';
 import { PASSED_ALL } from '../../src/core/stream/inherited-cursor.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import {
   addCheckpointsRecord,
   type CheckpointsDigest,
   differingCheckpoints,
 } from '../../src/partition/backup/checkpoints-digest.js';
-import { CheckpointsPlan, type ListedPart } from '../../src/partition/backup/checkpoints-plan.js';
+import { CheckpointsPlan, type ListedPart } from '../../src/partition/backup/checkpoints-restore-plan.js';
 import { checkpointsWithout } from '../../src/partition/backup/scrub-checkpoints.js';
 import {
   type Beginning,

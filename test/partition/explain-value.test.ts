@@ -3,7 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { CallContext, ExplainRequest, RecordedEvent } from '../../src/core/customer-store.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ExplainedStore, explainValue } from '../../src/partition/read/explain-value.js';
 
 const counter = defineAggregate({

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { CachedState, FoldCache } from '../../src/partition/read/fold-cache.js';
 
 const stateAt = (revision: number) =>

@@ -4,11 +4,11 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { encodePosting } from '../../src/codec/derived-rows.js';
 import type { KeyPlace } from '../../src/core/key-pages.js';
 import { encodeKey, selectKeys } from '../../src/core/model/ordered-key.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
+import type { PartitionScope } from '../../src/partition/partition-scope.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
-import type { PartitionScope } from '../../src/partition/scope.js';
 import { readPostings } from '../../src/partition/views/read-keys.js';
-import { customerPart } from '../../src/partition/write/apply-set.js';
+import { customerPart } from '../../src/partition/write/apply-checkpoint-changes.js';
 import type { Storage } from '../../src/ports/storage.js';
 
 const CUSTOMERS = 1000;

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { type LogFiles, SPARE_BYTES } from '../../src/ports/log-files.js';
 
 /** The contract of `LogFiles`. */

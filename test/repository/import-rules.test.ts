@@ -49,7 +49,7 @@ describe('the import rules', () => {
   });
 
   it.each([
-    ['lib/bytes.ts', "import { x } from '../core/errors.js'", 'lib may import from nothing only'],
+    ['lib/binary/bytes.ts', "import { x } from '../core/errors.js'", 'lib may import from nothing only'],
     ['core/hash.ts', "import { createHash } from 'node:crypto'", 'core knows nothing of Node.js'],
     ['core/hash.ts', "import pino from 'pino'", 'core may use zod of npm only'],
     ['core/model/fold.ts', "export * from '../../codec/rows.js'", 'core may import from lib only'],
@@ -97,7 +97,7 @@ describe('the import rules', () => {
   it.each([
     ['core/errors.ts', "// import { x } from '../node/x.js'\n/* Date.now() */ const text = 'Date';"],
     ['core/hash.ts', 'const options = { process: 1 }; options.process; const random = input.random();'],
-    ['core/names.ts', 'const quoted = /[\'"`]/; const half = total / 2; const other = "import";'],
+    ['core/check-names.ts', 'const quoted = /[\'"`]/; const half = total / 2; const other = "import";'],
     ['core/shop/customer.ts', "import { z } from 'zod';\nimport { assert } from '../../lib/assert.js';"],
     ['config.ts', "import { RingfoldError } from './core/errors.js'; import { z } from 'zod';"],
     ['service/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],

@@ -201,7 +201,7 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   if (target.startsWith('..')) return 'src imports nothing from outside src, tests least of all';
   const targetLayer = layerOf(target);
   if (JOB_FILES.test(path) && /^ports\/(storage|key-value-store|background-writes)\.ts$/.test(target))
-    return 'a job reads and writes through its scope; take row types from partition/scope.ts';
+    return 'a job reads and writes through its scope; take row types from partition/partition-scope.ts';
   if (target.startsWith('codec/generated/') && layer !== 'codec') {
     return 'only src/codec imports generated code';
   }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { expect, it } from 'vitest';
-import { MANUAL_PAGE } from '../../src/lib/manual-paths.js';
+import { MANUAL_PAGE } from '../../src/lib/system/manual-paths.js';
 import { tokensOf } from './source-tokens.js';
 
 const ROOT = join(import.meta.dirname, '../..');

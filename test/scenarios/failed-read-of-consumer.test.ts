@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Delivery, DeliveryDone } from '../../src/core/consumers.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { anyCall } from '../support/open-node.js';
 import { Cluster } from './support/cluster.js';
 import { placeOrder } from './support/steps.js';

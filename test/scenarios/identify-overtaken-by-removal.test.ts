@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import type { IdentifyRequest } from '../../src/core/people.js';
-import { IDENTITY_AGGREGATE } from '../../src/core/reserved.js';
+import { IDENTITY_AGGREGATE } from '../../src/core/reserved-names.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anIdentify, peopleOf } from '../support/people.js';

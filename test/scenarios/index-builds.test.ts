@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { createModel, defineAggregate, defineIndex } from '../../src/core/model/index.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';

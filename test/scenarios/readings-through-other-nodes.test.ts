@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { customer } from '../../src/core/shop/customer.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { orderOnDay } from '../support/people.js';
 import { anAppend, anEvent, anOrder, aRead } from '../support/store-requests.js';

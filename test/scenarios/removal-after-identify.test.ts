@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { identity } from '../../src/features/identity/aggregates.js';
-import { featureCalls, ReservedStreams } from '../../src/features/own-streams.js';
-import { Prng } from '../../src/lib/prng.js';
+import { featureCalls, ReservedStreams } from '../../src/features/reserved-streams.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
 import { Cluster } from './support/cluster.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { groupOf } from '../../src/engines/raft/groups.js';
+import { groupOf } from '../../src/engines/raft/group-ids.js';
 import { Cluster, replicaOn } from './support/cluster.js';
 import { LEAVING, STAYING } from './support/customers.js';
 import { leaveBehind, SHORT_LOG } from './support/log-entries.js';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { parsePredicate } from '../../src/features/segments/rule.js';
+import { parsePredicate } from '../../src/features/segments/predicate.js';
 import { run } from '../support/command-line.js';
 import { askHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';

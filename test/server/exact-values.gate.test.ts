@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RunningNode } from '../../src/embedded.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { askHttp } from '../support/http-api.js';
 import { anyCall } from '../support/open-node.js';
 import { runAt, startRealNode } from '../support/real-node.js';

@@ -7,7 +7,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect, connectAdmin } from '../../src/client/connect.js';
 import type { TlsOptions } from '../../src/client/types.js';
-import type { NodePem } from '../../src/lib/tls-watcher.js';
+import type { NodePem } from '../../src/lib/network/tls-watcher.js';
 import { startControlServer, startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import type { GrpcServer } from '../../src/server/grpc/plane.js';
 import { adminHandlers } from '../../src/service/handlers.js';

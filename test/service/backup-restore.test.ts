@@ -3,11 +3,11 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { decodeCommit, encodeCommit } from '../../src/codec/rows.js';
 import { type Account, NO_RIGHTS, rightLists } from '../../src/core/access/account.js';
-import { ANONYMOUS } from '../../src/core/access/gate.js';
+import { ANONYMOUS } from '../../src/core/access/authentication-gate.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
-import { CLUSTER_GROUP, groupOf } from '../../src/engines/raft/groups.js';
-import { hexText, NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { timedUuid } from '../../src/lib/uuid.js';
+import { CLUSTER_GROUP, groupOf } from '../../src/engines/raft/group-ids.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
+import { timedUuid } from '../../src/lib/uuid/uuid.js';
 import { type BackupRow, packRows } from '../../src/partition/backup/backup-rows.js';
 import { RESTORED_ROWS_MAX } from '../../src/partition/restore/restored-rows.js';
 import { sleep } from '../../src/ports/clock.js';

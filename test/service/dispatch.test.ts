@@ -6,10 +6,10 @@ import { EXCHANGE, EXCHANGED_CALLS, type ExchangeKind } from '../../src/api/exch
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { removeCodec } from '../../src/codec/wire/remove.js';
 import { ALL, NO_RIGHTS, type Rights, rightLists } from '../../src/core/access/account.js';
+import { type Gate, OPEN_GATE } from '../../src/core/access/authentication-gate.js';
 import { Caller } from '../../src/core/access/caller.js';
-import { type Gate, OPEN_GATE } from '../../src/core/access/gate.js';
 import { builtInModel as model } from '../../src/core/shop/built-in-model.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { Handlers } from '../../src/service/dispatch.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { anyCall } from '../support/open-node.js';

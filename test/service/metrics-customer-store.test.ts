@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { AppendRequest, GetRequest, GetResult, ReadRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { CallMeters } from '../../src/service/call-meters.js';
 import { sampleOf } from '../support/exposition.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
-import { type RaftNumbers, reportRaft } from '../../src/engines/raft/report-raft.js';
+import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metrics.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
 import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';

@@ -26,7 +26,7 @@ export function offeredCalls(): Record<Entrance, ReadonlySet<CallName>> {
   try {
     const graph = new CallGraph(api.updateSnapshot({ openProjects: [PROJECT] }).getProject(PROJECT)!);
     return {
-      http: graph.callsFrom(['src/server/http/', 'src/http-ports.ts']),
+      http: graph.callsFrom(['src/server/http/', 'src/wiring/http-ports.ts']),
       node: graph.callsFrom([CLIENT]),
       python: pythonCalls(),
       commands: graph.callsFrom(['src/cli/', 'src/tools/', 'src/main.ts']),

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { createModel, customer } from '../../src/core/model/index.js';
-import { RequestTrace } from '../../src/lib/request-trace.js';
+import { RequestTrace } from '../../src/lib/async/request-trace.js';
 import { SlowRequests } from '../../src/service/slow-requests.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { MemoryCluster } from '../support/memory-cluster.js';

@@ -1,5 +1,5 @@
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
 import type { ClientOptions } from './client-options.js';
 import { ClientPort, type ClientRequest } from './client-port.js';

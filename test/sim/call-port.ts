@@ -1,7 +1,7 @@
 import { rowsOf } from '../../src/api/call.js';
 import { CALLS, type CallName, type Calls } from '../../src/api/calls.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { ClientPort, type ClientRequest } from './client-port.js';
 import { callThrough } from './outgoing-call.js';
 import { SimClock } from './sim-clock.js';

@@ -1,6 +1,6 @@
 import type { CallName } from '../../src/api/calls.js';
 import { assert } from '../../src/lib/assert.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { PeerCallContext } from '../../src/ports/peer-transport.js';
 import { serveExchange } from './incoming-call.js';
 import { ProcessEnd } from './process-end.js';

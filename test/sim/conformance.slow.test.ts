@@ -1,5 +1,5 @@
 import { afterEach, beforeEach } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { Membership } from '../../src/ports/membership.js';
 import { keyValueStoreConformance } from '../ports/key-value-store.js';
 import { membershipConformance } from '../ports/membership.js';

@@ -1,5 +1,5 @@
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { groupOf } from '../../src/engines/raft/groups.js';
+import { groupOf } from '../../src/engines/raft/group-ids.js';
 import { consumerOf } from '../../src/partition/consumers/consumer-checkpoints.js';
 
 /** An event that a handler has succeeded for, or a timer that was called. */

@@ -6,8 +6,8 @@ import {
   NO_EFFECTS,
 } from '../../src/core/consumers.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
 import type { ClientOptions } from './client-options.js';
 import { ClientPort, type ClientRequest, type ConsumerMethod } from './client-port.js';

@@ -1,6 +1,6 @@
 import { isErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { assert } from '../../src/lib/assert.js';
-import { asBuffer, NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { asBuffer, NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 
 /** What travels in an exchange. From the caller: call, stream, credit, cancel. From the server: the rest. */
 export const PACKET_KINDS = ['call', 'stream', 'credit', 'cancel', 'answer', 'item', 'end', 'error'] as const;

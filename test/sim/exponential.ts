@@ -1,4 +1,4 @@
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 
 /** A draw from the exponential distribution with this mean: mostly short, sometimes long. At most 20 means. */
 export function exponential(random: Prng, mean: number): number {

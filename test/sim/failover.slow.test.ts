@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { raftOf } from '../support/raft-node.js';
 import { Checkers } from './checkers/checkers.js';
 import { AMPLE_TUNING } from './growth.js';

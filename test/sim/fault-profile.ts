@@ -1,6 +1,6 @@
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { DRIFT_MARGIN } from '../../src/engines/raft/commit/read-leases.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
 import type { SimTuning } from './sim-node.js';
 import { CALM_DISK, type DiskOptions } from './sim-store.js';

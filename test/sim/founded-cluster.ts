@@ -1,5 +1,5 @@
 import { assert } from '../../src/lib/assert.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { DiskImage } from '../support/disk-image.js';
 import { Checkers } from './checkers/checkers.js';
 import { unequalGroups } from './group-judgement.js';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { decodePeerFrame, encodedContent } from '../../src/codec/peer-frame.js';
 import type { Entry, Message } from '../../src/core/raft/types.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { Checkers } from './checkers/checkers.js';
 import type { SentEntry } from './checkers/leader-commits.js';
 

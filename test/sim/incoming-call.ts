@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../src/core/errors.js';
-import { Cancellation } from '../../src/lib/cancellation.js';
+import { Cancellation } from '../../src/lib/async/cancellation.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { PeerCallContext, PeerHandlers } from '../../src/ports/peer-transport.js';
 import { decodePacket, decodeRequest, encodeError, encodePacket } from './exchange-packets.js';

@@ -1,6 +1,6 @@
 import { decodePeerFrame } from '../../src/codec/peer-frame.js';
 import { customerHash } from '../../src/core/hash.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { canSpareVoter } from './can-spare-voter.js';
 import { Cuts } from './cuts.js';
 import { DiskFaults } from './disk-faults.js';

@@ -1,6 +1,6 @@
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { SimMachine } from './sim-machine.js';
 import type { SimNetwork } from './sim-network.js';
 

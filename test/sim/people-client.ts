@@ -1,8 +1,8 @@
+import { writeKeyPrefix } from '../../src/core/access/write-key-text.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { Person, PersonRequest } from '../../src/core/people.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
-import { writeKeyPrefix } from '../../src/lib/write-key-text.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { textsOnDisk } from './checkers/removed-from-disk.js';
 import { exponential } from './exponential.js';
 import type { History } from './history.js';

@@ -1,5 +1,5 @@
 /** The tracked messages of the world `people`. */
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { MessageKind, TrackedMessage } from './people-history.js';
 
 export const DAY_MS = 86_400_000;

@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import type { Person, PersonRequest } from '../../src/core/people.js';
-import { utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { CallPort, type CallTargets } from './call-port.js';
 import { checkClientError } from './checkers/client-errors.js';
 import type { ClientOptions } from './client-options.js';

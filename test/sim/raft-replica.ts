@@ -2,8 +2,8 @@ import { decodePeerFrame, type EncodedPayload, encodePeerFrame } from '../../src
 import { RingfoldError } from '../../src/core/errors.js';
 import type { GroupMessage, PeerFrame, ReadConfirmation, ReadProbe } from '../../src/core/raft/frame.js';
 import type { Configuration, ReplicaId } from '../../src/core/raft/types.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { FinalStreams } from './history.js';
 import { ReplicaDisk, type ReplicaOnDisk } from './replica-disk.js';
 import { SimNetwork } from './sim-network.js';

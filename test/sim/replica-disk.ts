@@ -10,7 +10,7 @@ import type {
   SnapshotMetadata,
 } from '../../src/core/raft/types.js';
 import { assert } from '../../src/lib/assert.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Row, RowBatch, Storage } from '../../src/ports/storage.js';
 import { ToyMachine, type ToyState } from './toy-machine.js';

@@ -8,8 +8,8 @@ import type {
   ReadRequest,
 } from '../../src/core/customer-store.js';
 import { CUSTOMER_STATE_LIMITS } from '../../src/core/shop/customer-state.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import { timedUuid } from '../../src/lib/uuid.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import { timedUuid } from '../../src/lib/uuid/uuid.js';
 import type { SimAppend, SimFound, SimRead } from './sim-node.js';
 
 /** An event that says which append it is of. */

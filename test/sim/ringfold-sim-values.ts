@@ -1,5 +1,5 @@
 import type { CustomerStore, ValueChange } from '../../src/core/customer-store.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { freshnessOf, idBytes } from './ringfold-requests.js';
 import type { SimValues } from './sim-node.js';
 

@@ -1,4 +1,4 @@
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { exponential } from './exponential.js';
 import type { NetworkOptions } from './network-options.js';
 import type { SimTime } from './sim-clock.js';

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../src/core/errors.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Checkers } from './checkers/checkers.js';
 import { Violation } from './checkers/violation.js';

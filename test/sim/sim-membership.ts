@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../src/core/errors.js';
 import { assert } from '../../src/lib/assert.js';
-import { parseHostPort } from '../../src/lib/host-port.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { parseHostPort } from '../../src/lib/network/host-port.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { GossipHealth, GossipMember, GossipProfile, Membership } from '../../src/ports/membership.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
 import { ProcessGate } from './process-gate.js';
 import { SimClock, SimTime } from './sim-clock.js';

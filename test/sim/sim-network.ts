@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../src/core/errors.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { exponential } from './exponential.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
 import type { SimTime } from './sim-clock.js';

@@ -3,7 +3,7 @@ import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { KeyRange } from '../../src/core/key-range.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { checkPeopleErased, erasedTexts } from './checkers/people-erased.js';
 import { RemovalReach } from './checkers/removal-reach.js';
 import { checkLinksKept, checkSamePerson } from './checkers/same-person.js';

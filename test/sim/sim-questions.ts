@@ -1,7 +1,7 @@
 import type { CustomerQueries } from '../../src/core/customer-queries.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../src/core/model/index.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 
 /** What simulated nodes keep besides customers, each made of append ids. */
 export type Asked = 'parity' | 'customer' | 'tag';

@@ -1,4 +1,4 @@
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import {
   type ByteRange,
   type KeyValueStore,

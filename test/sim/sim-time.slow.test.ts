@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { EventQueue } from './event-queue.js';
 import { ProcessGate } from './process-gate.js';
 import { SimClock, SimTime } from './sim-clock.js';

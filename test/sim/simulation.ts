@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../src/core/errors.js';
 import { assert } from '../../src/lib/assert.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { durableRows } from '../support/disk-image.js';
 import { SimAsker } from './asker.js';
 import { checkAppendsKept } from './checkers/appends-kept.js';

@@ -1,4 +1,4 @@
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { exponential } from './exponential.js';
 import type { FaultProfile } from './fault-profile.js';
 import type { SimNetwork } from './sim-network.js';

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { encodedContent } from '../../src/codec/peer-frame.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { ReplicaObserver as NodeObserver } from '../../src/engines/raft/replica/replica-observer.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { ReplicaObserver } from './sim-node.js';
 
 /** The digests of each group, by log index. */

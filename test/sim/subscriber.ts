@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js'
 import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { RemovalItem, SubscriptionItem } from '../../src/client/types.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
 import { Violation } from './checkers/violation.js';
 import type { ClientOptions } from './client-options.js';

@@ -1,5 +1,5 @@
 import { xxHash32 } from '../../src/core/hash.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { SimAppend } from './sim-node.js';
 
 export type ToyOutcome = { kind: 'ok'; revision: number } | { kind: 'conflict'; actualRevision: number };

@@ -11,8 +11,8 @@ import type {
 } from '../../src/core/raft/types.js';
 import type { RaftOptions } from '../../src/engines/raft/consensus/options.js';
 import { Raft } from '../../src/engines/raft/consensus/raft.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import type { AppliedState } from './checkers/same-state.js';

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../src/core/errors.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { Prng } from '../../src/lib/prng.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
 import { Violation } from './checkers/violation.js';
 import type { ClientOptions } from './client-options.js';

@@ -2,11 +2,16 @@ import { decodeCursor, encodeCursor } from '../../src/codec/checkpoint.js';
 import type { SubscribedEvent, SubscribedRemoval } from '../../src/core/customer-store.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
+import { Tail } from '../../src/partition/feed/commit-tail.js';
 import { Feed } from '../../src/partition/feed/feed.js';
 import type { FeedFilter } from '../../src/partition/feed/feed-step.js';
-import { Tail } from '../../src/partition/feed/tail.js';
 import type { Partition } from '../../src/partition/partition.js';
-import { type ByteRange, PartitionScope, type RowScan, type ScanOptions } from '../../src/partition/scope.js';
+import {
+  type ByteRange,
+  PartitionScope,
+  type RowScan,
+  type ScanOptions,
+} from '../../src/partition/partition-scope.js';
 
 const counter = {
   stateVersion: 1,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodePem, TlsSource } from '../../src/lib/tls-watcher.js';
+import type { NodePem, TlsSource } from '../../src/lib/network/tls-watcher.js';
 
 /** Made by certificates/make.sh. */
 export const CERTIFICATES = {

@@ -1,6 +1,6 @@
 import { applyClusterCommand } from '../../src/core/cluster/apply-command.js';
+import type { ClusterRecord, Member } from '../../src/core/cluster/cluster-record.js';
 import type { ClusterCommand, MemberProfile } from '../../src/core/cluster/commands.js';
-import type { ClusterRecord, Member } from '../../src/core/cluster/record.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 
 export const FEATURE_LEVEL = 3;

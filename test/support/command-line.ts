@@ -82,9 +82,11 @@ export async function run(
       return options.adminAt(connectOptions.address!);
     },
     startNode: options.startNode ?? (() => Promise.reject(new Error('not in this test'))),
-    startWatchedNode: async (config) => (await import('../../src/watched-node.js')).startWatchedNode(config),
+    startWatchedNode: async (config) =>
+      (await import('../../src/wiring/watched-node.js')).startWatchedNode(config),
     loadModel,
-    loadSegmentCheck: async () => (await import('../../src/features/segments/model-fit.js')).failureUnder,
+    loadSegmentCheck: async () =>
+      (await import('../../src/features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => {},
     limitGarbage: () => {},
     postgresSchema: async (name, isForCitus) => schemaScript(name, isForCitus),

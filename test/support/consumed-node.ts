@@ -12,7 +12,7 @@ import type {
 import type { AppendRequest } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import type { JobObserver } from '../../src/partition/jobs.js';
-import type { ScopeOperation } from '../../src/partition/scope.js';
+import type { ScopeOperation } from '../../src/partition/partition-scope.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode, type TestNodeOptions } from './open-node.js';

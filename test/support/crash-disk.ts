@@ -1,4 +1,4 @@
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { WriteBatch } from '../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../src/ports/log-files.js';
 import { CrashLogDisk } from './crash-log-disk.js';

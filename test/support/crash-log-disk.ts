@@ -1,5 +1,5 @@
 import { assert } from '../../src/lib/assert.js';
-import type { Prng } from '../../src/lib/prng.js';
+import type { Prng } from '../../src/lib/numbers/prng.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
 import { type LogFiles, SECTOR_BYTES, type Segment, SPARE_BYTES } from '../../src/ports/log-files.js';
 

@@ -1,7 +1,7 @@
 import { StoreLifecycle } from '../../src/adapters/level/store-lifecycle.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { assert } from '../../src/lib/assert.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import {
   type ByteRange,
   type KeyValueStore,

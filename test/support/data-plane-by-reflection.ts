@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ServiceError } from '@grpc/grpc-js';
 import { expect } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
-import { uuidBytes } from '../../src/lib/uuid.js';
+import { uuidBytes } from '../../src/lib/uuid/uuid.js';
 import { type DynamicService, discoverService, listServices, trailerOf } from './reflection-client.js';
 
 const CUSTOMER_STORE = 'ringfold.v1.CustomerStore';

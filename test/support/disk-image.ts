@@ -8,7 +8,7 @@ import {
   segmentOf,
 } from '../../src/adapters/logged-storage/replay.js';
 import { assert } from '../../src/lib/assert.js';
-import { asBuffer } from '../../src/lib/bytes.js';
+import { asBuffer } from '../../src/lib/binary/bytes.js';
 import type { Segment } from '../../src/ports/log-files.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { LogImage } from './crash-log-disk.js';

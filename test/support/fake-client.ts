@@ -29,9 +29,9 @@ import type * as domain from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
-import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { groupBy } from '../../src/lib/group-by.js';
-import { uuidBytes, uuidText } from '../../src/lib/uuid.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
+import { groupBy } from '../../src/lib/collections/group-by.js';
+import { uuidBytes, uuidText } from '../../src/lib/uuid/uuid.js';
 import { probeAppends } from '../../src/tools/import/probe-appends.js';
 
 /** One append as it was asked for. */

@@ -15,7 +15,7 @@ import type {
 } from '../../src/core/cluster-admin.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { WakeUp } from '../../src/lib/wake-up.js';
+import { WakeUp } from '../../src/lib/async/wake-up.js';
 import { type ClusterShape, clusterView, nodeView } from './made-up-cluster.js';
 
 /** The control plane of a cluster that is nothing but its own description. */

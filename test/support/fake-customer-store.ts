@@ -25,7 +25,7 @@ import type {
 } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { expectationFailure } from '../../src/core/stream/expected-revision.js';
-import { hexText, utf8Bytes } from '../../src/lib/bytes.js';
+import { hexText, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { FakeFeed } from './fake-feed.js';
 
 const PARTITION_COUNT = 4;

@@ -12,7 +12,7 @@ import type {
   SubscriptionStep,
 } from '../../src/core/customer-store.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
-import { WakeUp } from '../../src/lib/wake-up.js';
+import { WakeUp } from '../../src/lib/async/wake-up.js';
 
 interface FakeCommit {
   index: number;

@@ -1,7 +1,7 @@
 import type { Model } from '../../src/core/model/model.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import type { StreamHead } from '../../src/core/stream/records.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { type EncodeCursor, Feed, type FeedScope } from '../../src/partition/feed/feed.js';
 import type { FeedFilter } from '../../src/partition/feed/feed-step.js';
 

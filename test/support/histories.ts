@@ -1,6 +1,6 @@
 import type { CustomerHistory, RecordedEvent, StreamRemoval } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { anOrder, appendIdOf } from './store-requests.js';
 
 /** An event as an export has it, of an append with this number. */

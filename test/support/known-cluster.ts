@@ -1,5 +1,5 @@
 import { encodeIdentityAnswer, type IdentityAnswer } from '../../src/codec/peer-request.js';
-import type { ClusterRecord } from '../../src/core/cluster/record.js';
+import type { ClusterRecord } from '../../src/core/cluster/cluster-record.js';
 import { KnownCluster } from '../../src/engines/raft/cluster/known-cluster.js';
 import type { PeerTarget, PeerTransport } from '../../src/ports/peer-transport.js';
 import { nobody } from './nobody.js';

@@ -6,7 +6,7 @@ import { readBlock } from '../../src/adapters/leveldb/verify/block-format.js';
 import { readLog } from '../../src/adapters/leveldb/verify/log-format.js';
 import { readManifest } from '../../src/adapters/leveldb/verify/manifest.js';
 import { dataBlockHandles } from '../../src/adapters/leveldb/verify/table-format.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { ALL_KEYS, drain, texts } from './rows.js';
 import { temporaryDirectory } from './temporary-directory.js';
 

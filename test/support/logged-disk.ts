@@ -1,6 +1,6 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { LoggedStorage, type OpenedLoggedStorage } from '../../src/adapters/logged-storage.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { RowScan } from '../../src/ports/storage.js';
 import { CrashLogDisk } from './crash-log-disk.js';
 import { CrashStore } from './crash-store.js';

@@ -5,7 +5,7 @@ import { votersOf } from '../../src/core/cluster/placement.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, type Model } from '../../src/core/model/index.js';
-import { groupOf } from '../../src/engines/raft/groups.js';
+import { groupOf } from '../../src/engines/raft/group-ids.js';
 import { SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';

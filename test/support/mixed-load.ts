@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Client, RingfoldError, type Session } from '../../src/client/index.js';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { type Consistency, History } from '../sim/history.js';
 import { RecordedCalls, type SentAppend } from './recorded-calls.js';
 

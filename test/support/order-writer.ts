@@ -1,4 +1,4 @@
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { MemoryNode } from './memory-cluster.js';
 import { anyCall } from './open-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from './store-requests.js';

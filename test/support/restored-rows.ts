@@ -1,6 +1,6 @@
 import type { Account } from '../../src/core/access/account.js';
 import type { RestoreAnswer, RestoreStep } from '../../src/core/backup-restore.js';
-import { groupBy } from '../../src/lib/group-by.js';
+import { groupBy } from '../../src/lib/collections/group-by.js';
 import {
   BACKUP_ROW_KINDS,
   type BackupRow,

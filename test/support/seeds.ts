@@ -3,7 +3,7 @@
  * run and prints it, and RINGFOLD_SEED repeats that run.
  */
 import { crc32 } from 'node:zlib';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import type { Random } from '../../src/ports/random.js';
 
 /** 0 in an ordinary run. */

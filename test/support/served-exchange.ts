@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import { OPEN_GATE } from '../../src/core/access/gate.js';
+import { OPEN_GATE } from '../../src/core/access/authentication-gate.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { OpenCalls } from '../../src/server/call-environment.js';

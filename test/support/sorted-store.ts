@@ -1,6 +1,6 @@
 import { StoreLifecycle } from '../../src/adapters/level/store-lifecycle.js';
 import { assert } from '../../src/lib/assert.js';
-import { asBuffer } from '../../src/lib/bytes.js';
+import { asBuffer } from '../../src/lib/binary/bytes.js';
 import {
   type ByteRange,
   type KeyValueStore,

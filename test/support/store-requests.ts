@@ -13,7 +13,7 @@ import type {
   ValueChange,
   WriteRequest,
 } from '../../src/core/customer-store.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { anyCall } from './open-node.js';
 
 /** An order of one item over `amountMinor` cents, whose id tells it from others. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/numbers/prng.js';
 import { TcpProxy } from './tcp-proxy.js';
 import { waitUntil } from './wait-until.js';
 

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { parseHostPort } from '../../src/lib/host-port.js';
+import { parseHostPort } from '../../src/lib/network/host-port.js';
 
 /** So long the answers of a connection are lost before it breaks. */
 const ANSWERS_LOST_FOR_MS = 100;

@@ -3,7 +3,7 @@ import { SegmentFiles } from '../../src/adapters/data-directory/segment-files.js
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../src/ports/log-files.js';
 import type { Storage } from '../../src/ports/storage.js';

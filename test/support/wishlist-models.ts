@@ -2,7 +2,7 @@
 import { defineAggregate, defineIndex, defineProjection, sanitize, z } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { utf8Text } from '../../src/lib/bytes.js';
+import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { onceBuilt } from './once-built.js';
 import { anyCall } from './open-node.js';

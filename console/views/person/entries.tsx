@@ -1,6 +1,6 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
-import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
+import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import type { OrderPage, RecordedEvent } from '../../api.js';
 import { eventWords, type ItemWords } from '../../event-words.js';
 import { dayText, hueOf, inWords, printable, timeText } from '../../format.js';

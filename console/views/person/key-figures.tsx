@@ -1,6 +1,6 @@
 import type { ActivityState } from '../../../src/core/shop/activity.js';
 import type { CustomerState, Spend } from '../../../src/core/shop/customer-state.js';
-import { localMoneyText } from '../../../src/lib/money.js';
+import { localMoneyText } from '../../../src/lib/numbers/money.js';
 import type { OrderPage } from '../../api.js';
 import { agoText, counted, dayText } from '../../format.js';
 import type { LoadedPerson } from './load-person.js';

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { localMoneyText } from '../../../src/lib/money.js';
+import { localMoneyText } from '../../../src/lib/numbers/money.js';
 import { ask, type Order, type OrderPage, personPath } from '../../api.js';
 import { counted, dayText, printable } from '../../format.js';
 import { Card, Progress, Table } from '../../parts/page.js';

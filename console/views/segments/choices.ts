@@ -1,7 +1,7 @@
 /** What the builder offers: the values and events of the model, in words. */
 
 import { parsePath } from '../../../src/core/model/path-text.js';
-import { groupBy } from '../../../src/lib/group-by.js';
+import { groupBy } from '../../../src/lib/collections/group-by.js';
 import type { ModelField, ModelNames } from '../../../src/server/http/schemas.js';
 import { inWords, leavesOf, pathText, printable, valueAt } from '../../format.js';
 import { addedState } from '../person/state-lines.js';

@@ -1,6 +1,6 @@
 /** A condition while it is being edited. Its operands are texts, as they were typed. */
 
-import { decimalsOf } from '../../../src/lib/money.js';
+import { decimalsOf } from '../../../src/lib/numbers/money.js';
 import { type Choice, type Choices, choiceAt, choicesFor } from './choices.js';
 import {
   checkedDecimals,

@@ -1,6 +1,6 @@
 /** Converts between what a person types and the values in a condition. */
 
-import { decimalsOf, localMoneyText } from '../../../src/lib/money.js';
+import { decimalsOf, localMoneyText } from '../../../src/lib/numbers/money.js';
 import { dayText, printable, rawText, timeText } from '../../format.js';
 import { isOfferedTime, offsetIn, timeWords } from './times.js';
 

@@ -1,4 +1,4 @@
-import { hexText } from '../../lib/bytes.js';
+import { hexText } from '../../lib/binary/bytes.js';
 import type { ByteRange, KeyValueStore } from '../../ports/key-value-store.js';
 import { CheckedRowScan } from './checked-scan.js';
 import { parseSequenceRow, SEQUENCE_RANGE, type SequenceRow } from './sequence-rows.js';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
-import { asBuffer } from '../../lib/bytes.js';
-import { continueCrc32 } from '../../lib/continue-crc32.js';
-import { Scratch } from '../../lib/scratch.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
+import { continueCrc32 } from '../../lib/binary/continue-crc32.js';
+import { Scratch } from '../../lib/binary/scratch-buffer.js';
 
 /** A row's value ends in the CRC32 of key and value (big-endian), since LevelDB checks nothing on reading. */
 export const CHECKSUM_SIZE_BYTES = 4;

@@ -1,4 +1,4 @@
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import type { ByteRange } from '../../ports/key-value-store.js';
 
 /** Key of a batch's row: format version, kind, slot 0 (no replica's), sequence as 8 bytes, big-endian. */

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
-import { hexText } from '../../lib/bytes.js';
+import { hexText } from '../../lib/binary/bytes.js';
 import { StoreError } from '../../ports/key-value-store.js';
 
 /** A full disk seldom empties at once; clients need not ask more often. */

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { systemFailureOf } from '../../lib/system-failure.js';
+import { systemFailureOf } from '../../lib/system/system-failure.js';
 
 /** Explanations for the system errors that an unusable path causes. */
 const PATH_PROBLEMS: Readonly<Record<string, string>> = {

@@ -2,8 +2,8 @@ import { access, constants, mkdir, open, readdir, readFile, rename } from 'node:
 import { dirname, resolve } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
-import { isSystemEntry, syncDirectory } from '../../lib/directories.js';
-import { printable } from '../../lib/printable.js';
+import { isSystemEntry, syncDirectory } from '../../lib/system/directories.js';
+import { printable } from '../../lib/text/printable.js';
 import type { DataDirectoryLayout } from './layout.js';
 
 /** A power loss during the first start can leave this file and nothing else. */

@@ -1,6 +1,6 @@
 import { access, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncDirectory } from '../../lib/directories.js';
+import { syncDirectory } from '../../lib/system/directories.js';
 import type { DataDirectoryLayout } from './layout.js';
 
 /**

@@ -1,7 +1,7 @@
 import { constants, fdatasyncSync, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../lib/directories.js';
+import { syncDirectory } from '../../lib/system/directories.js';
 import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import { toStoreError } from '../level/level-errors.js';
 import { SEGMENT_SIZE_BYTES } from '../logged-storage.js';

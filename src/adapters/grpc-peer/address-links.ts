@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
-import { parseHostPort } from '../../lib/host-port.js';
+import { parseHostPort } from '../../lib/network/host-port.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { ReconnectingLink } from './reconnecting-link.js';
 

@@ -1,6 +1,6 @@
 import type { ChannelOptions, ServerOptions } from '@grpc/grpc-js';
 import { PEER_LINK_PATH } from '../../codec/peer-link.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { WIRE_MESSAGE_BYTES_MAX } from './link-limits.js';
 
 /** A node that vanishes is noticed after the keepalive time plus its timeout, and its link is then reopened. */

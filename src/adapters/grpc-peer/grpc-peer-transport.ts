@@ -10,9 +10,9 @@
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
-import { boundConnecting } from '../../lib/connecting.js';
-import type { TlsSource } from '../../lib/tls-watcher.js';
-import { type NodePem, renewedFrom } from '../../lib/tls-watcher.js';
+import { boundConnecting } from '../../lib/network/grpc-connect-timeout.js';
+import type { TlsSource } from '../../lib/network/tls-watcher.js';
+import { type NodePem, renewedFrom } from '../../lib/network/tls-watcher.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type {

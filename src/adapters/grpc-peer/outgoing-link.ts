@@ -1,7 +1,7 @@
 import { Client, type ClientDuplexStream, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { PEER_LINK_PATH } from '../../codec/peer-link.js';
 import { RingfoldError } from '../../core/errors.js';
-import { connectionFailure } from '../../lib/connection-failure.js';
+import { connectionFailure } from '../../lib/network/connection-failure.js';
 import type { Cancel } from '../../ports/clock.js';
 import { OutgoingCalls } from './calls/outgoing-calls.js';
 import { asIs, PEER_CHANNEL_OPTIONS } from './grpc-options.js';

@@ -1,5 +1,5 @@
 import { type LinkPart, PART } from '../../codec/peer-link.js';
-import { Queue } from '../../lib/queue.js';
+import { Queue } from '../../lib/collections/queue.js';
 import { PACKET_BODY_BYTES_MAX, PART_OVERHEAD_BYTES, type PeerBounds } from './link-limits.js';
 import type { PeerMessage } from './message.js';
 

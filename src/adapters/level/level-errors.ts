@@ -1,5 +1,5 @@
 import { AssertionError } from '../../lib/assert.js';
-import { systemFailureOf } from '../../lib/system-failure.js';
+import { systemFailureOf } from '../../lib/system/system-failure.js';
 import { StoreError, type StoreErrorReason } from '../../ports/key-value-store.js';
 
 /** The codes of abstract-level and classic-level. Errors without one are recognised by the text of LevelDB's status. */

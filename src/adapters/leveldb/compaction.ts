@@ -1,6 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
-import { freeBytesOf } from '../../lib/directories.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { freeBytesOf } from '../../lib/system/directories.js';
 import type { ByteRange } from '../../ports/key-value-store.js';
 import { DURABLE, KEY_SIZE_BYTES_MAX } from '../level/level-batch.js';
 import type { WriteGate } from '../level/write-gate.js';

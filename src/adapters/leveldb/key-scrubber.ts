@@ -2,7 +2,7 @@ import { writeSync } from 'node:fs';
 import { type FileHandle, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32c } from '@node-rs/crc32';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { StoreError } from '../../ports/key-value-store.js';
 import { userKey } from './verify/byte-reader.js';
 import { dataFiles, manifestName } from './verify/file-names.js';

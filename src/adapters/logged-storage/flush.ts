@@ -1,4 +1,4 @@
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Storage } from '../../ports/storage.js';
 import type { RowTable } from './row-table.js';
 

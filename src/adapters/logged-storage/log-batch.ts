@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.js';
-import { PackedRows } from '../../lib/packed-rows.js';
+import { PackedRows } from '../../lib/binary/packed-rows.js';
 import type { CountedBatch } from '../../ports/storage.js';
 import { assertKeySize } from '../level/level-batch.js';
 import {

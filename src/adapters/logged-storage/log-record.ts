@@ -4,7 +4,7 @@
  * | part | fields |
  * | --- | --- |
  * | header | u32 CRC32 of the rest, u32 log id, u32 size, u32 generation, f64 sequence, u32 size of the rows |
- * | each row | as in `lib/packed-rows.ts` |
+ * | each row | as in `lib/binary/packed-rows.ts` |
  * | each append | u8 1, u32 slot, f64 first index, u32 count; for each entry f64 term, u8 kind, u32 size, payload |
  * | each release | u8 2, u32 slot, f64 index |
  *

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../lib/bytes.js';
+import { compareBytes } from '../../lib/binary/bytes.js';
 import type { Row, RowScan, ScanOptions } from '../../ports/storage.js';
 import { NO_ROW, type RowCursor } from './row-table.js';
 

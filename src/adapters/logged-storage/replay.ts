@@ -1,4 +1,4 @@
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import type { FlushMark } from './flush.js';
 import { declaredSizeAt, LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';

@@ -1,4 +1,4 @@
-import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from '../../lib/packed-rows.js';
+import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from '../../lib/binary/packed-rows.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix, sortTies } from './sort-by-prefix.js';
 

@@ -1,6 +1,6 @@
 import { WWWAuthenticateChallengeError } from 'openid-client';
-import { printable } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { printable } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 const REASON_LENGTH_MAX = 300;
 const SECRET_PARAMETERS = ['client_secret', 'code', 'code_verifier'];

@@ -7,9 +7,9 @@
  */
 
 import * as openid from 'openid-client';
-import type { VerifiedUser } from '../../core/access/listed-people.js';
+import type { VerifiedUser } from '../../core/access/sign-in-lists.js';
 import { RingfoldError } from '../../core/errors.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { BegunSignIn, IdentityProvider } from '../../ports/identity-provider.js';
 import { FailureReasons, isClientRefusal } from './failure-reasons.js';
 import { type ClaimOptions, UserClaims } from './user-claims.js';

@@ -1,6 +1,6 @@
-import type { VerifiedUser } from '../../core/access/listed-people.js';
+import type { VerifiedUser } from '../../core/access/sign-in-lists.js';
 import { RingfoldError } from '../../core/errors.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 type Claims = Readonly<Record<string, unknown>>;
 

@@ -4,7 +4,7 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { RingfoldError } from '../../core/errors.js';
-import { canBeReadAgain } from '../../lib/tls-watcher.js';
+import { canBeReadAgain } from '../../lib/network/tls-watcher.js';
 
 export interface Server {
   /** A name, an IP address, or the directory of a Unix socket. */

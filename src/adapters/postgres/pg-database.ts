@@ -6,7 +6,7 @@
  * new connections (`session-watchdog.ts`). Every error says whether its statement may have taken effect.
  */
 
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import {
   type DatabaseError,
   type QueryOptions,

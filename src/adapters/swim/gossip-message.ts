@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { formatHostPort, splitHostPort } from '../../lib/host-port.js';
+import { formatHostPort, splitHostPort } from '../../lib/network/host-port.js';
 import type { GossipProfile, GossipState } from '../../ports/membership.js';
 import { GOSSIP_BOUNDS } from './gossip-limits.js';
 

@@ -1,7 +1,7 @@
 import type { RemoteInfo, Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { RingfoldError } from '../../core/errors.js';
-import { formatHostPort, type HostPort, parseHostPort } from '../../lib/host-port.js';
+import { formatHostPort, type HostPort, parseHostPort } from '../../lib/network/host-port.js';
 import type { DatagramSeal } from './datagram-encryption.js';
 import type { DropLog } from './gossip-counters.js';
 import { GOSSIP_BOUNDS } from './gossip-limits.js';

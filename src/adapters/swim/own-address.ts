@@ -1,5 +1,5 @@
 import { invalidConfiguration } from '../../core/errors.js';
-import { advertisableHost, type HostPort, parseHostPort } from '../../lib/host-port.js';
+import { advertisableHost, type HostPort, parseHostPort } from '../../lib/network/host-port.js';
 import { type AddressFamily, familyOf, resolveHost } from './resolve-host.js';
 
 /** Where a node gossips. */

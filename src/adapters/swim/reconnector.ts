@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { RingfoldError } from '../../core/errors.js';
-import { formatHostPort, type HostPort, parseHostPort } from '../../lib/host-port.js';
-import type { Prng } from '../../lib/prng.js';
+import { formatHostPort, type HostPort, parseHostPort } from '../../lib/network/host-port.js';
+import type { Prng } from '../../lib/numbers/prng.js';
 import type { Logger } from '../../ports/logger.js';
 import { GOSSIP_BOUNDS } from './gossip-limits.js';
 import type { HostTable } from './host-table.js';

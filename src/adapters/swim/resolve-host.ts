@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { formatHostPort, type HostPort } from '../../lib/host-port.js';
+import { formatHostPort, type HostPort } from '../../lib/network/host-port.js';
 
 export type AddressFamily = 4 | 6;
 

@@ -1,4 +1,4 @@
-import { Prng } from '../../lib/prng.js';
+import { Prng } from '../../lib/numbers/prng.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile } from '../../ports/membership.js';

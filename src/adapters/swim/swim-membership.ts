@@ -10,7 +10,7 @@
 import { createSocket } from 'node:dgram';
 import { invalidConfiguration, RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
-import { formatHostPort } from '../../lib/host-port.js';
+import { formatHostPort } from '../../lib/network/host-port.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile, Membership } from '../../ports/membership.js';

@@ -16,18 +16,18 @@ import {
   SWITCHED_RIGHTS,
   type SwitchedRight,
 } from '../../core/access/account.js';
-import { widerAppendRight } from '../../core/access/narrow-rights.js';
+import { widerAppendRight } from '../../core/access/fine-grained-rights.js';
 import { ROLES, type Role } from '../../core/access/roles.js';
 import { RingfoldError } from '../../core/errors.js';
-import { parseDurationMs } from '../../lib/duration.js';
-import { withManualPaths } from '../../lib/manual-paths.js';
-import { printable } from '../../lib/printable.js';
+import { withManualPaths } from '../../lib/system/manual-paths.js';
+import { printable } from '../../lib/text/printable.js';
+import { parseDurationMs } from '../../lib/time/duration.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { emailIdWarning } from '../output/email-id-warning.js';
 import { renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 /** It also has the options for rights, which `rightsIn` reads. */

@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY, ACTIVITY_ADVICE } from '../../core/model/check-event.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import { parseAppendId, parseCount, parseExpected, parseTime } from '../../tools/input/arguments.js';
 import { readEventsFile } from '../../tools/input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { looksLikeIdentifier } from '../find-person.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface AppendCommandOptions {

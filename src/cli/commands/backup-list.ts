@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { printable } from '../../lib/printable.js';
-import { sizeText } from '../../lib/size.js';
+import { sizeText } from '../../lib/numbers/byte-size.js';
+import { printable } from '../../lib/text/printable.js';
 import { nameOf } from '../../tools/backup/files/locations.js';
 import type { ListedBackup } from '../../tools/backup/repository/list-backups.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addListCommand(backup: Command, parts: ProgramParts): void {

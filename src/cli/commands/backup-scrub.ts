@@ -1,8 +1,8 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { successionAdvice } from '../../core/backup-admin.js';
 import { RingfoldError } from '../../core/errors.js';
-import { parseDurationMs } from '../../lib/duration.js';
-import type { ProgramParts } from '../program-parts.js';
+import { parseDurationMs } from '../../lib/time/duration.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addScrubCommand(backup: Command, parts: ProgramParts): void {

@@ -1,13 +1,13 @@
 import { rm } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
-import { counted, printable } from '../../lib/printable.js';
-import { sizeText } from '../../lib/size.js';
+import { sizeText } from '../../lib/numbers/byte-size.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface VerifyOptions {

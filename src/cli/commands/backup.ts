@@ -1,12 +1,12 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { parseDurationMs } from '../../lib/duration.js';
-import { parseSizeBytes } from '../../lib/size.js';
+import { parseSizeBytes } from '../../lib/numbers/byte-size.js';
+import { parseDurationMs } from '../../lib/time/duration.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { addListCommand } from './backup-list.js';
 import { addScrubCommand, parseAge } from './backup-scrub.js';

@@ -13,7 +13,7 @@ import { reportOf } from '../local-cluster/cluster-report.js';
 import { endOf, lastErrorIn } from '../local-cluster/last-logged-error.js';
 import { LocalCluster } from '../local-cluster/local-cluster.js';
 import { environmentOfNodes, NODES_MAX, type NodePlan, planNodes } from '../local-cluster/node-plan.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
 import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.js';

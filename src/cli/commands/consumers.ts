@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
 import type { ConsumerInventory, ConsumerStatus } from '../../client/consume-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface EventsOptions {

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 import type { RecordedEvent } from '../../client/types.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { parseCount, parseRevision } from '../../tools/input/arguments.js';
 import { eventJson } from '../../tools/terminal/event-json.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
 import { EventTable } from '../output/event-table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface EventsCommandOptions {

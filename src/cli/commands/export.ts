@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import type { Client, CustomerHistory } from '../../client/types.js';
-import type { DoubtfulCustomers } from '../../core/doubtful-customers.js';
-import { isReserved } from '../../core/reserved.js';
-import { counted, printable } from '../../lib/printable.js';
+import type { DoubtfulCustomers } from '../../core/possibly-related-customers.js';
+import { isReserved } from '../../core/reserved-names.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
 import { linesOf } from '../../tools/histories/history-lines.js';
 import { collect } from '../../tools/input/arguments.js';
@@ -12,7 +12,7 @@ import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { exportReport } from '../export-access-report.js';
 import { findPerson } from '../find-person.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
 

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
+import { checkConsumerName } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkConsumerName } from '../../core/names.js';
 import { type Selection, type SelectionOptions, selectionOf } from '../../tools/forward/event-selection.js';
 import { forward } from '../../tools/forward/forward.js';
 import { sampleMessage } from '../../tools/forward/messages.js';
@@ -8,7 +8,7 @@ import type { Receiver } from '../../tools/forward/receiver.js';
 import { collect, parseCount, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { Connect, ProgramParts } from '../program-parts.js';
+import type { Connect, ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface ForwardOptions extends SelectionOptions {

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 import type { GetOptions, Lookup } from '../../client/types.js';
 import { authorStateVersion, hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { printable } from '../../lib/printable.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { printable } from '../../lib/text/printable.js';
 import { parseRevision, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { prettyJson } from '../output/pretty-json.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface GetCommandOptions extends Pick<GetOptions, 'atRevision' | 'atTime'> {

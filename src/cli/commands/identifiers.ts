@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import type { ListedRefusal } from '../../client/people-types.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { parseIdentifiers } from '../find-person.js';
 import { identifierText, reasonText } from '../output/person-text.js';
 import { RowList } from '../output/row-list.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addIdentifyCommand(program: Command, parts: ProgramParts): void {

@@ -1,10 +1,10 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { type TimeZone, timeZone } from '../../lib/time-zone.js';
-import { DATE_ORDERS, DECIMAL_SIGNS } from '../../sources/notation.js';
-import { IMPORT_FORMATS, ON_CHANGE, ON_OVERLAP, ON_REMOVED } from '../../tools/import/choices.js';
+import { type TimeZone, timeZone } from '../../lib/time/time-zone.js';
+import { DATE_ORDERS, DECIMAL_SIGNS } from '../../sources/date-and-decimal-formats.js';
 import type { ImportOptions } from '../../tools/import/import-file.js';
+import { IMPORT_FORMATS, ON_CHANGE, ON_OVERLAP, ON_REMOVED } from '../../tools/import/option-values.js';
 import { parseTime } from '../../tools/input/arguments.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addImportCommand(program: Command, parts: ProgramParts): void {

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { counted, printable } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { counted, printable } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface LinkCommandOptions {

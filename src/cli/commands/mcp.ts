@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addMcpCommand(program: Command, parts: ProgramParts): void {

@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { Person, PersonAggregate } from '../../client/people-types.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import { collect, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
 import { customersTable, linksTable, ordersText } from '../output/person-text.js';
 import { prettyJson } from '../output/pretty-json.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface PersonCommandOptions {

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { CONFIG_OPTIONS, parseConfig } from '../../config.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface SchemaOptions {

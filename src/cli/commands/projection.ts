@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import {
   addKeyOptions,
   addListOptions,
@@ -9,7 +9,7 @@ import {
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { RowList } from '../output/row-list.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { cellOf } from './find.js';
 

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { RecoveryReport } from '../../core/recovery-report.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface RecoverCommandOptions {

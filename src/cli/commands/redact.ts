@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface RedactCommandOptions {

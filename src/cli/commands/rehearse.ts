@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { counted } from '../../lib/printable.js';
+import { counted } from '../../lib/text/printable.js';
 import { parseCount } from '../../tools/input/arguments.js';
 import { AppendTrials } from '../../tools/rehearse/append-trials.js';
 import {
@@ -20,7 +20,7 @@ import { checkSegments } from '../../tools/rehearse/segment-check.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface RehearseCommandOptions {

@@ -3,7 +3,7 @@ import type { AdminClient } from '../../client/admin-types.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addRemovalsCommand(program: Command, parts: ProgramParts): void {

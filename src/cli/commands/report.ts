@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import type { Report, ReportResult } from '../../client/report-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addReportCommand(program: Command, parts: ProgramParts): void {

@@ -10,7 +10,7 @@ import { TABLES } from '../../tools/sql/tables.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { resultPrinter } from '../output/sql-result.js';
 import { renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 /** @limit command Size of the SQL that `ringfold sql` reads from standard input. `REQUEST_TOO_LARGE`. */

@@ -8,7 +8,7 @@ import {
   loadConfig,
 } from '../../config.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { collect } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -17,7 +17,7 @@ import { DEFAULT_CONTROL } from '../control-session.js';
 import { commandPrefix } from '../output/command-prefix.js';
 import { printReload } from '../output/model-reload.js';
 import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
-import type { ProgramParts, RunningNode } from '../program-parts.js';
+import type { ProgramParts, RunningNode } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 export function addStartCommand(program: Command, parts: ProgramParts): void {

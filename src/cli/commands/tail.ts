@@ -8,7 +8,7 @@ import type {
   SubscriptionItem,
 } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { collect, parseCount, parseCountOrZero, parseDeadline } from '../../tools/input/arguments.js';
 import { AcknowledgedOutput } from '../../tools/tail/acknowledged-output.js';
 import { CheckpointFile } from '../../tools/tail/checkpoint-file.js';
@@ -20,7 +20,7 @@ import { jsonLineOf, nameOf, textLineOf } from '../../tools/tail/item-line.js';
 import { PrintedOutput } from '../../tools/tail/printed-output.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface TailCommandOptions {

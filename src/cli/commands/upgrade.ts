@@ -2,12 +2,12 @@ import type { Command } from 'commander';
 import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { type Column, renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface UpgradeCommandOptions extends ControlOptions {

@@ -2,16 +2,16 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { CustomerValue, ExpectedVersion, PutValueOptions } from '../../client/value-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { parseDurationMs } from '../../lib/duration.js';
-import { printable } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { printable } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
+import { parseDurationMs } from '../../lib/time/duration.js';
 import { parseExpectedVersion } from '../../tools/input/arguments.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { prettyJson } from '../output/pretty-json.js';
 import { renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface ValuesCommandOptions {

@@ -3,7 +3,7 @@ import type { WebhookSettings, WriteKey, WriteKeyControl } from '../../client/wr
 import { RingfoldError } from '../../core/errors.js';
 import { VENDOR_NAMES } from '../../core/shop/vendors.js';
 import type { MessageNotice } from '../../core/write-keys.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
@@ -14,7 +14,7 @@ import {
   webhookFields,
 } from '../output/print-webhook-keys.js';
 import { renderTable } from '../output/table.js';
-import type { ProgramParts } from '../program-parts.js';
+import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
 interface KeyOptions extends ControlOptions {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
-import { formatHostPort, HOST_PORT_RANGE, PORT_MAX, parseHostPort } from '../../lib/host-port.js';
+import { formatHostPort, HOST_PORT_RANGE, PORT_MAX, parseHostPort } from '../../lib/network/host-port.js';
 import { PORTS_APART, PORTS_OF_A_NODE } from '../output/node-banner.js';
 
 /** @limit command Nodes of `ringfold cluster`. The option is refused. */

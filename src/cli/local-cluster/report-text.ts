@@ -1,5 +1,5 @@
 import type { Colors } from 'picocolors/types.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { shellCommand, shellWord } from '../output/shell-command.js';

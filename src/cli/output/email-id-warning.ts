@@ -2,7 +2,7 @@ import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { quickCall } from '../control-session.js';
-import type { Connect } from '../program-parts.js';
+import type { Connect } from '../program-dependencies.js';
 
 /** Customers are listed in the order of their hashes, so the first ones are a fair sample. */
 const SAMPLE_CUSTOMERS = 1000;

@@ -1,6 +1,6 @@
 import type { Client, ErasureReceipt } from '../../client/types.js';
 import { unconfirmed } from '../../core/erasure.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';
 

@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
 import type { RecordedEvent } from '../../client/types.js';
-import { printable } from '../../lib/printable.js';
-import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
+import { printable } from '../../lib/text/printable.js';
 import type { LineWriter } from '../../tools/terminal/line-writer.js';
 import { type Column, renderTable } from './table.js';
 

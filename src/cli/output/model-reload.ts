@@ -1,8 +1,8 @@
-import { changeText } from '../../core/model/change-text.js';
+import { changeText } from '../../core/model/model-change-text.js';
 import { isBackward, type ModelChange } from '../../core/model/model-changes.js';
-import { printable, printableLines } from '../../lib/printable.js';
+import { printable, printableLines } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
-import type { ModelReload, RunningNode } from '../program-parts.js';
+import type { ModelReload, RunningNode } from '../program-dependencies.js';
 import { nodeJson } from './node-banner.js';
 
 /** Prints what `start --watch` has done about a changed file. */

@@ -1,9 +1,15 @@
 import type { Config } from '../../config.js';
-import { formatHostPort, type HostPort, isLoopback, PORT_MAX, parseHostPort } from '../../lib/host-port.js';
-import { printable } from '../../lib/printable.js';
+import {
+  formatHostPort,
+  type HostPort,
+  isLoopback,
+  PORT_MAX,
+  parseHostPort,
+} from '../../lib/network/host-port.js';
+import { printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
-import type { ProgramParts, RunningNode } from '../program-parts.js';
+import type { ProgramParts, RunningNode } from '../program-dependencies.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
 import { commandPrefix } from './command-prefix.js';
 import { shellCommand, shellWord } from './shell-command.js';

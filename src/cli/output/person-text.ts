@@ -1,7 +1,7 @@
 import type { ListedRefusal, Person, PersonLink, PersonOrders } from '../../client/people-types.js';
-import { moneyText } from '../../lib/money.js';
-import { counted, printable } from '../../lib/printable.js';
-import { UNDATED_TEXT } from '../../lib/undated.js';
+import { UNDATED_TEXT } from '../../core/undated-time.js';
+import { moneyText } from '../../lib/numbers/money.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';
 

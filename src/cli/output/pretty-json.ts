@@ -1,5 +1,5 @@
 import type { Colors } from 'picocolors/types.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 
 /** Matches strings, names (a string and its colon), numbers, booleans and null. */
 const TOKENS = /("(?:[^"\\]|\\.)*")(\s*:)?|\b(?:true|false|null)\b|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;

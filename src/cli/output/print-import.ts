@@ -1,5 +1,5 @@
-import { withManualPaths } from '../../lib/manual-paths.js';
-import { counted, printable } from '../../lib/printable.js';
+import { withManualPaths } from '../../lib/system/manual-paths.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { BadLines } from '../../tools/import/bad-lines.js';
 import {
   FileImport,

@@ -5,7 +5,7 @@ import {
   WEBHOOKS_PATH,
   type WriteKey,
 } from '../../core/write-keys.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';
 

@@ -1,5 +1,5 @@
-import { csvLine } from '../../lib/csv-line.js';
-import { printable } from '../../lib/printable.js';
+import { csvLine } from '../../lib/text/csv-line.js';
+import { printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from './table.js';
 

@@ -1,4 +1,4 @@
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 
 const COLUMNS_MAX = 80;
 

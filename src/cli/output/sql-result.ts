@@ -1,5 +1,5 @@
-import { csvLine } from '../../lib/csv-line.js';
-import { counted, printable, printableLines } from '../../lib/printable.js';
+import { csvLine } from '../../lib/text/csv-line.js';
+import { counted, printable, printableLines } from '../../lib/text/printable.js';
 import { NUMBER, objectJson, type ResultColumn } from '../../tools/sql/result-values.js';
 import type { ResultPrinter } from '../../tools/sql/sql-runner.js';
 import type { Session } from '../../tools/terminal/session.js';

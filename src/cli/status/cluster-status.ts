@@ -14,7 +14,7 @@ import type {
 import type { CallOptions } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type ModelGap, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 
 const ASKED_AT_ONCE_MAX = 16;
 /** The share of the deadline for asking a member directly. */

@@ -1,6 +1,6 @@
 import type { MemberView } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isSameAddress } from '../../lib/host-port.js';
+import { isSameAddress } from '../../lib/network/host-port.js';
 import { shortIds } from './short-ids.js';
 
 const LISTED_MAX = 10;

@@ -1,9 +1,9 @@
 import type { UnreadableData } from '../../core/cluster-admin.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
-import { groupBy } from '../../lib/group-by.js';
-import { momentText } from '../../lib/moment.js';
-import { counted, printable } from '../../lib/printable.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { counted, printable } from '../../lib/text/printable.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
 import type { Finding } from './finding.js';
 

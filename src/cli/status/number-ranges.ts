@@ -1,4 +1,4 @@
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 /** Formats numbers as ranges, such as `0-20, 33`. */
 export function numberRanges(numbers: readonly number[], lengthMax = Number.POSITIVE_INFINITY): string {

@@ -1,5 +1,5 @@
 import type { PartitionView } from '../../client/admin-types.js';
-import { groupBy } from '../../lib/group-by.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import type { ClusterStatus } from './cluster-status.js';
 
 /** Partitions with the same leader, voters and learners. */

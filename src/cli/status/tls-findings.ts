@@ -1,5 +1,5 @@
-import { expiryText, isExpired, isRenewalLate } from '../../lib/certificate-status.js';
-import { printable } from '../../lib/printable.js';
+import { expiryText, isExpired, isRenewalLate } from '../../lib/network/certificate-status.js';
+import { printable } from '../../lib/text/printable.js';
 import type { ClusterStatus } from './cluster-status.js';
 import type { Finding } from './finding.js';
 

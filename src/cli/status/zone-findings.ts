@@ -1,8 +1,8 @@
 import type { PartitionView } from '../../client/admin-types.js';
 import { votersOf } from '../../core/cluster/placement.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { groupBy } from '../../lib/group-by.js';
-import { counted, printable } from '../../lib/printable.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { ClusterStatus } from './cluster-status.js';
 import { numberRanges } from './number-ranges.js';
 

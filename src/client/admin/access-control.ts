@@ -11,8 +11,8 @@ import {
   SWITCHED_RIGHTS,
   type SwitchedRight,
 } from '../../core/access/account.js';
-import { findEntry, normalEntry } from '../../core/access/listed-people.js';
-import { TOKEN_PREFIX } from '../../lib/token-text.js';
+import { findEntry, normalEntry } from '../../core/access/sign-in-lists.js';
+import { TOKEN_PREFIX } from '../../core/access/token-text.js';
 import type { AccessControl } from '../access-types.js';
 import { CALL_OPTIONS } from '../calls/check-request.js';
 import { checkArray, checkOneOf, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';

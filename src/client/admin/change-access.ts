@@ -1,7 +1,7 @@
 import type { AccessChange } from '../../core/access/access-admin.js';
 import { type Account, ALL, LISTED_RIGHTS, SWITCHED_RIGHTS } from '../../core/access/account.js';
-import { findEntry } from '../../core/access/listed-people.js';
-import { hasNarrowRights, includesName, widerAppendRight } from '../../core/access/narrow-rights.js';
+import { hasNarrowRights, includesName, widerAppendRight } from '../../core/access/fine-grained-rights.js';
+import { findEntry } from '../../core/access/sign-in-lists.js';
 import type { ClusterView } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';

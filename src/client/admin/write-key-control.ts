@@ -1,6 +1,6 @@
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import type { Method } from '../../codec/method.js';
-import { newWriteKey } from '../../lib/write-key-text.js';
+import { newWriteKey } from '../../core/access/write-key-text.js';
 import { CALL_OPTIONS } from '../calls/check-request.js';
 import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';

@@ -6,7 +6,7 @@
 import { encodeConfirmRequest } from '../../codec/exchange-frame.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation } from '../../core/state-watch.js';
-import { AgeOrder } from '../../lib/age-order.js';
+import { AgeOrder } from '../../lib/collections/arrival-queue.js';
 import type { Connection, StateCache } from '../transport/connection.js';
 import type { Lookup, NearCacheStatistics } from '../types.js';
 import type { NearCacheBounds } from './near-cache-bounds.js';

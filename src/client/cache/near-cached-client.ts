@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { aggregateTypeOrDefault } from '../../codec/wire/checks.js';
 import type { GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { answer, FoundLookup } from '../calls/answer.js';
 import { CALL_OPTIONS, checkRequest } from '../calls/check-request.js';
 import { getRequest } from '../calls/lookup-request.js';

@@ -1,5 +1,6 @@
 import { checkEventCount } from '../../codec/wire/append.js';
 import { aggregateTypeOrDefault } from '../../codec/wire/checks.js';
+import { checkCustomerId, checkEventType } from '../../core/check-names.js';
 import type {
   AppendRequest,
   ExpectedRevision,
@@ -7,10 +8,9 @@ import type {
   StreamEvents,
 } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkCustomerId, checkEventType } from '../../core/names.js';
-import { keyedUuid } from '../../lib/keyed-uuid.js';
-import { randomUuid } from '../../lib/random-uuid.js';
-import { timedUuid, uuidBytes } from '../../lib/uuid.js';
+import { keyedUuid } from '../../lib/uuid/keyed-uuid.js';
+import { randomUuid } from '../../lib/uuid/random-uuid.js';
+import { timedUuid, uuidBytes } from '../../lib/uuid/uuid.js';
 import { checkFieldNames, checkText, invalid, revisionNumber, shown, timeMs } from '../check-arguments.js';
 import type { AppendItem, Expected, NewEvent } from '../types.js';
 import { jsonBytes, metadataBytes } from './json-bytes.js';

@@ -1,8 +1,8 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { checkErasedCount } from '../../codec/wire/erasure.js';
+import { checkCustomerId } from '../../core/check-names.js';
 import { receiptFrom } from '../../core/erasure.js';
 import { customerHash } from '../../core/hash.js';
-import { checkCustomerId } from '../../core/names.js';
 import {
   checkArray,
   checkedArguments,

@@ -1,9 +1,9 @@
 import { batchOfEncoded } from '../../codec/wire/batch.js';
 import type * as domain from '../../core/append-checks.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { mapInBatches } from '../../lib/batches.js';
-import { asBuffer } from '../../lib/bytes.js';
-import { groupBy } from '../../lib/group-by.js';
+import { mapInBatches } from '../../lib/async/batches.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { type BatchItem, batchesOf } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';

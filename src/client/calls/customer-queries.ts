@@ -2,8 +2,8 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ExchangeResults } from '../../api/exchange.js';
 import type { KeysRequest } from '../../core/customer-queries.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
+import type { Key, KeySelection } from '../../core/model/view-types.js';
 import {
   checkedArguments,
   checkFieldNames,

@@ -1,9 +1,9 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { checkCustomerId, checkValueName } from '../../core/check-names.js';
 import type * as domain from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkCustomerId, checkValueName } from '../../core/names.js';
-import { utf8Text } from '../../lib/bytes.js';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
+import { parseKeepingDigits } from '../../lib/json/exact-json.js';
 import { checkOneOf, checkText, reasonOf } from '../check-arguments.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callOwner, exchangeWithOwner } from '../transport/owner-calls.js';

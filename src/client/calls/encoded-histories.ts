@@ -1,6 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { CustomerHistory } from '../../core/customer-store.js';
-import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
 
 /** Decodes the `histories` of one snapshot chunk, or of several concatenated. @throws for other bytes */
 export function decodeHistories(histories: Uint8Array): readonly CustomerHistory[] {

@@ -1,7 +1,7 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { checkCustomerId } from '../../core/check-names.js';
 import type { ExplainRequest } from '../../core/customer-store.js';
 import { parsePath } from '../../core/model/path-text.js';
-import { checkCustomerId } from '../../core/names.js';
 import { checkArray, checkText, invalid, revisionNumber, shown } from '../check-arguments.js';
 import type { ExplainOptions, Explanation } from '../types.js';
 import { answer } from './answer.js';

@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { OrError } from '../../codec/method.js';
 import type { GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import { checkedArguments } from '../check-arguments.js';
 import { type BatchItem, batchesOf, sendBatch, transientItems } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';

@@ -3,7 +3,7 @@ import { checkRequestSize } from '../../codec/wire/checks.js';
 import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';

@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../core/errors.js';
 import { JSON_DEPTH_MAX, type JsonValue, NotJsonError, toJson } from '../../core/model/json.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
-import { jsonPath } from '../../lib/json-path.js';
-import { shorten } from '../../lib/shorten.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { checkWholeCharacters, InexactJsonError } from '../../lib/json/exact-json.js';
+import { jsonPath } from '../../lib/json/json-path.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { invalid } from '../check-arguments.js';
 
 const PATH_LENGTH_MAX = 200;

@@ -1,5 +1,5 @@
+import { checkCustomerId } from '../../core/check-names.js';
 import type { Consistency, GetRequest, ReadRequest } from '../../core/customer-store.js';
-import { checkCustomerId } from '../../core/names.js';
 import {
   checkFieldNames,
   checkLimit,

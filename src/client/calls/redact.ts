@@ -1,7 +1,7 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { pathText } from '../../core/model/path-text.js';
 import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { revisionNumber } from '../check-arguments.js';
 import type { Client, RedactOptions, RedactResult } from '../types.js';
 import { CALL_OPTIONS } from './check-request.js';

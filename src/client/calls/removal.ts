@@ -1,6 +1,6 @@
+import { checkAggregateType, checkCustomerId } from '../../core/check-names.js';
 import type { RemoveRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { checkAggregateType, checkCustomerId } from '../../core/names.js';
 import { checkText, invalid, revisionNumber } from '../check-arguments.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { Pauses } from '../transport/calls-under-way.js';

@@ -1,6 +1,6 @@
 import type * as domain from '../../core/customer-store.js';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
-import { uuidText } from '../../lib/uuid.js';
+import { parseKeepingDigits } from '../../lib/json/exact-json.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import type { AppendResult, Lookup, RecordedEvent } from '../types.js';
 import { Appended, answer, FoundLookup } from './answer.js';
 import { parsedJson } from './json-bytes.js';

@@ -1,7 +1,7 @@
+import { checkCustomerId, checkValueName } from '../../core/check-names.js';
 import type * as domain from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkCustomerId, checkValueName } from '../../core/names.js';
 import {
   checkArray,
   checkFieldNames,

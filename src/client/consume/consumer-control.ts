@@ -1,6 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { checkConsumerName } from '../../core/check-names.js';
 import type { ChangeConsumerRequest } from '../../core/consumers.js';
-import { checkConsumerName } from '../../core/names.js';
 import { answer } from '../calls/answer.js';
 import { CALL_OPTIONS } from '../calls/check-request.js';
 import type { UnaryCall } from '../calls/unary-call.js';

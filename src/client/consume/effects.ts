@@ -1,8 +1,8 @@
+import { checkCustomerId, checkValueName } from '../../core/check-names.js';
 import { type DeliveryDone, NO_EFFECTS } from '../../core/consumers.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkCustomerId, checkValueName } from '../../core/names.js';
-import { NO_BYTES } from '../../lib/bytes.js';
-import { similarName } from '../../lib/similar-name.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { appendRequest } from '../calls/append-request.js';
 import { jsonBytes } from '../calls/json-bytes.js';
 import { valueChange } from '../calls/write-request.js';

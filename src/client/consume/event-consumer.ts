@@ -3,6 +3,8 @@
  * (handler-pool.ts), and returns their results. The nodes keep the positions, states and timers, and decide the order,
  * so a process has nothing to save. If a result does not reach its node, the event is delivered again.
  */
+
+import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/check-names.js';
 import {
   type ConsumerSettings,
   type ConsumerStart,
@@ -13,9 +15,8 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/names.js';
-import { onAbort } from '../../lib/on-abort.js';
-import { printable } from '../../lib/printable.js';
+import { onAbort } from '../../lib/async/on-abort.js';
+import { printable } from '../../lib/text/printable.js';
 import { answer } from '../calls/answer.js';
 import { askFeatureLevel } from '../calls/cluster-facts.js';
 import { parsedJson } from '../calls/json-bytes.js';

@@ -2,7 +2,7 @@ import type { OrError } from '../../codec/method.js';
 import { batchOfEncoded, sizeInBatchBytes } from '../../codec/wire/batch.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections } from './cluster-connections.js';
 import type { CalledMethod } from './connection.js';

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
-import { onAbort } from '../../lib/on-abort.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 
 /** Bounds the pause, however long a node asks the client to wait. */

@@ -1,6 +1,6 @@
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
-import { boundConnecting } from '../../lib/connecting.js';
-import { checkTlsPem, type TlsPem } from '../../lib/pem.js';
+import { boundConnecting } from '../../lib/network/grpc-connect-timeout.js';
+import { checkTlsPem, type TlsPem } from '../../lib/network/pem.js';
 import { checkOptionNames, invalid, reasonOf, shown } from '../check-arguments.js';
 import type { TlsOptions } from '../types.js';
 

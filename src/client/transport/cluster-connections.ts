@@ -6,7 +6,7 @@
 import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RoutePartition } from '../../core/routes.js';
-import { formatHostPort, parseHostPort } from '../../lib/host-port.js';
+import { formatHostPort, parseHostPort } from '../../lib/network/host-port.js';
 import type { CallBounds } from './call-bounds.js';
 import { CallsUnderWay, type Pauses } from './calls-under-way.js';
 import { Connection, type StateCache } from './connection.js';

@@ -2,7 +2,7 @@ import { type StatusObject, status } from '@grpc/grpc-js';
 import { ERROR_TRAILER, OTHER_CLUSTER } from '../../api/customer-store-service.js';
 import { decodeError } from '../../codec/wire/error-detail.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { connectionFailure } from '../../lib/connection-failure.js';
+import { connectionFailure } from '../../lib/network/connection-failure.js';
 
 /**
  * The code of a failure that has only a status: it comes from the transport or a proxy, or has the code of a newer

@@ -8,11 +8,11 @@ import {
   type ExchangeResults,
 } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
-import { NO_BYTES } from '../../lib/bytes.js';
-import { onAbort } from '../../lib/on-abort.js';
-import type { Reply } from '../../lib/reply.js';
-import { SlotTable } from '../../lib/slot-table.js';
-import { TimeSlices } from '../../lib/time-slices.js';
+import { onAbort } from '../../lib/async/on-abort.js';
+import type { Reply } from '../../lib/async/reply.js';
+import { TimeSlices } from '../../lib/async/time-slices.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { SlotTable } from '../../lib/collections/slot-table.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 
 /**

@@ -1,6 +1,6 @@
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
-import { type Reply, relay } from '../../lib/reply.js';
+import { type Reply, relay } from '../../lib/async/reply.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';

@@ -1,6 +1,6 @@
 import { type ClientReadableStream, type StatusObject, status } from '@grpc/grpc-js';
 import type { RingfoldError } from '../../core/errors.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 
 /**
  * The answers of one streaming call, read on demand. Unread answers stay in the transport, which holds at most 16 and

@@ -1,6 +1,6 @@
 import { type ChannelCredentials, Metadata } from '@grpc/grpc-js';
-import { type HostPort, parseHostPort } from '../../lib/host-port.js';
-import { similarName } from '../../lib/similar-name.js';
+import { type HostPort, parseHostPort } from '../../lib/network/host-port.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { type NearCacheBounds, nearCacheBounds } from '../cache/near-cache-bounds.js';
 import {
   checkArray,

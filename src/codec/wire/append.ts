@@ -1,7 +1,7 @@
+import { checkCustomerId } from '../../core/check-names.js';
 import type { AppendRequest, AppendResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
-import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';

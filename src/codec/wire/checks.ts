@@ -1,6 +1,6 @@
+import { checkAggregateType, checkCustomerId } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAggregateType, checkCustomerId } from '../../core/names.js';
 
 export const DEFAULT_AGGREGATE_TYPE = 'customer';
 

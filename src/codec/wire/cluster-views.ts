@@ -1,4 +1,4 @@
-import type { MemberStatus } from '../../core/cluster/record.js';
+import type { MemberStatus } from '../../core/cluster/cluster-record.js';
 import type { MemberEvent, MemberHealth, MemberList, PartitionView } from '../../core/cluster-admin.js';
 import type { ReplicaRole } from '../../core/raft/types.js';
 import { ringfold } from '../generated/messages.js';

@@ -1,3 +1,4 @@
+import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/check-names.js';
 import type {
   ChangeConsumerRequest,
   ConsumerSettings,
@@ -11,8 +12,7 @@ import type {
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/names.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import type { OrError } from '../method.js';
 import { coding } from '../method.js';

@@ -1,3 +1,5 @@
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import {
   CURRENCY_CODE,
   type ListedPerson,
@@ -8,12 +10,10 @@ import {
   type SearchMatch,
   type SearchRequest,
   type SearchResult,
-} from '../../core/directory.js';
-import { RingfoldError } from '../../core/errors.js';
-import { LIMITS } from '../../core/limits.js';
+} from '../../core/person-directory.js';
 import type { Traits } from '../../core/shop/profile/traits.js';
-import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { momentText } from '../../lib/time/moment.js';
 import { ABSENT_IF_EMPTY, callCodec, each, jsonText, optional, plain, reshaped, v1 } from '../plain.js';
 
 /** Persons in a page when the request does not say how many. */

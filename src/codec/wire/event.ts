@@ -1,6 +1,6 @@
+import { checkEventType } from '../../core/check-names.js';
 import type { ProposedEvent, RecordedEvent, StateBefore } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkEventType } from '../../core/names.js';
 import type { ringfold } from '../generated/messages.js';
 
 /** What a Date can hold: 100 million days either side of 1970. */

@@ -7,10 +7,10 @@ import type {
 } from '../../core/customer-queries.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
-import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
+import type { Key, KeySelection } from '../../core/model/view-types.js';
+import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { InexactJsonError, parseExactJson } from '../../lib/json/exact-json.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { checkSpace } from './checks.js';

@@ -1,6 +1,6 @@
+import { checkCustomerId } from '../../core/check-names.js';
 import type { GetRequest, GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';

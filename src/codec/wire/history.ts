@@ -1,6 +1,7 @@
 /** The messages of Export and Restore. */
 
 import { auditOf } from '../../core/access/actor.js';
+import { checkCustomerId } from '../../core/check-names.js';
 import type {
   CustomerHistory,
   CustomerValue,
@@ -13,7 +14,6 @@ import type {
   StreamRemoval,
 } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding, type OrError, orThrow } from '../method.js';
 import { resultFromWire, resultToWire } from './batch.js';

@@ -1,4 +1,4 @@
-import { checkCustomerId } from '../../core/names.js';
+import { checkCustomerId } from '../../core/check-names.js';
 import type {
   CustomerKind,
   Identifier,
@@ -11,7 +11,7 @@ import type {
   Refusal,
   RefusalReason,
 } from '../../core/people.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { orEmpty, plain, v1 } from '../plain.js';

@@ -1,6 +1,6 @@
+import { checkCustomerId } from '../../core/check-names.js';
 import type { ReadBatch, ReadRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';

@@ -1,4 +1,4 @@
-import type { RecordedBackup } from '../../core/cluster/record.js';
+import type { RecordedBackup } from '../../core/cluster/cluster-record.js';
 import type { ringfold } from '../generated/messages.js';
 import { callCodec, EMPTY, plain, v1 } from '../plain.js';
 

@@ -1,6 +1,6 @@
+import { checkAggregateType } from '../../core/check-names.js';
 import type { RemoveRequest, RemoveResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkAggregateType } from '../../core/names.js';
 import { ABSENT_IF_EMPTY, callCodec, checked, plain, reshaped, v1 } from '../plain.js';
 import { checkedCustomerId, checkSpace } from './checks.js';
 

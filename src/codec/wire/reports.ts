@@ -7,8 +7,8 @@ import type {
   ReportRequest,
   ReportResult,
 } from '../../core/reports.js';
-import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
-import { checkInputDepth, parseExactJson } from '../../lib/exact-json.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { checkInputDepth, parseExactJson } from '../../lib/json/exact-json.js';
 import { ABSENT_IF_EMPTY, callCodec, each, plain, reshaped, v1 } from '../plain.js';
 import { enumCoding } from './enum-coding.js';
 import { whoFromWire } from './people.js';

@@ -1,8 +1,8 @@
+import { checkAggregateType, checkEventType } from '../../core/check-names.js';
 import type { SubscribedEvent, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAggregateType, checkEventType } from '../../core/names.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { checkSpace } from './checks.js';

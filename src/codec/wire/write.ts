@@ -1,3 +1,4 @@
+import { checkCustomerId, checkValueName } from '../../core/check-names.js';
 import type {
   CustomerValue,
   GetValuesRequest,
@@ -6,7 +7,6 @@ import type {
   WriteRequest,
   WriteResult,
 } from '../../core/customer-store.js';
-import { checkCustomerId, checkValueName } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';

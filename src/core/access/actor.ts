@@ -1,5 +1,5 @@
 import type { RemovalAudit } from '../customer-store.js';
-import { ANONYMOUS } from './gate.js';
+import { ANONYMOUS } from './authentication-gate.js';
 
 /** An entry's principal may also be `anonymous` or empty. Readers are not shown those. */
 export function isActor(principal: string): boolean {

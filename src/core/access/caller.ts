@@ -1,7 +1,7 @@
 import type { WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
-import { SEGMENTS_AGGREGATE } from '../reserved.js';
+import { SEGMENTS_AGGREGATE } from '../reserved-names.js';
 import {
   ALL,
   covers,
@@ -18,7 +18,7 @@ import {
   allowsValue,
   CUSTOMER,
   eventRight,
-} from './narrow-rights.js';
+} from './fine-grained-rights.js';
 
 export { CUSTOMER };
 

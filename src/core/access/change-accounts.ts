@@ -1,6 +1,5 @@
-import { utf8Bytes } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { TOKEN_PREFIX } from '../../lib/token-text.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { invalidArgument, RingfoldError } from '../errors.js';
 import type { AccessChange, AccessCommand, NewToken } from './access-admin.js';
 import {
@@ -17,9 +16,10 @@ import {
   rightSwitches,
   type StoredToken,
 } from './account.js';
-import { ANONYMOUS } from './gate.js';
-import { checkPeople, withoutPeople, withPeople } from './listed-people.js';
-import { includesName, parseAppendRight, widerAppendRight } from './narrow-rights.js';
+import { ANONYMOUS } from './authentication-gate.js';
+import { includesName, parseAppendRight, widerAppendRight } from './fine-grained-rights.js';
+import { checkPeople, withoutPeople, withPeople } from './sign-in-lists.js';
+import { TOKEN_PREFIX } from './token-text.js';
 
 type Change<Kind> = Extract<AccessChange, { kind: Kind }>;
 

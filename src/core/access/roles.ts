@@ -1,6 +1,6 @@
-import { SEGMENTS_AGGREGATE } from '../reserved.js';
+import { SEGMENTS_AGGREGATE } from '../reserved-names.js';
 import { ALL, NO_RIGHTS, type Rights } from './account.js';
-import { CUSTOMER, eventRight } from './narrow-rights.js';
+import { CUSTOMER, eventRight } from './fine-grained-rights.js';
 
 /** The events that the forms on a person's page in the console append. */
 const SUPPORT_EVENTS = [

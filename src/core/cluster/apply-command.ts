@@ -5,8 +5,8 @@ import { RingfoldError } from '../errors.js';
 import { equalKeyRanges } from '../key-range.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
 import { whatIsWrongWith } from './check-command.js';
+import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
-import type { ClusterRecord, Member, MemberStatus } from './record.js';
 
 export type ClusterCommandOutcome =
   /** Includes a command that changed nothing. */

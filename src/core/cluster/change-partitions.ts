@@ -1,8 +1,8 @@
 import { RingfoldError } from '../errors.js';
 import { hashText } from '../key-range.js';
 import { LIMITS } from '../limits.js';
+import type { ClusterRecord, ReplicaMove } from './cluster-record.js';
 import type { ClusterCommand } from './commands.js';
-import type { ClusterRecord, ReplicaMove } from './record.js';
 
 type Command<Kind extends ClusterCommand['kind']> = Extract<ClusterCommand, { readonly kind: Kind }>;
 

@@ -1,10 +1,10 @@
-import { splitHostPort } from '../../lib/host-port.js';
+import { splitHostPort } from '../../lib/network/host-port.js';
 import { RingfoldError } from '../errors.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { LIMITS } from '../limits.js';
+import type { RecordedBackup } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
-import { ORIGINS_MAX, type Origin } from './origin.js';
-import type { RecordedBackup } from './record.js';
+import { ORIGINS_MAX, type Origin } from './restore-origins.js';
 
 /** Ids appear in logs, file names and ring keys, so they use few characters. */
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;

@@ -1,6 +1,6 @@
 import { FEATURE_LEVELS } from '../feature-levels.js';
+import type { ClusterRecord, Member } from './cluster-record.js';
 import type { WantedReplicas } from './placement.js';
-import type { ClusterRecord, Member } from './record.js';
 
 /**
  * Chooses the voters of the cluster group: one for up to two members, three for three or four, and five for more. All

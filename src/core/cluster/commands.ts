@@ -1,8 +1,8 @@
 import type { AccessCommand } from '../access/access-admin.js';
 import type { Account } from '../access/account.js';
 import type { SessionCommand } from '../access/session-record.js';
-import type { Origin } from './origin.js';
-import type { MemberAddresses, RecordedBackup, ReplicaMove } from './record.js';
+import type { MemberAddresses, RecordedBackup, ReplicaMove } from './cluster-record.js';
+import type { Origin } from './restore-origins.js';
 
 /** Limits of the cluster record. A command that exceeds one is refused. */
 export const CLUSTER_LIMITS = {

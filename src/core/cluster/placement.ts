@@ -2,7 +2,7 @@ import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
-import type { ClusterRecord, Member } from './record.js';
+import type { ClusterRecord, Member } from './cluster-record.js';
 import type { MakeRing } from './ring.js';
 import { spreadReplicas } from './spread-replicas.js';
 

@@ -2,7 +2,7 @@ import { RingfoldError } from '../errors.js';
 import { customer } from '../shop/customer.js';
 import type { Aggregate } from './aggregate.js';
 import { isDefinedAggregate } from './define-aggregate.js';
-import type { Index, Projection } from './derived.js';
+import type { Index, Projection } from './view-types.js';
 
 const METHODS = ['check', 'fold', 'isNewest', 'newest'] as const;
 

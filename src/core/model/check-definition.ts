@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.js';
 import type { EventRule, Retain } from './aggregate.js';
+import type { Upcaster } from './aggregate-definition.js';
 import {
   frozenJson,
   integer,
@@ -11,7 +12,6 @@ import {
   show,
   VERSION_MAX,
 } from './check-fields.js';
-import type { Upcaster } from './definition.js';
 import {
   EVENT_NAME,
   EVENT_VERSION_MAX,

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { shorten } from '../../lib/shorten.js';
-import { similarName } from '../../lib/similar-name.js';
+import { shorten } from '../../lib/text/shorten.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import { compiledSchema } from './compiled-schema.js';
 import { expectedFields } from './expected-fields.js';

@@ -1,4 +1,4 @@
-import { similarName } from '../../lib/similar-name.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { EXTENSION_VERSION_MAX } from './built-in-versions.js';
 import { type CheckedDefinition, checkEventDefinition, foldOf, ruleOf } from './check-definition.js';
 import { frozenJson, integer, invalidModel, object, onlyFields } from './check-fields.js';

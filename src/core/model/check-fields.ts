@@ -1,5 +1,5 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
-import { similarName } from '../../lib/similar-name.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { NotJsonError, toJson } from './json.js';

@@ -1,13 +1,13 @@
-import { Prng } from '../../lib/prng.js';
-import { shorten } from '../../lib/shorten.js';
+import { Prng } from '../../lib/numbers/prng.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import type { DefinedProjection } from './define-projection.js';
-import type { Key, ProjectedEvent, Projection } from './derived.js';
 import { isSameJson } from './json-value.js';
 import { compareKeys } from './ordered-key.js';
 import { projectedEvent } from './projected-event.js';
 import { occurredAtMsOf, TEST_CUSTOMER_ID, type TestEvent, testTimeMs } from './simulated-stream.js';
+import type { Key, ProjectedEvent, Projection } from './view-types.js';
 
 /** An event that a projection counts in a test. */
 export interface GivenEvent extends TestEvent {

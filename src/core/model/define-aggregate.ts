@@ -1,12 +1,17 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
-import { jsonPath } from '../../lib/json-path.js';
-import { shorten } from '../../lib/shorten.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
+import { jsonPath } from '../../lib/json/json-path.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
+import type {
+  AggregateDefinition,
+  AppendableEvent,
+  DefinedAggregate,
+  ReadableEvent,
+} from './aggregate-definition.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
 import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
-import type { AggregateDefinition, AppendableEvent, DefinedAggregate, ReadableEvent } from './definition.js';
 import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';

@@ -2,15 +2,15 @@ import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
+import type { EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isExtension } from './built-in-versions.js';
 import { integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } from './check-fields.js';
-import { chosenEvents } from './chosen-events.js';
-import type { EventTypeOf, StateOf, StoredEventOf } from './definition.js';
-import type { Index, Key, KeySelection } from './derived.js';
+import { chosenEvents } from './event-type-selection.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
 import { checkKey, selectKeys } from './ordered-key.js';
 import { type CalledFor, derivedFailure, eventContext } from './view-failure.js';
+import type { Index, Key, KeySelection } from './view-types.js';
 
 /** What `defineIndex` takes. */
 export type IndexDefinition<Of extends Aggregate> = IndexOptions<Of> & (KeysOfState<Of> | KeysOfEvents<Of>);

@@ -2,6 +2,7 @@ import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
+import type { EventOfType, EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition.js';
 import { isExtension } from './built-in-versions.js';
 import {
   frozenJson,
@@ -13,14 +14,13 @@ import {
   show,
   VERSION_MAX,
 } from './check-fields.js';
-import { chosenEvents } from './chosen-events.js';
-import type { EventOfType, EventTypeOf, StateOf, StoredEventOf } from './definition.js';
-import type { Key, ProjectedEvent, Projection } from './derived.js';
+import { chosenEvents } from './event-type-selection.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
 import type { KeepLiterals } from './literal-inference.js';
 import { checkKey } from './ordered-key.js';
 import { type CalledFor, derivedFailure, eventContext } from './view-failure.js';
+import type { Key, ProjectedEvent, Projection } from './view-types.js';
 
 /** A hundred years. */
 const EXPIRES_AFTER_MS_MAX = 100 * 366 * 24 * 60 * 60 * 1000;

@@ -1,10 +1,10 @@
 import { LIMITS } from '../limits.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
+import type { EventOf, EventTypeOf } from './aggregate-definition.js';
 import { isExtension } from './built-in-versions.js';
 import { integer, invalidModel, name, object, onlyFields, show } from './check-fields.js';
-import { chosenEvents } from './chosen-events.js';
-import type { EventOf, EventTypeOf } from './definition.js';
+import { chosenEvents } from './event-type-selection.js';
 import { fingerprintOf } from './fingerprint.js';
 import type { EnrichStage, FilterStage, IncomingEvent, SecretField, Stage, StageBase } from './stage.js';
 

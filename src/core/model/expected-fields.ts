@@ -1,5 +1,5 @@
 import { type ZodType, z } from 'zod';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 const TEXT_LENGTH_MAX = 400;
 /** Deeper objects appear only by their names. */

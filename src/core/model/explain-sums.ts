@@ -1,4 +1,4 @@
-import { Prng } from '../../lib/prng.js';
+import { Prng } from '../../lib/numbers/prng.js';
 import { isJsonObject, type ValuePath, valueAt } from './json-value.js';
 import type { PartialFold, Steps } from './partial-fold.js';
 

@@ -1,9 +1,9 @@
 import type { Aggregate } from './aggregate.js';
+import type { AggregateDefinition, AppendableEvent, ReadableEvent } from './aggregate-definition.js';
 import { extendedStateVersion } from './built-in-versions.js';
 import type { CheckedDefinition } from './check-definition.js';
 import { type CheckedExtension, checkExtension } from './check-extension.js';
 import { aggregateOf, checkBuiltIn } from './define-aggregate.js';
-import type { AggregateDefinition, AppendableEvent, ReadableEvent } from './definition.js';
 import type { ExtensibleAggregate } from './extension.js';
 import { FoldGuard } from './fold-guard.js';
 import { isPlainObject } from './json.js';

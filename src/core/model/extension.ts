@@ -6,7 +6,7 @@ import type {
   EventOfType,
   ReadableEvent,
   SchemaOf,
-} from './definition.js';
+} from './aggregate-definition.js';
 import type { KeepLiterals } from './literal-inference.js';
 
 interface TypedData {

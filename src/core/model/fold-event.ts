@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { FoldedEvent } from './aggregate.js';
 import { NotJsonError, toJson } from './json.js';

@@ -1,5 +1,5 @@
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { RecordedEvent } from '../customer-store.js';
 import type { FoldedEvent } from './aggregate.js';
 import { metadataOf } from './stored-json.js';

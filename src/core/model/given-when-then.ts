@@ -1,10 +1,10 @@
-import { jsonPath } from '../../lib/json-path.js';
-import { shorten } from '../../lib/shorten.js';
-import { similarName } from '../../lib/similar-name.js';
+import { jsonPath } from '../../lib/json/json-path.js';
+import { shorten } from '../../lib/text/shorten.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { type ErrorCode, RingfoldError } from '../errors.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
-import type { EventOf, StateOf } from './definition.js';
+import type { EventOf, StateOf } from './aggregate-definition.js';
 import { NotJsonError, toJson } from './json.js';
 import { fieldOf, isJsonObject } from './json-value.js';
 import { rulesOf } from './rules.js';

@@ -15,6 +15,18 @@ export type {
   Spend,
 } from '../shop/customer-state.js';
 export type { Aggregate, FoldedEvent } from './aggregate.js';
+export type {
+  AggregateDefinition,
+  Allow,
+  DefinedAggregate,
+  EventDefinition,
+  EventOf,
+  EventOfType,
+  StateOf,
+  StoredEventOf,
+  UnlistedEventsDefinition,
+  Upcaster,
+} from './aggregate-definition.js';
 export { checkProjection, type GivenEvent } from './check-projection.js';
 export { defineAggregate } from './define-aggregate.js';
 export { type DefinedIndex, defineIndex, type IndexDefinition } from './define-index.js';
@@ -27,21 +39,9 @@ export {
   type SanitizeDefinition,
   sanitize,
 } from './define-stage.js';
-export type {
-  AggregateDefinition,
-  Allow,
-  DefinedAggregate,
-  EventDefinition,
-  EventOf,
-  EventOfType,
-  StateOf,
-  StoredEventOf,
-  UnlistedEventsDefinition,
-  Upcaster,
-} from './definition.js';
-export type { Key } from './derived.js';
 export type { ExtensibleAggregate, ExtensionDefinition } from './extension.js';
 export { type Given, given, type Outcome, type TestEventOf } from './given-when-then.js';
 export { isOutdated } from './is-outdated.js';
 export { createModel, type Model } from './model.js';
 export type { IncomingEvent, Stage } from './stage.js';
+export type { Key } from './view-types.js';

@@ -1,6 +1,6 @@
 import type { ZodType } from 'zod';
 import type { EventRule, FoldedEvent } from './aggregate.js';
-import type { Upcaster } from './definition.js';
+import type { Upcaster } from './aggregate-definition.js';
 import type { FoldGuard } from './fold-guard.js';
 import { toJson } from './json.js';
 

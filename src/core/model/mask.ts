@@ -1,5 +1,5 @@
 import { invalidModel, show } from './check-fields.js';
-import { isInClass, ORDER_EVENTS } from './mask-classes.js';
+import { isInClass, ORDER_EVENTS } from './mask-wildcards.js';
 
 /** Field names, the outermost first. `*` matches any field, and a path applies to every item of a list. */
 export type MaskPath = readonly string[];

@@ -1,11 +1,11 @@
-import { isReserved } from '../reserved.js';
+import { isReserved } from '../reserved-names.js';
 import type { Aggregate, Retain } from './aggregate.js';
-import type { Index, Projection } from './derived.js';
 import { fingerprintOf } from './fingerprint.js';
 import { UNLISTED } from './known-events.js';
 import type { Masks } from './mask.js';
 import type { Model } from './model.js';
 import type { Stage } from './stage.js';
+import type { Index, Projection } from './view-types.js';
 
 /** A model without its code, as JSON. Nodes send it to `ringfold rehearse`, so fields may be added but not changed. */
 export type ModelOutline = readonly AggregateOutline[];

@@ -5,8 +5,8 @@ import {
   hasAuthorCode,
   isExtension,
 } from './built-in-versions.js';
-import type { Index, Projection } from './derived.js';
 import type { Model } from './model.js';
+import type { Index, Projection } from './view-types.js';
 
 /** The description of its model that a node sends to other nodes. */
 export type ModelSummary = readonly AggregateSummary[];

@@ -7,12 +7,12 @@
  * States share objects, so the results of a user's fold are frozen (`fold-guard.ts`).
  */
 
-import { similarName } from '../../lib/similar-name.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import { hasBuiltInFields, isExtension } from './built-in-versions.js';
-import type { Index, Projection } from './derived.js';
 import type { Stage } from './stage.js';
+import type { Index, Projection } from './view-types.js';
 
 /**
  * The aggregates, indexes, projections and stages of a node. It is immutable, and keeps the types of its aggregates.

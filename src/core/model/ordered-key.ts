@@ -1,8 +1,8 @@
 import { assert } from '../../lib/assert.js';
-import { compareBytes, NO_BYTES } from '../../lib/bytes.js';
+import { compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
 import { invalidArgument } from '../errors.js';
 import { LIMITS } from '../limits.js';
-import type { EncodedKeyRange, Key, KeySelection } from './derived.js';
+import type { EncodedKeyRange, Key, KeySelection } from './view-types.js';
 
 /**
  * Encodes keys as bytes that sort like the keys: numbers by value, then texts by their UTF-8 bytes, then lists item by

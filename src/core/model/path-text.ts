@@ -1,4 +1,4 @@
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { ValuePath } from './json-value.js';
 

@@ -1,6 +1,6 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
-import type { ProjectedEvent } from './derived.js';
+import type { ProjectedEvent } from './view-types.js';
 
 /**
  * Wraps an event for the projections of its aggregate. They all share it, so it is deeply frozen.

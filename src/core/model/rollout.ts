@@ -5,12 +5,12 @@
 
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
-import { changeText } from './change-text.js';
-import { refusalOfType } from './chosen-events.js';
-import type { Index, Projection } from './derived.js';
+import { refusalOfType } from './event-type-selection.js';
 import { createModel, type Model } from './model.js';
+import { changeText } from './model-change-text.js';
 import { isBackward, modelChanges } from './model-changes.js';
 import { outlineOf } from './model-outline.js';
+import type { Index, Projection } from './view-types.js';
 
 const NAMED_CHANGES_MAX = 5;
 

@@ -1,4 +1,4 @@
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { type ErrorCode, type ErrorDetails, RingfoldError } from '../errors.js';
 
 /** @limit write Length of the reason that a rule returns. The reason is shortened. */

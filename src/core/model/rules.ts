@@ -1,4 +1,4 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, EventRule, FoldedEvent } from './aggregate.js';
 import { FoldGuard, type Folding, FROZEN } from './fold-guard.js';

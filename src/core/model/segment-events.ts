@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { CustomerHistory, RecordedEvent } from '../customer-store.js';
-import { ownField } from './by-label.js';
 import { defineReserved } from './define-aggregate.js';
+import { ownField } from './label-maps.js';
 
 /** Why a change is a backfill: the person has done nothing to cause it. */
 export const BACKFILL_CAUSES = ['definition', 'import', 'restore', 'link', 'removal'] as const;

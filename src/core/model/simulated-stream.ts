@@ -1,9 +1,9 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
-import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
-import { jsonPath } from '../../lib/json-path.js';
-import { MomentError, parseMoment } from '../../lib/moment.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
+import { checkWholeCharacters, InexactJsonError } from '../../lib/json/exact-json.js';
+import { jsonPath } from '../../lib/json/json-path.js';
+import { MomentError, parseMoment } from '../../lib/time/moment.js';
+import { checkEventType } from '../check-names.js';
 import { RingfoldError } from '../errors.js';
-import { checkEventType } from '../names.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import { NotJsonError, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';

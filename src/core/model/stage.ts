@@ -1,4 +1,4 @@
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import type { Aggregate } from './aggregate.js';

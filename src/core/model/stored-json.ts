@@ -1,8 +1,8 @@
 /** Parses stored events and states. Their aggregate has checked them on the way in, so nothing is checked again. */
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { RecordedEvent } from '../customer-store.js';
 import type { Aggregate } from './aggregate.js';
-import type { StateOf, StoredEventOf } from './definition.js';
+import type { StateOf, StoredEventOf } from './aggregate-definition.js';
 import type { JsonObject } from './json-value.js';
 
 const NO_METADATA = Object.freeze({});

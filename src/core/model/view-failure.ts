@@ -1,6 +1,6 @@
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { type ErrorDetails, RingfoldError } from '../errors.js';
-import type { Index, ProjectedEvent, Projection } from './derived.js';
+import type { Index, ProjectedEvent, Projection } from './view-types.js';
 
 const REASON_LENGTH_MAX = 300;
 

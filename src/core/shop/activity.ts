@@ -1,10 +1,10 @@
 import type { FoldedEvent } from '../model/aggregate.js';
-import { ownField } from '../model/by-label.js';
 import { ACTIVITY } from '../model/check-event.js';
 import { defineBuiltIn } from '../model/define-aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
+import { ownField } from '../model/label-maps.js';
 import type { MaskPath, Masks } from '../model/mask.js';
-import { ORDER_EVENTS, OTHER_PRODUCT_FIELDS, OTHER_PROPERTIES } from '../model/mask-classes.js';
+import { ORDER_EVENTS, OTHER_PRODUCT_FIELDS, OTHER_PROPERTIES } from '../model/mask-wildcards.js';
 
 /** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
 export interface ActivityState {

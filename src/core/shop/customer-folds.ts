@@ -1,7 +1,7 @@
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { FoldedEvent } from '../model/aggregate.js';
-import { ownField, withoutOldest } from '../model/by-label.js';
 import { isOutdated } from '../model/is-outdated.js';
+import { ownField, withoutOldest } from '../model/label-maps.js';
 import type { CustomerEventData, CustomerEventName, Money } from './customer-events.js';
 import {
   type Consent,

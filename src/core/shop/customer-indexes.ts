@@ -1,9 +1,8 @@
-import { MomentError, momentText, parseMoment } from '../../lib/moment.js';
+import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
 import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { defineBuiltInIndex } from '../model/define-index.js';
-import type { Index, Key, KeySelection } from '../model/derived.js';
 import {
   foldedTag,
   normalEmail,
@@ -13,9 +12,10 @@ import {
   trimmedStart,
 } from '../model/normal-forms.js';
 import { selectKeys } from '../model/ordered-key.js';
+import type { Index, Key, KeySelection } from '../model/view-types.js';
 import { customer } from './customer.js';
 import { nameKeys, selectNames, writtenName } from './name-keys.js';
-import { paymentKeysOf, REFERENCING_EVENTS } from './sales/evidence.js';
+import { paymentKeysOf, REFERENCING_EVENTS } from './sales/payment-references.js';
 
 /** Creates one version of an index whose keys are texts passed through `normalize`. */
 type Versions = (version: number, normalize: (text: string) => string) => Index;

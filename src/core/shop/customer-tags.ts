@@ -1,6 +1,6 @@
 import type { FoldedEvent } from '../model/aggregate.js';
-import { ownField, withoutOldest } from '../model/by-label.js';
 import { isOutdated } from '../model/is-outdated.js';
+import { ownField, withoutOldest } from '../model/label-maps.js';
 import { CUSTOMER_STATE_LIMITS, type CustomerState, changed } from './customer-state.js';
 
 interface TagEvent extends FoldedEvent {

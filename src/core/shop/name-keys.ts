@@ -3,9 +3,10 @@
  * earlier ones, then the name as it is written. So "Ana Lima" is found by `ana li` and by `lima an`. A change here needs
  * a new version of the index.
  */
-import type { Key, KeySelection } from '../model/derived.js';
+
 import { foldedTag } from '../model/normal-forms.js';
 import { selectKeys } from '../model/ordered-key.js';
+import type { Key, KeySelection } from '../model/view-types.js';
 
 /** @limit model Words of a name in the index `name`. A search cannot begin with a later word. */
 const WORDS_MAX = 16;

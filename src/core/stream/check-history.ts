@@ -1,3 +1,4 @@
+import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../check-names.js';
 import type {
   CustomerHistory,
   CustomerValue,
@@ -8,7 +9,6 @@ import type {
 import { RingfoldError } from '../errors.js';
 import { customerHash } from '../hash.js';
 import { APPEND_ID_BYTES, LIMITS } from '../limits.js';
-import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../names.js';
 
 /** The first half of a SHA-256. */
 const DIGEST_BYTES = 16;

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
-import { PackedRows } from '../../lib/packed-rows.js';
-import { Queue } from '../../lib/queue.js';
+import { PackedRows } from '../../lib/binary/packed-rows.js';
+import { Queue } from '../../lib/collections/queue.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Clock } from '../../ports/clock.js';
 import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';

@@ -1,6 +1,6 @@
 import { decodeClusterRecord, encodeClusterRecord } from '../../codec/cluster-record.js';
+import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import { SHOW_WARNINGS, type SqlDatabase, type SqlQueries } from '../../ports/sql-database.js';

@@ -1,11 +1,11 @@
 import { encodeMark } from '../../codec/replica-rows.js';
+import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
 import { type Placement, placementOf } from '../../core/cluster/placement.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
 import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
-import { markOf } from '../../core/stream/history-marks.js';
+import { markOf } from '../../core/stream/term-marks.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';

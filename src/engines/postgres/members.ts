@@ -1,8 +1,8 @@
 import { decodePeerRequest } from '../../codec/peer-request.js';
-import type { Member } from '../../core/cluster/record.js';
+import type { Member } from '../../core/cluster/cluster-record.js';
 import type { MemberHealth } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import type { PeerHandlers, PeerTransport } from '../../ports/peer-transport.js';

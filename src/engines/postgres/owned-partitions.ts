@@ -1,6 +1,6 @@
 import { decodeMark, encodeMark } from '../../codec/replica-rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FORGOTTEN_MARK, type ForgottenMarks } from '../../core/stream/history-marks.js';
+import { FORGOTTEN_MARK, type ForgottenMarks } from '../../core/stream/term-marks.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import {

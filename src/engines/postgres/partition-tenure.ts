@@ -1,9 +1,9 @@
 import { encodeApplied } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { TermMarks } from '../../core/stream/history-marks.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
-import { latin1Text } from '../../lib/bytes.js';
-import { Queue } from '../../lib/queue.js';
+import { TermMarks } from '../../core/stream/term-marks.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
+import { Queue } from '../../lib/collections/queue.js';
 import { SlotKeys } from '../../partition/rows/keys.js';
 import type { Outcome } from '../../partition/write/outcome.js';
 import type { Cancel, Clock } from '../../ports/clock.js';

@@ -1,8 +1,8 @@
 import { applyClusterCommand } from '../../core/cluster/apply-command.js';
+import type { ClusterRecord, Member } from '../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../core/cluster/commands.js';
-import type { ClusterRecord, Member } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
-import { markOf } from '../../core/stream/history-marks.js';
+import { markOf } from '../../core/stream/term-marks.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';

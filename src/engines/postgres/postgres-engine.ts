@@ -10,15 +10,15 @@
  */
 
 import { applyClusterCommand } from '../../core/cluster/apply-command.js';
+import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
 import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { PartitionMap } from '../../core/partition-map.js';
-import { markOf } from '../../core/stream/history-marks.js';
+import { markOf } from '../../core/stream/term-marks.js';
 import { assert } from '../../lib/assert.js';
-import { uuidText } from '../../lib/uuid.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Engine, ServiceAddresses } from '../../ports/engine.js';

@@ -1,5 +1,5 @@
 import type { RingfoldError } from '../../core/errors.js';
-import { latin1Text } from '../../lib/bytes.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
 import { ByteBoundedCache } from '../../partition/rows/byte-bounded-cache.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';

@@ -1,4 +1,4 @@
-import { writeLatin1 } from '../../lib/bytes.js';
+import { writeLatin1 } from '../../lib/binary/bytes.js';
 
 /** The OIDs of PostgreSQL's built-in types. */
 const ELEMENT_TYPES = { bytea: 17, bigint: 20, integer: 23, text: 25, json: 114 } as const;

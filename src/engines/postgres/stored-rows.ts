@@ -4,7 +4,7 @@
  */
 import { layoutOfCommit } from '../../codec/commit-outline.js';
 import { decodeCustomerRecord, decodeTombstone } from '../../codec/rows.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { FORMAT_VERSION, parseCustomerKey } from '../../partition/rows/keys.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import type { ByteRange } from '../../ports/storage.js';

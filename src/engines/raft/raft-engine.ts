@@ -8,7 +8,7 @@
  */
 
 import type { Founding } from '../../codec/rows.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { summaryOf } from '../../core/model/model-summary.js';
 import { assert } from '../../lib/assert.js';
@@ -40,16 +40,16 @@ import { BackgroundWriter } from './commit/background-writer.js';
 import { GroupCommit } from './commit/group-commit.js';
 import { OutgoingFrames } from './commit/outgoing-frames.js';
 import { StorageSupervisor } from './commit/storage-supervisor.js';
-import { CLUSTER_GROUP, partitionOf } from './groups.js';
+import { CLUSTER_GROUP, partitionOf } from './group-ids.js';
 import { PeerService } from './peer-service.js';
 import type { NodeSelf, RaftParts, RaftSettings } from './raft-dependencies.js';
+import { type RaftNumbers, reportRaft } from './raft-metrics.js';
 import { EraseSchedule } from './replica/erase-schedule.js';
 import { GroupRuntime } from './replica/group-runtime.js';
 import { PartitionMachine } from './replica/partition-state-machine.js';
 import type { Replica } from './replica/replica.js';
 import { ReplicaOpener } from './replica/replica-opener.js';
 import { SlotRegistry } from './replica/slot-registry.js';
-import { type RaftNumbers, reportRaft } from './report-raft.js';
 import { AutomaticSplits, pollIntervalMs } from './split/automatic-splits.js';
 import { COPY_QUESTION, PartitionSplitter } from './split/partition-splitter.js';
 

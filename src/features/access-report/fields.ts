@@ -1,7 +1,5 @@
 /** Shows stored data of any shape, with times as times and money as money. */
 import { isUtf8 } from 'node:buffer';
-import { asBuffer, utf8Text } from '../../lib/bytes.js';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
 import {
   childNames,
   childOf,
@@ -11,10 +9,12 @@ import {
   inWords,
   isTime,
   rawText,
-} from '../../lib/json-fields.js';
-import { momentText } from '../../lib/moment.js';
-import { moneyText } from '../../lib/money.js';
-import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
+} from '../../core/display-fields.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
+import { asBuffer, utf8Text } from '../../lib/binary/bytes.js';
+import { parseKeepingDigits } from '../../lib/json/exact-json.js';
+import { moneyText } from '../../lib/numbers/money.js';
+import { momentText } from '../../lib/time/moment.js';
 import { type Content, html } from './markup.js';
 
 /** Longer JSON is shown as it is, because laying it out would block the node. */

@@ -1,5 +1,5 @@
 /** Builds HTML in which every inserted string is text. */
-import { printableLines } from '../../lib/printable.js';
+import { printableLines } from '../../lib/text/printable.js';
 
 export interface Markup {
   readonly text: string;

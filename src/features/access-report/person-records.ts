@@ -6,9 +6,9 @@ import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { Person } from '../../core/people.js';
 import type { ListedOrder } from '../../core/reports.js';
-import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved.js';
-import { NO_BYTES } from '../../lib/bytes.js';
-import { counted } from '../../lib/printable.js';
+import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved-names.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { counted } from '../../lib/text/printable.js';
 import type { Reading } from '../reading/reading.js';
 import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
 

@@ -1,15 +1,15 @@
 /** The sections of an access report. Their reader is the person, who knows nothing about Ringfold. */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { inWords, rawText, valueAt } from '../../core/display-fields.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Person } from '../../core/people.js';
-import { IDENTITY_AGGREGATE, isReserved, SEGMENTS_AGGREGATE } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE, isReserved, SEGMENTS_AGGREGATE } from '../../core/reserved-names.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
-import { utf8Text } from '../../lib/bytes.js';
-import { inWords, rawText, valueAt } from '../../lib/json-fields.js';
-import { moneyText } from '../../lib/money.js';
-import { counted } from '../../lib/printable.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
+import { moneyText } from '../../lib/numbers/money.js';
+import { counted } from '../../lib/text/printable.js';
 import { fields, parsed, storedFields, time } from './fields.js';
 import { type Content, html, type Markup, NONE, table, UNREADABLE } from './markup.js';
 import type { PersonRecords } from './person-records.js';

@@ -1,6 +1,6 @@
 /**
  * The list of persons and the search (docs/internals/decisions/0049-the-list-of-persons-is-counted.md). Neither stores
- * anything. The list is sorted from a count in memory (`census.ts`), and the search asks the model's indexes
+ * anything. The list is sorted from a count in memory (`person-count.ts`), and the search asks the model's indexes
  * (`search.ts`).
  *
  * All callers share a count, so it holds only ids and figures that no mask covers. The rows of a page are read again as
@@ -8,10 +8,15 @@
  */
 
 import type { Composite } from '../../api/calls.js';
-import type { ListPersonsRequest, PersonPage, SearchRequest, SearchResult } from '../../core/directory.js';
-import { PersonCountCache } from './censuses.js';
+import type {
+  ListPersonsRequest,
+  PersonPage,
+  SearchRequest,
+  SearchResult,
+} from '../../core/person-directory.js';
+import type { DirectoryParts } from './dependencies.js';
 import { listPersons } from './list-persons.js';
-import type { DirectoryParts } from './parts.js';
+import { PersonCountCache } from './person-count-cache.js';
 import { search } from './search.js';
 
 /** A node's handlers for the list of persons and the search. They ask other nodes only through other calls of the table. */

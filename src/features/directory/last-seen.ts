@@ -1,11 +1,12 @@
 /** When a person of the list was last active: the time of the latest `activity` event of its customers. */
-import type { ListedPerson } from '../../core/directory.js';
+
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import type { Model } from '../../core/model/model.js';
+import type { ListedPerson } from '../../core/person-directory.js';
 import type { ActivityState } from '../../core/shop/activity.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { Reading } from '../reading/reading.js';
 
 /**

@@ -1,4 +1,4 @@
-import { HEAP_SHARE_BYTES } from '../../lib/heap-share.js';
+import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
 
 export const DIRECTORY_LIMITS = {
   /** @limit directory Customers in a search result. The answer has `"hasMore": true`. */

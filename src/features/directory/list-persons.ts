@@ -1,23 +1,23 @@
 import { z } from 'zod';
 import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import {
   type ListedPerson,
   type ListPersonsRequest,
   PERSON_SORTS,
   type PersonPage,
-} from '../../core/directory.js';
-import { RingfoldError } from '../../core/errors.js';
+} from '../../core/person-directory.js';
 import type { OrdersRequest } from '../../core/reports.js';
 import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Reading } from '../reading/reading.js';
-import { type Audience, everybody, membersOf } from './audience.js';
-import type { PersonCountCache } from './censuses.js';
+import type { CallerParts } from './dependencies.js';
 import { withLastSeen } from './last-seen.js';
+import { type Audience, everybody, membersOf } from './list-audience.js';
 import { withNetSales } from './net-sales.js';
-import type { Order, Place } from './order.js';
-import type { CallerParts } from './parts.js';
+import type { PersonCountCache } from './person-count-cache.js';
 import { readRow } from './person-row.js';
+import type { Order, Place } from './sort-order.js';
 
 const READS_AT_ONCE = 16;
 /** @limit directory Time that a page of persons waits for one person's orders. The row then has no net sales. */

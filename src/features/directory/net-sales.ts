@@ -1,5 +1,5 @@
 /** Net sales in the list of persons. The state gives them for most persons, and the ledger for the rest. */
-import type { ListedPerson } from '../../core/directory.js';
+import type { ListedPerson } from '../../core/person-directory.js';
 import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { Spend } from '../../core/shop/customer-state.js';
 

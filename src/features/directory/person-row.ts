@@ -1,18 +1,18 @@
 import type { Calls } from '../../api/calls.js';
 import type { CallContext, GetRequest } from '../../core/customer-store.js';
-import type { ListedPerson } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Person } from '../../core/people.js';
+import type { ListedPerson } from '../../core/person-directory.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
-import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { momentText } from '../../lib/time/moment.js';
+import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Reading } from '../reading/reading.js';
 import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
-import type { Predicate } from '../segments/rule.js';
+import type { Predicate } from '../segments/predicate.js';
+import { type CallerParts, hasPersons } from './dependencies.js';
 import { netSalesInState } from './net-sales.js';
-import { type CallerParts, hasPersons } from './parts.js';
 
 /** A model's own customer may have any amount of text in these fields. */
 const CONTACT_LENGTH_MAX = 320;

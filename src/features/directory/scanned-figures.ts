@@ -3,12 +3,12 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { headOf } from '../../core/stream/records.js';
-import type { IdentityServices } from '../identity/parts.js';
 import { withPresumedLinks } from '../identity/presumed-links.js';
-import { scannedIdentity } from '../identity/unlinked-member.js';
+import { scannedIdentity } from '../identity/scanned-identity.js';
+import type { IdentityServices } from '../identity/services.js';
 import { lacksNetSales } from './net-sales.js';
-import { type Figures, figuresOf } from './order.js';
 import { figuresInState } from './person-row.js';
+import { type Figures, figuresOf } from './sort-order.js';
 
 /** Returns the figures of a customer that is a whole person. Undefined if its row must be read with `readRow`. */
 export async function scannedFigures(

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
-import type { SearchMatch } from '../../core/directory.js';
 import { LIMITS } from '../../core/limits.js';
+import type { SearchMatch } from '../../core/person-directory.js';
 import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import type { CallerParts } from './parts.js';
+import type { CallerParts } from './dependencies.js';
 
 /** Longer words are rarer. The others are only compared with the names that these find. */
 const WORDS_ASKED_MAX = 3;

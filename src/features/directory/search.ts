@@ -1,13 +1,13 @@
-import type { SearchContext } from '../../core/access/gate.js';
+import type { SearchContext } from '../../core/access/authentication-gate.js';
 import type { CallContext } from '../../core/customer-store.js';
-import type { SearchMatch, SearchResult } from '../../core/directory.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Index, Key, KeySelection } from '../../core/model/derived.js';
 import { foldedTag, normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
+import type { Index, Key, KeySelection } from '../../core/model/view-types.js';
+import type { SearchMatch, SearchResult } from '../../core/person-directory.js';
 import { nameIndex } from '../../core/shop/customer-indexes.js';
 import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import { failureOf } from '../../ports/call-failure.js';
-import { type CallerParts, hasPersons } from './parts.js';
+import { type CallerParts, hasPersons } from './dependencies.js';
 import { searchNames } from './search-names.js';
 
 const LATER_PAGE_KEYS = 1000;

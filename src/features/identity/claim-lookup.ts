@@ -1,6 +1,6 @@
-import type { Revised } from '../own-streams.js';
+import type { Revised } from '../reserved-streams.js';
 import type { Claim } from './aggregates.js';
-import type { CustomerIdentity } from './members.js';
+import type { CustomerIdentity } from './customer-identities.js';
 
 export interface StoredClaim extends Revised<Claim> {
   readonly hiddenId: string;

@@ -3,7 +3,7 @@ import {
   type ActivityState,
   type EventTypeActivity,
 } from '../../core/shop/activity.js';
-import { groupBy } from '../../lib/group-by.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 
 type Counts = Omit<ActivityState, 'types'>;
 

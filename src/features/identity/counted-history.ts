@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
-import { utf8Bytes } from '../../lib/bytes.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
 import { isUnconfirmedProfile, type MergeContext, outlineOf, uncountedEvents } from './merge-events.js';
 import type { MergedHistory } from './merged-history.js';
 import { visitSales } from './person-sales.js';

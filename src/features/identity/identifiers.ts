@@ -5,12 +5,12 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
-import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { vendorOfKind } from '../../core/shop/vendors.js';
 import { DELETION_REQUEST } from '../../core/write-keys.js';
-import { utf8SizeBytes } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { similarName } from '../../lib/similar-name.js';
+import { utf8SizeBytes } from '../../lib/binary/bytes.js';
+import { shorten } from '../../lib/text/shorten.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 export const EMAIL = 'email';

@@ -3,13 +3,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { RemovalGuards } from '../../core/guarded-write.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-marks.js';
+import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-link-evidence.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
-import type { CheckedRestriction, Claimant } from './claims.js';
-import { givenNames, namesNobody } from './given-names.js';
+import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf } from './customer-identities.js';
+import type { CheckedRestriction, Claimant } from './identifier-claims.js';
 import {
   ANONYMOUS,
   CUSTOMER_ID,
@@ -21,7 +21,7 @@ import {
   PHONE,
 } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-marks.js';
+import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-evidence.js';
 import {
   type DeviceLink,
   type Grounds,
@@ -30,14 +30,14 @@ import {
   type JoinOutcome,
   type LinkRecord,
 } from './links.js';
-import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf } from './members.js';
 import { createCustomer, type Stake } from './new-customer.js';
-import type { IdentityServices } from './parts.js';
 import { isKnown } from './person-graph.js';
 import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
-import { Refusals } from './refusals.js';
+import { Refusals } from './refused-identifiers.js';
 import { recordNamedSale } from './related-customers.js';
-import { TakeBack } from './take-back.js';
+import { givenNames, namesNobody } from './requested-identifiers.js';
+import type { IdentityServices } from './services.js';
+import { TakeBack } from './undo-unguarded-writes.js';
 
 const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
 

@@ -1,17 +1,23 @@
 import { isActor } from '../../core/access/actor.js';
 import { CUSTOMER } from '../../core/access/caller.js';
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/customer-store.js';
-import type { EventOf } from '../../core/model/definition.js';
+import type { EventOf } from '../../core/model/aggregate-definition.js';
 import type { RefusalReason } from '../../core/people.js';
-import { KeyedQueue } from '../../lib/keyed-queue.js';
+import { untilDecided } from '../../core/retry-budget.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../own-streams.js';
+import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../reserved-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
+import {
+  areLinked,
+  type CustomerIdentities,
+  type CustomerIdentity,
+  halfOf,
+  wasRemoved,
+} from './customer-identities.js';
 import { PHONE } from './identifiers.js';
-import { CONFIRMED_EVIDENCE, confirms, isByBrowser } from './link-marks.js';
-import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf, wasRemoved } from './members.js';
+import { CONFIRMED_EVIDENCE, confirms, isByBrowser } from './link-evidence.js';
 import { areKeptApart, haveRivalAccounts, isKnown, mayJoinByPhone, passedLimit } from './person-graph.js';
 
 const BACKOFF_MS_MAX = 128;

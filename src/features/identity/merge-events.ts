@@ -3,7 +3,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { entryKindOf } from '../../core/shop/sales/report.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
 
 /** Raise it when the same events give a person another state or other orders. Segments are then built again. */
 export const MERGE_VERSION = 2;

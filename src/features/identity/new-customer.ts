@@ -1,12 +1,12 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/people.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
-import { unchanged } from '../own-streams.js';
+import { unchanged } from '../reserved-streams.js';
 import { type Beginning, identity, type LinkHalf } from './aggregates.js';
 import type { StoredClaim } from './claim-lookup.js';
-import { completionOf, unlessTooLate } from './claims.js';
-import type { CustomerIdentity } from './members.js';
-import type { IdentityServices } from './parts.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { completionOf, unlessTooLate } from './identifier-claims.js';
+import type { IdentityServices } from './services.js';
 
 /** A claim that this call has written but not completed. Completing it creates its customer. */
 export interface Stake {

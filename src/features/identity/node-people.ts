@@ -3,13 +3,14 @@
  * never move between customers: readers follow the links and merge the histories, so a link can be undone.
  *
  * - An identifier belongs to at most one customer: the one that its claim names, if that customer's stream has the
- *   claim too (`claims.ts`).
+ *   claim too (`identifier-claims.ts`).
  * - A link exists only while both customers have their half of it (`links.ts`). So an interrupted write leaves nothing
  *   that a reader follows.
  * - The removal of a person suppresses its names before it deletes anything (`remove-person.ts`), and writers guard
- *   against it (`for-customer.ts`).
+ *   against it (`write-for-sender.ts`).
  */
 
+import { checkCustomerId } from '../../core/check-names.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -20,7 +21,6 @@ import type {
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
-import { checkCustomerId } from '../../core/names.js';
 import type {
   Identifier,
   IdentifierChange,
@@ -36,36 +36,36 @@ import type {
   RemovePersonRequest,
   RemovePersonResult,
 } from '../../core/people.js';
-import { checkOrdinary } from '../../core/reserved.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { checkOrdinary } from '../../core/reserved-names.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
-import { InnerContext } from '../own-streams.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
 import type { Reading } from '../reading/reading.js';
-import { ensureIdentity } from './adopt.js';
+import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
-import type { Withdrawal } from './claims.js';
-import { doubtfulLinks } from './doubtful-joins.js';
-import { recordIdentifier } from './held-sales.js';
+import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
+import { recordIdentifier } from './customer-sales.js';
+import { doubtfulLinks } from './doubtful-links.js';
+import { ensureIdentity } from './ensure-identity.js';
+import type { Withdrawal } from './identifier-claims.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { unconfirmedDeviceIds } from './link-marks.js';
+import { unconfirmedDeviceIds } from './link-evidence.js';
 import { isJoined, type JoinOutcome } from './links.js';
-import { type CustomerIdentity, wasRemoved } from './members.js';
-import { findMentions, redactMentions } from './mentions.js';
-import type { FirstWrite } from './own-addresses.js';
-import { type IdentityEnvironment, type IdentityServices, identityServices } from './parts.js';
+import type { FirstWrite } from './own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
 import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
+import { findMentions, redactMentions } from './redact-mentions.js';
 import { relatedCustomers } from './related-customers.js';
 import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
-import { listRefusals } from './review.js';
+import { listRefusals } from './review-list.js';
+import { type IdentityEnvironment, type IdentityServices, identityServices } from './services.js';
 
 /** About the size of a message. */
 const BATCH_BYTES_MAX = 256 * 1024;

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { CountedHistory } from './counted-history.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { comparableTimes, type SharedTopic, sharedTopicOf } from './merge-events.js';

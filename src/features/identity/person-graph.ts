@@ -1,9 +1,9 @@
 /** What follows from a person's customers and their links. */
 import type { Link, Person, RefusalReason } from '../../core/people.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { areLinked, type CustomerIdentity, halfOf } from './members.js';
 
 export function isKnown({ kind }: CustomerIdentity): boolean {
   return kind !== 'anonymous';

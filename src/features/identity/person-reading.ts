@@ -4,12 +4,12 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { PersonRequest } from '../../core/people.js';
 import type { Derivation, Reading } from '../reading/reading.js';
+import type { CustomerIdentity } from './customer-identities.js';
 import { CUSTOMER_ID, normalized } from './identifiers.js';
-import { unconfirmedDeviceIds } from './link-marks.js';
-import type { CustomerIdentity } from './members.js';
-import type { IdentityServices } from './parts.js';
+import { unconfirmedDeviceIds } from './link-evidence.js';
 import { inOrder, isKnown, outlineOf, type PersonOutline } from './person-graph.js';
 import { hasUnmatchedAddress, isAsStored, type PresumedPerson, withPresumedLinks } from './presumed-links.js';
+import type { IdentityServices } from './services.js';
 
 /** Roughly the memory of a customer in a walk, and of each of its identifiers, links and refusals besides their texts. */
 const MEMORY_BYTES = { customer: 800, item: 400 };

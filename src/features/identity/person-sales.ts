@@ -1,8 +1,8 @@
 /** Reads the sales of a person's customers as one ledger. The events of its views are outlines. */
 import type { RecordedEvent } from '../../core/customer-store.js';
-import { orderKey, textOf } from '../../core/shop/sales/evidence.js';
+import { orderKey, textOf } from '../../core/shop/sales/payment-references.js';
 import { type SalesView, viewsOf, type WantedSales } from '../../core/shop/sales/sales-view.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader } from '../ledger-loader.js';
 import type { MergedHistory } from './merged-history.js';

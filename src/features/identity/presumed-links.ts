@@ -4,13 +4,13 @@
  * they presume the end of a provisional link that a plain append has disproved.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import { SAME_ADDRESS } from './addresses.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { SAME_ADDRESS } from './email-customer-ids.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 import { obstacleTo } from './links.js';
-import type { CustomerIdentity } from './members.js';
-import type { IdentityServices } from './parts.js';
 import { isKnown, reachableFrom } from './person-graph.js';
 import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-links.js';
+import type { IdentityServices } from './services.js';
 
 export interface PresumedPerson {
   /** They have the halves of the presumed links too. */

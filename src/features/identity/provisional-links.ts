@@ -1,15 +1,15 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
 
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { isByContact, isProvisional } from '../../core/provisional-marks.js';
-import { haveDifferentAddresses } from '../../core/shop/buyer-names.js';
+import { isByContact, isProvisional } from '../../core/provisional-link-evidence.js';
+import { untilDecided } from '../../core/retry-budget.js';
+import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { obstacleTo } from './links.js';
-import { areLinked, type CustomerIdentity, halfOf } from './members.js';
-import { claimedAddresses } from './own-addresses.js';
-import type { IdentityServices } from './parts.js';
+import { claimedAddresses } from './own-email-addresses.js';
 import { haveRivalAccounts, isKnown, reachableFrom } from './person-graph.js';
+import type { IdentityServices } from './services.js';
 
 export type Pair = readonly [CustomerIdentity, CustomerIdentity];
 

@@ -2,21 +2,21 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
-import { isByContact } from '../../core/provisional-marks.js';
+import { isByContact } from '../../core/provisional-link-evidence.js';
 import { derivedId } from '../../core/shop/sales/derived-ids.js';
-import { saleNameOf } from '../../core/shop/sales/sale-names.js';
-import { Semaphore } from '../../lib/semaphore.js';
-import { shortSha256 } from '../../lib/sha256.js';
-import { uuidBytes } from '../../lib/uuid.js';
-import { findAll, STREAM_EXISTS } from '../own-streams.js';
+import { saleNameOf } from '../../core/shop/sales/suppression-names.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { shortSha256 } from '../../lib/binary/sha256.js';
+import { uuidBytes } from '../../lib/uuid/uuid.js';
+import { findAll, STREAM_EXISTS } from '../reserved-streams.js';
 import { identity, namedSalesIndex } from './aggregates.js';
-import { candidatesForSale, entriesHeldBy, withCustomerEvents } from './held-sales.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { candidatesForSale, entriesHeldBy, withCustomerEvents } from './customer-sales.js';
 import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import type { CustomerIdentity } from './members.js';
-import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './numbered-customers.js';
-import type { IdentityServices } from './parts.js';
 import { isKnown } from './person-graph.js';
+import type { IdentityServices } from './services.js';
+import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './vendor-number-lookup.js';
 
 const SEARCHES_AT_ONCE_MAX = 16;
 

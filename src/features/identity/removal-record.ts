@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/people.js';
-import { ANY } from '../own-streams.js';
+import { ANY } from '../reserved-streams.js';
 import { removal } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
-import type { IdentityServices } from './parts.js';
+import type { IdentityServices } from './services.js';
 
 /** This many of the longest names fit into an event. */
 const ITEMS_PER_EVENT = 25;

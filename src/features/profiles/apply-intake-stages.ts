@@ -8,7 +8,7 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { eventsOf, type NewFact } from '../../core/shop/profile/change.js';
 import { isSameValue } from '../../core/shop/profile/facts.js';
 import { readTraits, type StatedProfile } from '../../core/shop/profile/fields.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 
 /**
  * Returns the profile with its traits as the stages of `activity` leave them. What they remove must not become a trait.

@@ -1,5 +1,4 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -7,6 +6,7 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
+import { untilDecided } from '../../core/retry-budget.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import {
   eventsOf,
@@ -25,12 +25,12 @@ import {
   TAG_EVENTS,
   type TaggedProfile,
 } from '../../core/shop/profile/tags.js';
-import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
-import { currentCustomer } from '../current-customer.js';
-import { type FeatureCalls, LINEARIZABLE } from '../own-streams.js';
+import type { Snapshot, StreamChange, Updates, Wanted } from '../optimistic-updates.js';
+import { currentCustomer } from '../read-built-in-customer.js';
 import type { Reading } from '../reading/reading.js';
-import type { Snapshot, StreamChange, Updates, Wanted } from '../updates.js';
+import { type FeatureCalls, LINEARIZABLE } from '../reserved-streams.js';
 import { canRestate } from './apply-intake-stages.js';
 import { statedTimes } from './stated-times.js';
 

@@ -28,10 +28,10 @@ import {
 } from '../../core/shop/profile/partial-address.js';
 import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-versions.js';
 import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
-import { KeyedQueue } from '../../lib/keyed-queue.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { identity } from '../identity/aggregates.js';
-import { type Change, NO_CHANGE, type StreamChange } from '../updates.js';
+import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 

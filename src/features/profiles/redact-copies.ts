@@ -3,7 +3,6 @@
  * in both `activity` and `customer`, and a value may have been appended again after a link.
  */
 import { CUSTOMER } from '../../core/access/caller.js';
-import { untilDecided } from '../../core/attempts.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
@@ -12,15 +11,16 @@ import type { Model } from '../../core/model/model.js';
 import { rewritingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
+import { untilDecided } from '../../core/retry-budget.js';
 import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
 import { timesOf } from '../../core/shop/profile/change.js';
 import { type Fact, type Field, isSameValue, pathOf, storedFact } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { spliceJson } from '../../lib/splice-json.js';
-import { ANY, InnerContext, LINEARIZABLE, type ReservedStreams, STREAM_EXISTS } from '../own-streams.js';
-import type { Updates } from '../updates.js';
+import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { spliceJson } from '../../lib/json/splice-json.js';
+import type { Updates } from '../optimistic-updates.js';
+import { ANY, InnerContext, LINEARIZABLE, type ReservedStreams, STREAM_EXISTS } from '../reserved-streams.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 import { statedTimes } from './stated-times.js';
 

@@ -1,7 +1,7 @@
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 const NAMED_FIELDS_MAX = 10;
 const PATH_LENGTH_MAX = 60;

@@ -11,7 +11,7 @@ import {
   type WantedStream,
 } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { andThen } from '../../lib/reply.js';
+import { andThen } from '../../lib/async/reply.js';
 import type { Dependency } from './result-cache.js';
 
 /** Rounds of heads that wait for a moment in which at most one customer changes. */

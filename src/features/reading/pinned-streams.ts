@@ -18,10 +18,10 @@ import type {
   RecordedEvent,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { nothingToExplain } from '../../core/model/events-behind.js';
+import { nothingToExplain } from '../../core/model/explain-value.js';
 import type { Model } from '../../core/model/model.js';
-import { andThen } from '../../lib/reply.js';
-import type { FeatureCalls } from '../own-streams.js';
+import { andThen } from '../../lib/async/reply.js';
+import type { FeatureCalls } from '../reserved-streams.js';
 import type { ObservedHeads, Pin, Unit } from './observed-heads.js';
 
 /** The latest events that one call keeps for all its parts. Further ones are read for each use. */

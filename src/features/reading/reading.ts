@@ -17,8 +17,8 @@ import type {
   RecordedEvent,
 } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
-import { andThen, areReady } from '../../lib/reply.js';
-import { InnerContext } from '../own-streams.js';
+import { andThen, areReady } from '../../lib/async/reply.js';
+import { InnerContext } from '../reserved-streams.js';
 import type { Pin } from './observed-heads.js';
 import { CHEAP_EVENTS_MAX, type PinnedStreams } from './pinned-streams.js';
 import type { CachedResult, Dependency, ResultCache } from './result-cache.js';

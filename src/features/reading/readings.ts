@@ -13,13 +13,13 @@ import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import { newestShape } from '../../core/model/newest-shape.js';
+import { newestShape } from '../../core/model/upcast.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
-import { type FeatureCalls, featureCalls, InnerContext } from '../own-streams.js';
+import { type FeatureCalls, featureCalls, InnerContext } from '../reserved-streams.js';
+import { FallbackReader } from './fallback-reader.js';
 import { ObservedHeads } from './observed-heads.js';
 import { type PinnedParts, PinnedStreams } from './pinned-streams.js';
-import { FallbackReader } from './reader-of-lookups.js';
 import { Reading } from './reading.js';
 import { type CachedResult, ResultCache } from './result-cache.js';
 

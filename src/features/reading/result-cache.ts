@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { Head } from '../../core/customer-reading.js';
-import { HEAP_SHARE_BYTES, percentOfHeap } from '../../lib/heap-share.js';
+import { HEAP_SHARE_BYTES, percentOfHeap } from '../../lib/system/heap-budget.js';
 import type { Clock } from '../../ports/clock.js';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { customerEvents, ITEM_NAME_LENGTH_MAX } from '../../core/shop/customer-events.js';
 import { readProfile, textOf, type UnusableFields } from '../../core/shop/profile/fields.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { paymentSchema } from './report-schema.js';
 
 type Fields = Record<string, unknown>;

@@ -6,13 +6,13 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
-import { builtInPart } from '../../core/shop/built-in-part.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { unchanged } from '../own-streams.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { unchanged } from '../reserved-streams.js';
 import type { CheckedProfile } from './check-report.js';
-import type { SalesParts } from './parts.js';
+import type { SalesParts } from './dependencies.js';
 
 /** After these errors the sale is retried alone, because a bad address or profile must not fail it. */
 const REFUSALS: readonly ErrorCode[] = [

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
 
 /** @limit people Copies among a person's events that the list of orders names. It names the newest. */
 const COPIES_MAX = 5000;

@@ -4,8 +4,8 @@ import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { LinkedCustomers } from '../identity/person-reading.js';
 import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
+import type { SalesParts } from './dependencies.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
-import type { SalesParts } from './parts.js';
 
 /** The approximate memory of one item in a list's `orders`, and of one in its `copies`. */
 const MEMORY_BYTES = { order: 400, copy: 80 };

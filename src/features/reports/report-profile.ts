@@ -9,12 +9,12 @@ import {
   type ProfileStatement,
   withdrawalsOf,
 } from '../../core/shop/profile/decide.js';
-import { searchProfiles } from '../holder-search.js';
-import { forCustomer } from '../identity/for-customer.js';
+import { searchProfiles } from '../find-customers-by-index.js';
+import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
-import type { SalesParts } from './parts.js';
+import type { SalesParts } from './dependencies.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
 
 interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {

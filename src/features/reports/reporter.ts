@@ -21,18 +21,18 @@ import type { ReportRequest } from '../../core/reports.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
-import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/sale-names.js';
-import { reportOf } from '../../core/shop/sales/sale-report.js';
-import { forCustomer } from '../identity/for-customer.js';
+import { reportOf } from '../../core/shop/sales/report-request.js';
+import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
 import { buyerAddressOf } from '../identity/node-people.js';
 import { recordNamedSale } from '../identity/related-customers.js';
-import { InnerContext } from '../own-streams.js';
+import { forCustomer } from '../identity/write-for-sender.js';
 import { leftOutWarning } from '../profiles/warnings.js';
+import { InnerContext } from '../reserved-streams.js';
 import { checkReport } from './check-report.js';
+import type { SalesParts } from './dependencies.js';
 import { type BuyerDetails, NewBuyerWrite } from './new-buyer-write.js';
-import type { SalesParts } from './parts.js';
 import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
-import type { SaleOutcome, SaleWriter } from './sale-write.js';
+import type { SaleOutcome, SaleWriter } from './sale-writer.js';
 import { SALE_WARNINGS } from './warnings.js';
 
 export interface SaleOptions {

@@ -2,15 +2,15 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Ledger } from '../../core/shop/sales/ledger.js';
-import { KeyedQueue } from '../../lib/keyed-queue.js';
-import { areReady } from '../../lib/reply.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
+import { areReady } from '../../lib/async/reply.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { identity } from '../identity/aggregates.js';
 import { storedPerson } from '../identity/person-reading.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Derivation, Reading } from '../reading/reading.js';
-import type { SalesParts } from './parts.js';
+import type { SalesParts } from './dependencies.js';
 
 /** The ledger of one stream. Another call may extend it, so use `ledger` and `revision` without an `await` in between. */
 export interface StreamLedger {

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 
 /** The hidden customer that has the definitions. */
 export const DEFINITIONS_ID = `${HIDDEN_ID_PREFIX}segments`;

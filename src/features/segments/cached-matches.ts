@@ -1,7 +1,7 @@
 /** Remembers the times and amounts of the events that match a condition, so that each event is read once. */
 import type { Derivation, Reading } from '../reading/reading.js';
 import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
-import type { EventPredicate } from './rule.js';
+import type { EventPredicate } from './predicate.js';
 
 /** Roughly the memory of a term with a plain number. */
 const TERM_BYTES = 120;

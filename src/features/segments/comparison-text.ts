@@ -1,8 +1,8 @@
 /** Puts a comparison into words, for the explanation of a verdict. */
 import type { Comparison } from '../../core/segments.js';
 import type { Clause, Matcher } from './comparison.js';
-import type { Operand } from './meanings.js';
-import { DAY_MS, isMoment, isRelative, type RelativeTime } from './times.js';
+import { DAY_MS, isMoment, isRelative, type RelativeTime } from './time-operands.js';
+import type { Operand } from './value-coercion.js';
 
 export const OPERATORS = {
   eq: 'is',

@@ -3,11 +3,11 @@
 import { type FieldKind, fieldKindOf } from '../../core/model/field-kinds.js';
 import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
 import type { Comparison } from '../../core/segments.js';
-import { groupBy } from '../../lib/group-by.js';
-import { momentText } from '../../lib/moment.js';
-import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
-import { isEqual, type Operand, orderOf, readOperand, readValue, type Value } from './meanings.js';
-import { crossingsOf, isRelative, type RelativeTime } from './times.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { momentText } from '../../lib/time/moment.js';
+import { crossingsOf, isRelative, type RelativeTime } from './time-operands.js';
+import { isEqual, type Operand, orderOf, readOperand, readValue, type Value } from './value-coercion.js';
 
 export interface Filter {
   readonly path: ValuePath;

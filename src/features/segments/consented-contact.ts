@@ -3,13 +3,13 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
-import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-marks.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-link-evidence.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { isAddressId } from '../identity/identifiers.js';
-import { isByBrowser } from '../identity/link-marks.js';
-import { RETRACTED_ADDRESS } from '../identity/own-addresses.js';
+import { isByBrowser } from '../identity/link-evidence.js';
+import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Reading } from '../reading/reading.js';
-import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 export interface Contact {
   readonly name?: string;

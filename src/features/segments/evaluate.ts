@@ -1,16 +1,22 @@
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
 import type { EventReference, Reason } from '../../core/segments.js';
-import { nearestNumber } from '../../lib/decimal.js';
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { nearestNumber } from '../../lib/numbers/decimal.js';
+import { entryOf, uncountedTypeOf } from './activity-type-overflow.js';
+import { isZeroIfAbsent } from './check-paths.js';
 import { valuesAt } from './comparison.js';
 import { isInForce } from './consented-contact.js';
 import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import type { EventPredicate, GroupPredicate, Predicate, SalesPredicate, StatePredicate } from './rule.js';
-import { isZeroIfAbsent } from './shapes.js';
-import { compareTotal, upcoming } from './timeline.js';
-import { entryOf, uncountedTypeOf } from './uncounted-activity.js';
+import type {
+  EventPredicate,
+  GroupPredicate,
+  Predicate,
+  SalesPredicate,
+  StatePredicate,
+} from './predicate.js';
+import { compareTotal, upcoming } from './verdict-expiry.js';
 
 export type { FactEvent };
 

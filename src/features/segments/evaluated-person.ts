@@ -4,7 +4,7 @@ import type { Reading } from '../reading/reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
-import type { Predicate } from './rule.js';
+import type { Predicate } from './predicate.js';
 
 /** A person whose segments a caller asks for. */
 export class EvaluatedPerson {

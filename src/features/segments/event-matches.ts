@@ -1,11 +1,11 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { EventReference } from '../../core/segments.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { type Decimal, negated } from '../../lib/decimal.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { type Decimal, negated } from '../../lib/numbers/decimal.js';
 import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
-import { numberIn } from './meanings.js';
-import type { EventPredicate } from './rule.js';
-import { adderOf, NEVER, type Term, upcoming } from './timeline.js';
+import type { EventPredicate } from './predicate.js';
+import { numberIn } from './value-coercion.js';
+import { adderOf, NEVER, type Term, upcoming } from './verdict-expiry.js';
 
 export interface FactEvent extends EventReference {
   readonly recordedAtMs: number;

@@ -1,9 +1,9 @@
 /**
- * A segment is a named condition on persons (docs/internals/decisions/0047-segments.md). `rule.ts` parses a condition,
+ * A segment is a named condition on persons (docs/internals/decisions/0047-segments.md). `predicate.ts` parses a condition,
  * and `evaluate.ts` gives its verdict on a person's facts, with the time until which that holds.
  *
  * A question about one person is evaluated on demand. Counts and lists come from stored memberships, which may lag: a
- * job calls `reconcile.ts`, which appends the changes to `$segments`. Those appends expect the revisions that were
+ * job calls `reconcile-memberships.ts`, which appends the changes to `$segments`. Those appends expect the revisions that were
  * read, so evaluations can be repeated or run concurrently, and a person still enters only once.
  */
 
@@ -19,25 +19,25 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type { SegmentProgress, Viewed } from '../../core/segments.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
-import { ageText } from '../../lib/duration.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
+import { ageText } from '../../lib/time/duration.js';
 import type { Catalog } from '../../ports/engine.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
-import { InnerContext } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
+import { InnerContext } from '../reserved-streams.js';
 import { failureKey, memberKey, membersIndex } from './aggregates.js';
-import { checkPredicate } from './check-rule.js';
+import { checkPredicate } from './check-predicate.js';
 import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { isDataFailure, type PersonFacts } from './person-facts.js';
-import type { ReconcileParts } from './reconcile.js';
+import { nearest, type Predicate, parsePredicate } from './predicate.js';
+import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
+import type { ReconcileParts } from './reconcile-memberships.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
-import { nearest, type Predicate, parsePredicate } from './rule.js';
-import { inTimeSlices, preview, sampledStatePages, sampledStates } from './sample.js';
-import { unseenEventWarnings } from './unseen-events.js';
+import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;

@@ -2,12 +2,12 @@
 
 import { type FieldKind, isQuantity } from '../../core/model/field-kinds.js';
 import { pathText } from '../../core/model/path-text.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
-import type { Operand } from './meanings.js';
-import { invalidCondition, nearest } from './rule.js';
+import { invalidCondition, nearest } from './predicate.js';
 import { matchesPattern, type Shape } from './schema-shapes.js';
-import { isRelative } from './times.js';
+import { isRelative } from './time-operands.js';
+import type { Operand } from './value-coercion.js';
 
 const TYPE_NAMES: Record<string, string> = {
   string: 'a text',

@@ -3,27 +3,27 @@ import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import { possiblyCountedAs } from '../../core/shop/sales/possibly-counted.js';
+import { possiblyCountedAs } from '../../core/shop/sales/candidate-events.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
-import { batchesOf } from '../../lib/batches.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import { groupBy } from '../../lib/group-by.js';
+import { batchesOf } from '../../lib/async/batches.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
-import type { CustomerIdentity } from '../identity/members.js';
-import type { IdentityServices } from '../identity/parts.js';
+import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { groupsOf, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
 import { firstStreamOf, LinkedCustomers, type StoredPerson } from '../identity/person-reading.js';
+import type { IdentityServices } from '../identity/services.js';
 import type { Reading } from '../reading/reading.js';
 import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
+import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './cached-verdicts.js';
 import type { Definitions } from './definitions.js';
 import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
 import { EventMatches, factEvent, type OnMatches } from './event-matches.js';
-import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './known-verdicts.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import type { EventPredicate } from './rule.js';
+import type { EventPredicate } from './predicate.js';
 
 export interface FactSources {
   readonly services: IdentityServices;

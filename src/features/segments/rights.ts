@@ -7,7 +7,7 @@ import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js'
 import { pathText } from '../../core/model/path-text.js';
 import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
-import { type LeafPredicate, leavesOf, type Predicate } from './rule.js';
+import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 const AMOUNT_PATHS = [['total'], ['amount']];
 

@@ -1,16 +1,16 @@
 import type { RecordedEvent, StreamGuard } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { newestShape } from '../../core/model/newest-shape.js';
+import { newestShape } from '../../core/model/upcast.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import { headOf } from '../../core/stream/records.js';
-import type { CustomerIdentity } from '../identity/members.js';
+import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { LinkedCustomers } from '../identity/person-reading.js';
-import { unchanged } from '../own-streams.js';
 import type { Reading } from '../reading/reading.js';
+import { unchanged } from '../reserved-streams.js';
 import type { FactOrder } from './evaluate.js';
 import type { OnMatches } from './event-matches.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
-import type { EventPredicate } from './rule.js';
+import type { EventPredicate } from './predicate.js';
 
 /** The facts of a customer without links, from a scan. It makes calls only for what the scan lacks. */
 export class ScannedFacts extends PersonFacts {

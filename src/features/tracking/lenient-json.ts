@@ -1,6 +1,6 @@
 /** Parses a request so that one bad value does not cost its batch. `repairMessage` finds the marks that this leaves. */
 import { isUtf8 } from 'node:buffer';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
+import { parseKeepingDigits } from '../../lib/json/exact-json.js';
 
 /** Stands for `NaN` and `Infinity`, which Python writes into JSON. */
 export const NOT_A_NUMBER = '\0NaN';

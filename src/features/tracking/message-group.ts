@@ -4,19 +4,19 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
-import { hexText } from '../../lib/bytes.js';
-import { groupBy } from '../../lib/group-by.js';
-import { forCustomers, type GuardedRound } from '../identity/for-customer.js';
+import { hexText } from '../../lib/binary/bytes.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
-import { InnerContext } from '../own-streams.js';
-import { BatchTimes } from './batch-times.js';
-import { anonymousAppendIds } from './device-history.js';
+import { forCustomers, type GuardedRound } from '../identity/write-for-sender.js';
+import { InnerContext } from '../reserved-streams.js';
+import { anonymousAppendIds } from './anonymous-retries.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
 import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
-import type { SenderCache } from './recent-senders.js';
 import { Rejection } from './rejections.js';
+import type { SenderCache } from './sender-cache.js';
+import { BatchTimes } from './timestamp-ties.js';
 import {
   fromBrowser,
   fromServer,

@@ -1,4 +1,4 @@
-import { MomentError, parseMoment } from '../../lib/moment.js';
+import { MomentError, parseMoment } from '../../lib/time/moment.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { Rejection } from './rejections.js';
 import { CLOCK_CORRECTED, CLOCK_DOUBTED, type Warning } from './warnings.js';

@@ -1,8 +1,8 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
 import { EVENT_NAME } from '../../core/model/known-events.js';
-import { type Repaired, repairMessage } from './mend-message.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
 import { Rejection } from './rejections.js';
+import { type Repaired, repairMessage } from './repair-message.js';
 import { badFields, type Warning } from './warnings.js';
 
 export const MESSAGE_TYPES = ['identify', 'track', 'page', 'screen', 'group', 'alias'] as const;

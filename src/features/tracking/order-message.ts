@@ -2,7 +2,7 @@
 import { orderVerbOf } from '../../core/order-event-names.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import { moneyOfMajor } from '../../core/shop/sales/order-value.js';
-import { decimalsOf } from '../../lib/money.js';
+import { decimalsOf } from '../../lib/numbers/money.js';
 import { decimalOf } from './decimals.js';
 import { type Fields, idIn, invalidMessage } from './message.js';
 import { itemCountOf, majorOf, type Products, readProducts } from './products.js';

@@ -6,13 +6,13 @@ import { canStore } from '../../core/shop/event-levels.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { uuidText } from '../../lib/uuid.js';
-import type { SalesParts } from '../reports/parts.js';
-import type { SaleOutcome, SaleRequest, SaleWriter } from '../reports/sale-write.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
+import type { SalesParts } from '../reports/dependencies.js';
+import type { SaleOutcome, SaleRequest, SaleWriter } from '../reports/sale-writer.js';
 import { buyersOnDevice } from './device-buyers.js';
 import { invalidMessage, type Message } from './message.js';
+import { orderLineOf } from './order-ledger-line.js';
 import { type OrderMessage, priceUnknown } from './order-message.js';
-import { orderLineOf } from './order-statement.js';
 import { Rejection } from './rejections.js';
 
 export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {

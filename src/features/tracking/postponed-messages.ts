@@ -1,4 +1,4 @@
-import { orderKey } from '../../core/shop/sales/evidence.js';
+import { orderKey } from '../../core/shop/sales/payment-references.js';
 import { ANONYMOUS, CUSTOMER_ID, nameOf } from '../identity/identifiers.js';
 import type { TrackedMessage } from './tracked-message.js';
 

@@ -5,8 +5,8 @@ import {
   ORDER_ITEMS_MAX,
   type OrderItem,
 } from '../../core/shop/customer-events.js';
-import { decimalsOf } from '../../lib/money.js';
-import { shorten } from '../../lib/shorten.js';
+import { decimalsOf } from '../../lib/numbers/money.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { decimalOf } from './decimals.js';
 import { isFields } from './message.js';
 import { textOf } from './traits.js';

@@ -1,11 +1,11 @@
+import { withoutTokens } from '../../core/access/token-text.js';
 import type { Identifier } from '../../core/people.js';
 import type { MessageNotice } from '../../core/write-keys.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { withoutTokens } from '../../lib/token-text.js';
+import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { Clock } from '../../ports/clock.js';
 import { TRACKING_LIMITS } from './limits.js';
-import { mentionedNames } from './mentioned-names.js';
+import { mentionedNames } from './mentioned-identifiers.js';
 
 type Cause<Reason extends string> = Pick<MessageNotice<Reason>, 'reason' | 'detail'>;
 

@@ -2,7 +2,7 @@
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import { readProfile, type StatedProfile, type UnusableFields } from '../../core/shop/profile/fields.js';
 import { hasEmptyPart, withEmptyParts } from '../../core/shop/profile/partial-address.js';
-import { MomentError } from '../../lib/moment.js';
+import { MomentError } from '../../lib/time/moment.js';
 import { type Fields, isFields, type Message } from './message.js';
 import { EARLIEST_MS, momentOf } from './message-time.js';
 

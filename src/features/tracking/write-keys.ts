@@ -1,3 +1,4 @@
+import { isWriteKey, writeKeyPrefix } from '../../core/access/write-key-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -11,14 +12,13 @@ import {
   type WriteKey,
   type WriteKeyAdmin,
 } from '../../core/write-keys.js';
-import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { NodePeople } from '../identity/node-people.js';
-import { InnerContext, type ReadCopies, type Revised } from '../own-streams.js';
-import { type Change, NO_CHANGE } from '../updates.js';
+import { type Change, NO_CHANGE } from '../optimistic-updates.js';
+import { InnerContext, type ReadCopies, type Revised } from '../reserved-streams.js';
 import { DeliveryCounts } from '../webhooks/delivery-counts.js';
 import { checkOwnVariable, checkWebhookKey } from '../webhooks/webhook-key.js';
 import { TRACKING_LIMITS } from './limits.js';

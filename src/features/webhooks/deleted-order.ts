@@ -1,20 +1,20 @@
 /** A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest. */
 import type { CallContext } from '../../core/customer-store.js';
 import type { NodeReportResult } from '../../core/reports.js';
-import { isActive, type LedgerEntry } from '../../core/shop/sales/claim.js';
-import { entriesOf } from '../../core/shop/sales/draft.js';
-import { internalIdIn, paymentKeys } from '../../core/shop/sales/evidence.js';
-import { isActiveCopy } from '../../core/shop/sales/holders.js';
+import { isActive, type LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
+import { placesOrder } from '../../core/shop/sales/match-orders.js';
+import { isActiveCopy } from '../../core/shop/sales/order-holders.js';
+import { internalIdIn, paymentKeys } from '../../core/shop/sales/payment-references.js';
 import { best } from '../../core/shop/sales/rank.js';
 import type { Report } from '../../core/shop/sales/report.js';
-import { internalIdNameOf } from '../../core/shop/sales/sale-names.js';
-import { deletedOrderOf, reportOf } from '../../core/shop/sales/sale-report.js';
-import { placesOrder } from '../../core/shop/sales/same-order.js';
+import { entriesOf } from '../../core/shop/sales/report-draft.js';
+import { deletedOrderOf, reportOf } from '../../core/shop/sales/report-request.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
+import { internalIdNameOf } from '../../core/shop/sales/suppression-names.js';
 import { vendorOf } from '../../core/shop/vendors.js';
-import { searchHolders, searchSale } from '../holder-search.js';
-import { entriesHeldBy, suppressSale } from '../identity/held-sales.js';
-import type { SalesParts } from '../reports/parts.js';
+import { searchHolders, searchSale } from '../find-customers-by-index.js';
+import { entriesHeldBy, suppressSale } from '../identity/customer-sales.js';
+import type { SalesParts } from '../reports/dependencies.js';
 import type { Reporter } from '../reports/reporter.js';
 import { DELETED_AFTER_MS, type DeliveryWrite, RESTORED_AFTER_MS } from './vendors/delivery.js';
 

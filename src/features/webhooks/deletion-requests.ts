@@ -1,13 +1,13 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { DeletionRequest } from '../../core/write-keys.js';
-import { hexText, utf8Bytes } from '../../lib/bytes.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';
 import { DELETION_REQUEST } from '../identity/identifiers.js';
-import { ANY, InnerContext, unchanged } from '../own-streams.js';
-import type { SalesParts } from '../reports/parts.js';
+import type { SalesParts } from '../reports/dependencies.js';
+import { ANY, InnerContext, unchanged } from '../reserved-streams.js';
 import { deletionList } from './deletion-list.js';
 import { WEBHOOK_LIMITS } from './limits.js';
 

@@ -1,8 +1,8 @@
 /** A notice keeps no body, but its reason may quote a value. So it names its person, and a removal drops it. */
 import type { Identifier } from '../../core/people.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { EMAIL } from '../identity/identifiers.js';
-import { usableNames } from '../tracking/mentioned-names.js';
+import { usableNames } from '../tracking/mentioned-identifiers.js';
 import type { WriteKeys } from '../tracking/write-keys.js';
 import type { StoredKey } from '../tracking/write-keys-aggregate.js';
 import type { DeliveryWriter } from './delivery-writer.js';

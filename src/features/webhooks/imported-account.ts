@@ -2,12 +2,12 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
-import { accountNameOf, isFiledWithOthers } from '../../core/shop/imported-numbers.js';
+import { accountNameOf, isFiledWithOthers } from '../../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { EMAIL } from '../identity/identifiers.js';
 import type { NodePeople } from '../identity/node-people.js';
-import { customersOfNumber, numbersOf } from '../identity/numbered-customers.js';
-import type { IdentityServices } from '../identity/parts.js';
+import type { IdentityServices } from '../identity/services.js';
+import { customersOfNumber, numbersOf } from '../identity/vendor-number-lookup.js';
 import type { DeliveredAccount, DeliveredCustomer } from './vendors/delivery.js';
 
 /** Whether a removal has suppressed an account that only its number and day of registration name. */

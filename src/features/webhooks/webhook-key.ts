@@ -8,8 +8,8 @@ import {
   type WebhookSettings,
   type WriteKey,
 } from '../../core/write-keys.js';
-import { utf8Bytes } from '../../lib/bytes.js';
-import { jsonPath } from '../../lib/json-path.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
+import { jsonPath } from '../../lib/json/json-path.js';
 import { MAPPING, type Mapping } from '../../sources/mapping.js';
 import { reportSchema } from '../reports/report-schema.js';
 import { WEBHOOK_LIMITS } from './limits.js';

@@ -1,6 +1,6 @@
 /** Customers' rows as a backup holds them: without their slot, and with all rows of one hash together. */
 
-import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys, type StreamKeyParts } from '../rows/keys.js';
 import { BACKUP_ROW_KINDS, type BackupRowKind, ROW_KINDS } from '../rows/row-kinds.js';
 

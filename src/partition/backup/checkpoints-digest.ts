@@ -1,5 +1,5 @@
 import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
-import { continueCrc32 } from '../../lib/continue-crc32.js';
+import { continueCrc32 } from '../../lib/binary/continue-crc32.js';
 import type { KindDigest } from './row-digest.js';
 
 /** By the id of a view or consumer. Undefined: the view is only listed, since a restore rebuilds it. */

@@ -1,6 +1,6 @@
 import { decodeCustomerRecord, decodeFoldedState, decodeStoredValue } from '../../codec/rows.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import type { BackupRow } from './backup-rows.js';
 
 export interface LiveCustomer {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { BackupRow } from './backup-rows.js';
-import { contentOfRow } from './stamp-row.js';
+import { contentOfRow } from './reindex-row.js';
 
 export interface KindDigest {
   rows: number;

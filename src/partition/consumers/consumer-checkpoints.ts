@@ -2,9 +2,9 @@ import { areAlike, type ConsumerFilter, filterText } from '../../core/consumer-f
 import type { ConsumerSettings } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkEventsKnown } from '../../core/model/chosen-events.js';
+import { checkEventsKnown } from '../../core/model/event-type-selection.js';
 import type { Model } from '../../core/model/model.js';
-import { SEGMENTS_AGGREGATE } from '../../core/reserved.js';
+import { SEGMENTS_AGGREGATE } from '../../core/reserved-names.js';
 import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 
 const CHECKPOINT_KIND = 'consumer';

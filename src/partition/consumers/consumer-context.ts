@@ -3,11 +3,11 @@ import type { WriteRequest } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { Digest } from '../../ports/digest.js';
-import type { PartitionScope } from '../scope.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
-import type { Demand } from './demand.js';
+import type { Pacer } from './loop-pacer.js';
 import type { OutboxHolds } from './outbox-holds.js';
-import type { Pacer } from './pacer.js';
+import type { Demand } from './process-filters.js';
 
 /** One consumer as a node knows it, across all partitions that the node leads. */
 export interface Consumer {

@@ -2,11 +2,11 @@ import { joinFilters } from '../../core/consumer-filter.js';
 import type { ConsumerSettings } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Job } from '../jobs.js';
-import type { PartitionScope } from '../scope.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { checkFilter, consumersOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer } from './consumer-context.js';
-import { ConsumerRun } from './consumption.js';
-import { Pacer } from './pacer.js';
+import { ConsumerRun } from './consumer-run.js';
+import { Pacer } from './loop-pacer.js';
 
 /** Serves one consumer in one partition. */
 export class ConsumerJob implements Job {

@@ -2,7 +2,7 @@ import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerState } from '../../core/access-report.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
-import type { PartitionScope } from '../scope.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { consumerOf } from './consumer-checkpoints.js';
 
 /** Reads the stored states and timers of all consumers for one customer. */

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import { Queue } from '../../lib/queue.js';
+import { Queue } from '../../lib/collections/queue.js';
 
 /** @limit consumer Unfinished events read ahead, per partition. The node pauses reading. */
 const WINDOW_EVENTS_MAX = 2000;

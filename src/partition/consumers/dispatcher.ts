@@ -2,13 +2,13 @@ import { accepts, type ConsumerFilter } from '../../core/consumer-filter.js';
 import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
 import type { ConsumerContext } from './consumer-context.js';
+import { type Lane, Lanes, type WorkItemKind } from './customer-lanes.js';
 import type { Place } from './delivery-window.js';
 import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
 import type { FailedEvents } from './failed-events.js';
 import { chainOf, effectsOf } from './handler-effects.js';
-import { type Lane, Lanes, type WorkItemKind } from './lanes.js';
 import {
   contentOf,
   dropped,

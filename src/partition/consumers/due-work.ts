@@ -1,7 +1,7 @@
-import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumed-stream.js';
+import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumer-stream-state.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Lane } from './customer-lanes.js';
 import type { EventReader } from './event-reader.js';
-import type { Lane } from './lanes.js';
 import type { Outbox } from './outbox.js';
 import type { ProgressTracker } from './progress-tracker.js';
 import type { SavedPosition } from './saved-position.js';

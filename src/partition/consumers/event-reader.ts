@@ -6,11 +6,11 @@ import {
   type FilteredEvent,
 } from '../../core/consumer-filter.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import { newestShape } from '../../core/model/newest-shape.js';
+import { newestShape } from '../../core/model/upcast.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { CursorFeed } from '../feed/cursor-feed.js';
 import type { ConsumerContext } from './consumer-context.js';
-import { type Demand, filterFor, isDemanded, NO_DEMAND } from './demand.js';
+import { type Demand, filterFor, isDemanded, NO_DEMAND } from './process-filters.js';
 import { findEvent, firstUnreadRevision, headOfStream, type StreamName } from './stream-reads.js';
 
 /** Reads a partition's events for a consumer, with a filter that follows the demand of its processes. */

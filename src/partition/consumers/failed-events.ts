@@ -1,8 +1,8 @@
 import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
-import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
-import { batchesOf, mapInBatches } from '../../lib/batches.js';
-import { WakeUp } from '../../lib/wake-up.js';
-import type { PartitionScope } from '../scope.js';
+import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
+import { batchesOf, mapInBatches } from '../../lib/async/batches.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { ProgressTracker } from './progress-tracker.js';
 import { retried, skipped } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';

@@ -1,10 +1,10 @@
+import { checkValueName } from '../../core/check-names.js';
 import type { DeliveryDone } from '../../core/consumers.js';
 import type { ProposedEvent, RecordedEvent, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkValueName } from '../../core/names.js';
-import type { ConsumerTimer } from '../../core/stream/consumed-stream.js';
-import { hexText, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
+import type { ConsumerTimer } from '../../core/stream/consumer-stream-state.js';
+import { hexText, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
 
 export interface EffectsContext {

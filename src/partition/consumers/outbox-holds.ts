@@ -1,5 +1,5 @@
-import { WakeUp } from '../../lib/wake-up.js';
-import type { PartitionScope } from '../scope.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
+import type { PartitionScope } from '../partition-scope.js';
 
 /** While it lasts, the partition's consumers start no write, and keep every finished one in its row. */
 export interface OutboxHold {

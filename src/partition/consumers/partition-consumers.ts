@@ -1,9 +1,9 @@
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
-import type { PartitionCopy } from '../copy.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
-import { PartitionScope } from '../scope.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import { PartitionScope } from '../partition-scope.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { consumersOf, recordsOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';

@@ -1,7 +1,7 @@
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { RowHold } from '../../ports/remote-rows.js';
-import type { PartitionScope } from '../scope.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { SavedPosition } from './saved-position.js';
 import { addressOf, type StreamName } from './stream-reads.js';
 

@@ -1,9 +1,9 @@
-import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-stream.js';
+import { type ConsumedStream, isForgettable } from '../../core/stream/consumer-stream-state.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import { Queue } from '../../lib/queue.js';
-import type { PartitionScope } from '../scope.js';
+import { Queue } from '../../lib/collections/queue.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { Place } from './delivery-window.js';
-import type { Pacer } from './pacer.js';
+import type { Pacer } from './loop-pacer.js';
 import type { PrefetchedStreams } from './prefetched-streams.js';
 import type { StreamName } from './stream-reads.js';
 import { StreamSchedule, TRACKED_STREAMS_MAX } from './stream-schedule.js';

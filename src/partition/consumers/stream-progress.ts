@@ -13,8 +13,8 @@ import type {
   Origin,
   ParkedEvent,
   WaitingEvent,
-} from '../../core/stream/consumed-stream.js';
-import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+} from '../../core/stream/consumer-stream-state.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
 import type { Place } from './delivery-window.js';
 

@@ -5,9 +5,9 @@ import { customerHash } from '../../core/hash.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { PassedBeforeRestore, passedEndOf } from '../feed/cursor-coverage.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { readStream } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey } from '../rows/keys.js';
-import type { PartitionScope } from '../scope.js';
 
 export interface StreamName {
   readonly customerId: string;

@@ -1,5 +1,5 @@
-import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
-import { DueQueue } from '../../lib/due-queue.js';
+import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
+import { DueQueue } from '../../lib/collections/due-queue.js';
 import type { StreamName } from './stream-reads.js';
 import { idOf } from './stream-reads.js';
 

@@ -1,7 +1,7 @@
 import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isReserved, PROFILE_AGGREGATE } from '../../core/reserved.js';
+import { isReserved, PROFILE_AGGREGATE } from '../../core/reserved-names.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import {

@@ -1,4 +1,4 @@
-import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
+import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
 
 /** Rows deleted in one batch. */
 export const ROWS_PER_BATCH = 1000;

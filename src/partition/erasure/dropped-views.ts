@@ -1,6 +1,6 @@
+import type { PartitionScope } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
 import { DERIVED_ROW_KINDS, type DerivedRowKind } from '../rows/row-kinds.js';
-import type { PartitionScope } from '../scope.js';
 import { ROWS_PER_BATCH } from './delete-rows.js';
 
 /**

@@ -1,9 +1,9 @@
 import { decodeErasure, decodeFoldedState } from '../../codec/rows.js';
 import type { Digest } from '../../ports/digest.js';
+import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
-import { withRows } from '../rows/with-rows.js';
-import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
 import type { Splitting } from '../split/splitting.js';
 import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
 import { deleteRows } from './delete-rows.js';

@@ -6,13 +6,13 @@
  * digest of the customer's id. They keep revisions from being reused, and late retries from bringing data back.
  */
 
-import { Semaphore } from '../../lib/semaphore.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Job } from '../jobs.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
-import type { PartitionScope } from '../scope.js';
 import { clearDroppedViews } from './dropped-views.js';
 import { ERASURES_PER_RUN, type Eraser } from './eraser.js';
 import { SplitLeftovers } from './split-leftovers.js';

@@ -1,4 +1,4 @@
-import type { ByteRange, PartitionScope } from '../scope.js';
+import type { ByteRange, PartitionScope } from '../partition-scope.js';
 
 /** The files of a store. A scope offers this, and so does `Storage`. */
 type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;

@@ -1,7 +1,7 @@
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { hashOfExpiry } from '../rows/keys.js';
 import { DERIVED_ROW_KINDS, HASHED_KINDS } from '../rows/row-kinds.js';
-import type { PartitionScope } from '../scope.js';
 import { deleteRows } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 

@@ -1,8 +1,8 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import { NO_BYTES } from '../../lib/bytes.js';
-import type { PartitionScope } from '../scope.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { Feed } from './feed.js';
 import type { FedCommit, FeedFilter } from './feed-step.js';
 

@@ -4,7 +4,7 @@ import type {
   SubscribedEvent,
   SubscribedRemoval,
 } from '../../core/customer-store.js';
-import { isReserved } from '../../core/reserved.js';
+import { isReserved } from '../../core/reserved-names.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { assert } from '../../lib/assert.js';
 import { messageSizeBytes } from '../read/message-size.js';

@@ -1,6 +1,6 @@
 import type { StreamRemoval } from '../../core/customer-store.js';
-import { utf8SizeBytes, writeUtf8 } from '../../lib/bytes.js';
-import { Queue } from '../../lib/queue.js';
+import { utf8SizeBytes, writeUtf8 } from '../../lib/binary/bytes.js';
+import { Queue } from '../../lib/collections/queue.js';
 
 /** A commit as it is stored, with what its key says. */
 export interface TailCommit {

@@ -2,8 +2,8 @@ import { decodeTombstone } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import type { Redaction } from '../../core/redaction.js';
 import type { ScanCursor } from '../../core/stream/cursor.js';
+import type { ByteRange, Row } from '../partition-scope.js';
 import { parseDigestKey, type SlotKeys } from '../rows/keys.js';
-import type { ByteRange, Row } from '../scope.js';
 
 /**
  * A scan passes removals in the order of their keys: hash · customer digest · aggregate type. They are the same on all

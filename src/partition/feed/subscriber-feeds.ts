@@ -2,8 +2,8 @@ import { encodeCursor } from '../../codec/checkpoint.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { Model } from '../../core/model/model.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import type { PartitionCopy } from '../copy.js';
-import { PartitionScope } from '../scope.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import { PartitionScope } from '../partition-scope.js';
 import { Feed } from './feed.js';
 import type { FeedFilter } from './feed-step.js';
 

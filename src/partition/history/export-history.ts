@@ -11,8 +11,9 @@ import type {
 import { customerHash } from '../../core/hash.js';
 import type { Stage } from '../../core/model/stage.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
+import type { Row } from '../partition-scope.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import { recordedEvent } from '../read/recorded-event.js';
 import {
@@ -25,12 +26,11 @@ import {
   parseDigestKey,
   parseStreamKey,
 } from '../rows/keys.js';
+import { type ExpectRows, expectCustomers, prefetching, withRows } from '../rows/prefetch-rows.js';
 import { RowCursor } from '../rows/row-cursor.js';
 import type { RowKind } from '../rows/row-kinds.js';
 import type { RowReader } from '../rows/row-reader.js';
-import { type ExpectRows, expectCustomers, prefetching, withRows } from '../rows/with-rows.js';
-import type { Row } from '../scope.js';
-import { KnownAppends } from '../write/known-appends.js';
+import { KnownAppends } from '../write/exported-append-ids.js';
 
 export interface HistorySource {
   partition: number;

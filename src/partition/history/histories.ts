@@ -18,15 +18,15 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import { isReserved } from '../../core/reserved.js';
+import { isReserved } from '../../core/reserved-names.js';
 import type { Digest } from '../../ports/digest.js';
-import type { PartitionCopy } from '../copy.js';
-import { checkGuard } from '../erasure/guard-removal.js';
-import type { Positions } from '../read/positions.js';
+import { checkGuard } from '../erasure/check-removal-guard.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import { PartitionScope } from '../partition-scope.js';
+import type { Positions } from '../read/session-positions.js';
 import { restoreStatesBefore, withStatesBefore } from '../retention/exported-truncations.js';
 import { hashAfterSlot } from '../rows/keys.js';
-import { PartitionScope } from '../scope.js';
-import { movedOn } from '../split/moved-on.js';
+import { movedOn } from '../split/moved-customer-error.js';
 import { checkRestoredEventLevels } from '../write/customer-event-levels.js';
 import { exportHistories, livingCustomer } from './export-history.js';
 import {

@@ -15,12 +15,12 @@ import { LIMITS } from '../../core/limits.js';
 import { redactionsAt } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import type { Commit } from '../../core/stream/records.js';
-import { batchesOf } from '../../lib/batches.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
+import { batchesOf } from '../../lib/async/batches.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import type { PartitionCopy } from '../copy.js';
+import type { PartitionCopy } from '../partition-copy.js';
 import { type CustomerAddress, customerAddress, customerDigest } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import type { Outcome } from '../write/outcome.js';
 import { checkStoredEvent } from '../write/prepare-append.js';
 

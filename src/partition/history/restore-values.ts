@@ -2,9 +2,9 @@ import type { CustomerHistory, CustomerValue } from '../../core/customer-store.j
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, removedValueVersion, type Tombstone } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import type { RestoredCounts, RestoreOptions } from './restore-history.js';
 
 /**

@@ -12,18 +12,19 @@ import { exportCodec } from '../../codec/wire/history.js';
 import type { SnapshotChunk, SnapshotMoment, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved.js';
-import type { MarkedPosition } from '../../core/stream/history-marks.js';
+import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved-names.js';
 import {
   type CustomerRecord,
   headOf,
   removedValueVersion,
   writtenAtIndex,
 } from '../../core/stream/records.js';
-import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import type { MarkedPosition } from '../../core/stream/term-marks.js';
+import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import { isNewSince } from '../backup/select-backup-rows.js';
+import type { PartitionScope, Row, RowScan } from '../partition-scope.js';
 import { recordedEvent } from '../read/recorded-event.js';
 import {
   type CustomerAddress,
@@ -36,9 +37,8 @@ import {
   type RowKind,
   type SlotKeys,
 } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import type { PartitionScope, Row, RowScan } from '../scope.js';
-import { movedOn } from '../split/moved-on.js';
+import { withRows } from '../rows/prefetch-rows.js';
+import { movedOn } from '../split/moved-customer-error.js';
 import {
   ChunkBuilder,
   type HistorySource,

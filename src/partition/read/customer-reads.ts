@@ -25,22 +25,22 @@ import type {
 } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
-import { newestShape } from '../../core/model/newest-shape.js';
-import type { MarkedPosition } from '../../core/stream/history-marks.js';
+import { newestShape } from '../../core/model/upcast.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
-import { andThen } from '../../lib/reply.js';
-import type { RequestTrace } from '../../lib/request-trace.js';
+import type { MarkedPosition } from '../../core/stream/term-marks.js';
+import { andThen } from '../../lib/async/reply.js';
+import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { customerStates } from '../consumers/customer-states.js';
-import type { PartitionCopy } from '../copy.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import { PartitionScope } from '../partition-scope.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import { PartitionScope } from '../scope.js';
-import { movedOn } from '../split/moved-on.js';
+import { withRows } from '../rows/prefetch-rows.js';
+import { movedOn } from '../split/moved-customer-error.js';
 import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Found, Lookups } from './lookup.js';
-import type { Positions } from './positions.js';
 import { readCustomer } from './read-customer.js';
+import type { Positions } from './session-positions.js';
 import { readStream } from './stream-reader.js';
 
 /** A read whose session token was decoded. */

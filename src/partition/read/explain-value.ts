@@ -11,12 +11,12 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
-import { eventsBehind, nothingToExplain } from '../../core/model/events-behind.js';
+import { eventsBehind, nothingToExplain } from '../../core/model/explain-value.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
-import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
-import { deepFreeze } from '../../lib/deep-freeze.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { messageSizeBytes } from './message-size.js';

@@ -1,6 +1,6 @@
 import { DEFAULT_AGGREGATE_TYPE } from '../../codec/wire/checks.js';
 import type { FoldedState } from '../../core/stream/records.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { ByteBoundedCache } from '../rows/byte-bounded-cache.js';
 
 /**

@@ -1,10 +1,10 @@
 import { encodeFoldedState } from '../../codec/rows.js';
 import type { FoldedState } from '../../core/stream/records.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Job } from '../jobs.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { CustomerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import type { PartitionScope } from '../scope.js';
+import { withRows } from '../rows/prefetch-rows.js';
 
 interface OfferedState {
   address: CustomerAddress;

@@ -14,12 +14,12 @@ import type { GetResult, RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { headOf, redactedAtIndex } from '../../core/stream/records.js';
-import { andThen, areReady } from '../../lib/reply.js';
+import { andThen, areReady } from '../../lib/async/reply.js';
 import type { RowHold } from '../../ports/remote-rows.js';
-import type { PartitionCopy } from '../copy.js';
+import type { PartitionCopy } from '../partition-copy.js';
 import { stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import { keyedEvents, readStream } from './stream-reader.js';
 
 /** The reader may have another model, and it learns of a removal from the heads. */

@@ -4,8 +4,8 @@ import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
-import type { RequestTrace } from '../../lib/request-trace.js';
+import type { RequestTrace } from '../../lib/async/request-trace.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { PartitionStorage } from '../../ports/storage.js';
 import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
 

@@ -5,8 +5,8 @@ import { headOf, type StreamHead } from '../../core/stream/records.js';
 import type { ByteRange, Row } from '../../ports/storage.js';
 import { notRetained, stateBefore } from '../retention/truncated-states.js';
 import { type CustomerAddress, parseStreamKey } from '../rows/keys.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import type { RowReader } from '../rows/row-reader.js';
-import { withRows } from '../rows/with-rows.js';
 import { messageSizeBytes } from './message-size.js';
 import { recordedEvent } from './recorded-event.js';
 

@@ -2,13 +2,13 @@ import { encodeErasure } from '../../codec/rows.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import { headOf, redactedAtIndex, valueVersionOf } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
 import { ERASED_BY_REDACTION } from '../write/apply-append.js';
-import { isIndex, replacingKeys } from '../write/apply-set.js';
+import { isIndex, replacingKeys } from '../write/apply-checkpoint-changes.js';
 
 interface RedactedRows {
   keys: SlotKeys;

@@ -4,9 +4,9 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { valueAt } from '../../core/model/json-value.js';
 import { pathText } from '../../core/model/path-text.js';
 import { eventPath, REDACTED, type RedactRequest, type Replacement } from '../../core/redaction.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { shorten } from '../../lib/shorten.js';
-import { spliceJson } from '../../lib/splice-json.js';
+import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { spliceJson } from '../../lib/json/splice-json.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { checkMetadata, parseJson } from '../write/prepare-append.js';
 
 const SHOWN_LENGTH_MAX = 100;

@@ -7,9 +7,9 @@ import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { SlotKeys } from '../rows/keys.js';
 import { ROW_KINDS } from '../rows/row-kinds.js';
-import { applyRestoredSet } from '../write/apply-set.js';
+import { applyRestoredSet } from '../write/apply-checkpoint-changes.js';
 import type { Outcome } from '../write/outcome.js';
-import type { RestoreStatus } from './restoration.js';
+import type { RestoreStatus } from './restore-status.js';
 
 export interface RestorationTarget {
   keys: SlotKeys;

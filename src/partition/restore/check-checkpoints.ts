@@ -2,10 +2,10 @@
 
 import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
+import { checkAggregateType, checkConsumerName, checkCustomerId } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkKey, decodeKey, encodeKey } from '../../core/model/ordered-key.js';
-import { checkAggregateType, checkConsumerName, checkCustomerId } from '../../core/names.js';
 import type {
   BackedUpCheckpoint,
   CheckpointDefinition,
@@ -13,9 +13,9 @@ import type {
   DerivedRowsChunk,
   KeyedTotal,
 } from '../../core/stream/checkpoints-chunk.js';
-import { compareBytes, latin1Text } from '../../lib/bytes.js';
+import { compareBytes, latin1Text } from '../../lib/binary/bytes.js';
 import { checkpointIdOf, consumerOf, settingsOf } from '../consumers/consumer-checkpoints.js';
-import { decodeRuns } from '../views/total-runs.js';
+import { decodeRuns } from '../views/expiring-total-runs.js';
 
 const VIEW_ID = /^(index|projection)\/\$?[\w-]{1,64}\/\d{1,16}$/;
 

@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Projection } from '../../core/model/derived.js';
+import type { Projection } from '../../core/model/view-types.js';
 import type { Total } from '../../core/stream/checkpoints.js';
 import type { KeyedTotal } from '../../core/stream/checkpoints-chunk.js';
-import { utf8Bytes } from '../../lib/bytes.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
 import { boundedRuns } from '../views/derive-expiring-totals.js';
 import {
   decodeRuns,
@@ -12,7 +12,7 @@ import {
   mergeFor,
   type Run,
   totalOfRuns,
-} from '../views/total-runs.js';
+} from '../views/expiring-total-runs.js';
 
 /**
  * One row for the totals that two partitions had for a key. If `merge` fails, or this node's model lacks the projection,

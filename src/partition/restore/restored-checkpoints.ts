@@ -13,18 +13,18 @@ import {
   hasSharedTotals,
   type KeyedTotal,
 } from '../../core/stream/checkpoints-chunk.js';
-import { UNKNOWN_STREAM } from '../../core/stream/consumed-stream.js';
+import { UNKNOWN_STREAM } from '../../core/stream/consumer-stream-state.js';
 import { skippingRestored } from '../../core/stream/inherited-cursor.js';
 import type { CheckpointChange, SetEntry } from '../../core/stream/log-entry.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
-import { latin1Text } from '../../lib/bytes.js';
-import { groupBy } from '../../lib/group-by.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { customerOfTotal } from '../backup/scrub-checkpoints.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
-import type { PartitionCopy } from '../copy.js';
+import type { PartitionCopy } from '../partition-copy.js';
 import { customerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
 import { checkDerivedRows, checkedCheckpointsChunk, outOfOrder } from './check-checkpoints.js';
 import { mergedTotal } from './merged-total.js';

@@ -6,17 +6,22 @@ import {
   decodeTombstone,
 } from '../../codec/rows.js';
 import type { TruncationVersion } from '../../core/backup-restore.js';
+import {
+  checkAggregateType,
+  checkCustomerId,
+  checkEventType,
+  checkValueName,
+} from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
-import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../../core/names.js';
 import { REDACTION } from '../../core/redaction-schema.js';
 import type { RestoredRow } from '../../core/stream/log-entry.js';
 import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/bytes.js';
+import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type BackupRow, type BackupRowKind, storeKeyOf, unpackRows } from '../backup/backup-rows.js';
-import { reindexRow } from '../backup/stamp-row.js';
+import { reindexRow } from '../backup/reindex-row.js';
 import {
   type CustomerAddress,
   customerAddress,

@@ -9,7 +9,7 @@ import {
   redactedAtIndex,
   type StreamHead,
 } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';

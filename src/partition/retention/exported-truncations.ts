@@ -2,11 +2,11 @@ import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/cus
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { RestoreOptions } from '../history/restore-history.js';
 import { customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import type { RowReader } from '../rows/row-reader.js';
-import { withRows } from '../rows/with-rows.js';
 import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**

@@ -17,12 +17,13 @@ import type { Retain } from '../../core/model/aggregate.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
-import type { ParkedEvent } from '../../core/stream/consumed-stream.js';
+import type { ParkedEvent } from '../../core/stream/consumer-stream-state.js';
 import type { SetEntry, TruncationEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import { type Job, PROPOSAL_TIMEOUT_MS } from '../jobs.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import {
   type CustomerAddress,
@@ -31,8 +32,7 @@ import {
   parseCustomerKey,
   parseStreamKey,
 } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import type { PartitionScope } from '../scope.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
 
 export interface RetentionEnvironment {

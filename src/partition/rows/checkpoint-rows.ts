@@ -1,6 +1,6 @@
 import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
-import { latin1Text } from '../../lib/bytes.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { SlotKeys } from './keys.js';

@@ -44,8 +44,8 @@
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
-import { asBuffer, utf8SizeBytes, writeLatin1, writeUtf8 } from '../../lib/bytes.js';
-import type { Scratch } from '../../lib/scratch.js';
+import { asBuffer, utf8SizeBytes, writeLatin1, writeUtf8 } from '../../lib/binary/bytes.js';
+import type { Scratch } from '../../lib/binary/scratch-buffer.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { cellOf, type DerivedRowKind, ROW_KINDS, type RowKind } from './row-kinds.js';

@@ -1,8 +1,8 @@
 import { encodeSplitCopy } from '../../codec/replica-rows.js';
-import type { PartitionSplit } from '../../core/cluster/record.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import type { PartitionSplit } from '../../core/cluster/cluster-record.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Job } from '../jobs.js';
-import type { PartitionScope, RowBatch } from '../scope.js';
+import type { PartitionScope, RowBatch } from '../partition-scope.js';
 import { COPIED_KINDS, type SplitCopy } from './split-copy.js';
 import type { Splitting } from './splitting.js';
 

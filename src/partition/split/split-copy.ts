@@ -1,10 +1,10 @@
 import type { SplitCopyRow } from '../../codec/replica-rows.js';
 import type { KeyRange } from '../../core/key-range.js';
-import { asBuffer } from '../../lib/bytes.js';
-import type { PartitionCopy } from '../copy.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import type { RowBatch } from '../partition-scope.js';
 import { hashOf, hashOfExpiry, parseDerivedKey, SlotKeys } from '../rows/keys.js';
 import { cellOf, kindsWhere, ROW_KINDS } from '../rows/row-kinds.js';
-import type { RowBatch } from '../scope.js';
 
 /**
  * Everything that the new partition begins with. Erasures come first: each is either done before the rows that it concerns

@@ -15,16 +15,16 @@ import {
   type SplitCopyRow,
   type SplitOff,
 } from '../../codec/replica-rows.js';
-import type { PartitionSplit } from '../../core/cluster/record.js';
+import type { PartitionSplit } from '../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { SplitEntry } from '../../core/stream/log-entry.js';
-import type { PartitionCopy } from '../copy.js';
-import type { StateWatchers } from '../read/interests.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import type { RowBatch } from '../partition-scope.js';
+import type { StateWatchers } from '../read/state-watchers.js';
 import type { SlotKeys } from '../rows/keys.js';
-import type { RowBatch } from '../scope.js';
 import type { Outcome } from '../write/outcome.js';
-import { movedOn } from './moved-on.js';
+import { movedOn } from './moved-customer-error.js';
 import { SplitCopy } from './split-copy.js';
 
 /** The steps of a split that the engine carries out. */

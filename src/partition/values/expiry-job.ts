@@ -1,10 +1,10 @@
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { type Job, PROPOSAL_TIMEOUT_MS } from '../jobs.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { customerAddress, type ExpiryKeyParts, parseExpiryKey } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import type { PartitionScope } from '../scope.js';
+import { withRows } from '../rows/prefetch-rows.js';
 
 /** @limit node Expired values that a partition deletes at a time. The rest follow in the next batch. */
 const EXPIRED_AT_A_TIME_MAX = 256;

@@ -11,7 +11,7 @@ import type { CustomerValue, GetValuesRequest, ValueChange } from '../../core/cu
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { CustomerRecord, StoredValue, ValueHead } from '../../core/stream/records.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';

@@ -1,10 +1,18 @@
 import { decodeTotal } from '../../codec/derived-rows.js';
 import { LIMITS } from '../../core/limits.js';
-import type { ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
+import type { ProjectedEvent, Projection } from '../../core/model/view-types.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
-import { latin1Text, utf8Bytes } from '../../lib/bytes.js';
-import { decodeRuns, encodeRuns, hasRuns, joinNearRuns, joinRuns, mergeFor, type Run } from './total-runs.js';
+import { latin1Text, utf8Bytes } from '../../lib/binary/bytes.js';
+import {
+  decodeRuns,
+  encodeRuns,
+  hasRuns,
+  joinNearRuns,
+  joinRuns,
+  mergeFor,
+  type Run,
+} from './expiring-total-runs.js';
 
 /**
  * @limit model Bursts of events that expire separately under `expiresAfterMs`, per key and partition. The oldest bursts

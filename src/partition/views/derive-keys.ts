@@ -1,10 +1,10 @@
 import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Index, ProjectedEvent } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
+import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
 import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
-import { compareBytes } from '../../lib/bytes.js';
-import { customerPart } from '../write/apply-set.js';
+import { compareBytes } from '../../lib/binary/bytes.js';
+import { customerPart } from '../write/apply-checkpoint-changes.js';
 
 /** After this many changed customers in a row, the next ones are taken to have changed too. */
 const STREAK_MIN = 8;

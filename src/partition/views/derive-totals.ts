@@ -1,9 +1,9 @@
 import { decodeTotal } from '../../codec/derived-rows.js';
-import type { ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
+import type { ProjectedEvent, Projection } from '../../core/model/view-types.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
-import { parseJsonBytes, utf8Bytes } from '../../lib/bytes.js';
-import { decodeRuns, hasRuns, totalOfRuns } from './total-runs.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { decodeRuns, hasRuns, totalOfRuns } from './expiring-total-runs.js';
 
 interface Counted {
   readonly key: Uint8Array;

@@ -1,8 +1,8 @@
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { Job } from '../jobs.js';
+import type { PartitionScope, Row } from '../partition-scope.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
-import type { PartitionScope, Row } from '../scope.js';
 import { BloomFilter } from './bloom-filter.js';
 
 /** The scan that fills a filter reads this many rows for each search that found nothing. */

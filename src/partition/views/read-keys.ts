@@ -11,11 +11,12 @@ import {
   PAGE_BYTES_MAX,
   rowSizeBytes,
 } from '../../core/key-pages.js';
-import type { Key } from '../../core/model/derived.js';
 import { decodeKey, encodeKey, selectKeys } from '../../core/model/ordered-key.js';
-import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
+import type { Key } from '../../core/model/view-types.js';
+import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved-names.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
-import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
+import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -24,9 +25,8 @@ import {
   parseDerivedKey,
   type SlotKeys,
 } from '../rows/keys.js';
-import { withRows } from '../rows/with-rows.js';
-import type { ByteRange, PartitionScope, Row } from '../scope.js';
-import { customerPart } from '../write/apply-set.js';
+import { withRows } from '../rows/prefetch-rows.js';
+import { customerPart } from '../write/apply-checkpoint-changes.js';
 import type { PostingFiltersJob } from './posting-filters-job.js';
 
 /** The most rows that one read of a scan returns. */

@@ -1,4 +1,4 @@
-import { Queue } from '../../lib/queue.js';
+import { Queue } from '../../lib/collections/queue.js';
 import type { Clock } from '../../ports/clock.js';
 
 /**

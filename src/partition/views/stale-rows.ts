@@ -2,15 +2,22 @@
 import { decodeTotal } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
-import type { Projection } from '../../core/model/derived.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
+import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange, TotalChange } from '../../core/stream/log-entry.js';
-import { asBuffer, latin1Text } from '../../lib/bytes.js';
+import { asBuffer, latin1Text } from '../../lib/binary/bytes.js';
+import type { PartitionScope } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
-import type { PartitionScope } from '../scope.js';
+import {
+  compactRuns,
+  decodeRuns,
+  encodeRuns,
+  hasRuns,
+  type Lifetime,
+  mergeFor,
+} from './expiring-total-runs.js';
 import { totalsBetween } from './read-keys.js';
-import { compactRuns, decodeRuns, encodeRuns, hasRuns, type Lifetime, mergeFor } from './total-runs.js';
 
 /** Expired totals that one entry deletes. */
 const EXPIRED_MAX = 1000;

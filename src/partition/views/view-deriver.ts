@@ -1,13 +1,13 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { Projection } from '../../core/model/derived.js';
 import { viewsOf } from '../../core/model/rollout.js';
+import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import { latin1Text } from '../../lib/bytes.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import type { PartitionScope } from '../scope.js';
 import { type DeriveContext, type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
 import { ViewSources } from './view-sources.js';

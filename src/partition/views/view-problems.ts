@@ -1,7 +1,7 @@
 import type { DerivedStatus } from '../../core/cluster-admin.js';
 import type { RingfoldError } from '../../core/errors.js';
-import type { Index, Projection } from '../../core/model/derived.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
+import type { Index, Projection } from '../../core/model/view-types.js';
 import type { Logger } from '../../ports/logger.js';
 
 type View = Index | Projection;

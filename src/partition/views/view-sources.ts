@@ -1,8 +1,8 @@
 import type { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isOutgoing, sameViewIn } from '../../core/model/rollout.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import type { PartitionScope } from '../scope.js';
 import type { DeriveContext, Derived, ViewEnvironment } from './derive-step.js';
 
 /** A definition, with the model that gives it events and states. */

@@ -12,7 +12,7 @@ import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
-import { withRows } from '../rows/with-rows.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 

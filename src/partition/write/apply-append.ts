@@ -178,7 +178,7 @@ function answerAgain(
   tombstone: Tombstone | undefined,
 ): AppendDecision {
   const [first] = earlier;
-  // Rows that were rebuilt from events have no digest. The leader then compares the events (stored-request.ts).
+  // Rows that were rebuilt from events have no digest. The leader then compares the events (compare-retry.ts).
   const isComparable = first.requestDigest.length > 0;
   const isOther = isComparable && Buffer.compare(first.requestDigest, entry.requestDigest) !== 0;
   const erasures: Erasure[] = [];

@@ -9,7 +9,7 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import type { CustomerWrites } from './customer-writes.js';
-import { IncomingWrite, meetsStages } from './incoming-write.js';
+import { IncomingWrite, meetsStages } from './write-for-stages.js';
 
 /** The failures that concern one append. Any other failure ends the whole call. */
 const REFUSAL_CODES: readonly ErrorCode[] = [

@@ -3,10 +3,10 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
-import { PROFILE_AGGREGATE, SEGMENT_DEFINITIONS_AGGREGATE } from '../../core/reserved.js';
+import { PROFILE_AGGREGATE, SEGMENT_DEFINITIONS_AGGREGATE } from '../../core/reserved-names.js';
 import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import { hasEmptyPart } from '../../core/shop/profile/partial-address.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 
 const ADDRESS_EVENTS = ['registered', 'address-changed'];

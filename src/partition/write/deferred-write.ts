@@ -6,7 +6,7 @@ import {
   stageFailed,
   withoutSecrets,
 } from '../../core/model/stage.js';
-import type { Arrival, IncomingWrite } from './incoming-write.js';
+import type { Arrival, IncomingWrite } from './write-for-stages.js';
 
 /**
  * A consumer's write waits in the log before it passes the stages, so its secrets must be hidden first. That is only

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
-import { ChurningMap } from '../../lib/churning-map.js';
-import { type Reply, relay } from '../../lib/reply.js';
-import type { PartitionCopy } from '../copy.js';
+import { type Reply, relay } from '../../lib/async/reply.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
+import type { PartitionCopy } from '../partition-copy.js';
 import type { Outcome } from './outcome.js';
 import type { UnansweredEntries } from './unanswered-entries.js';
 

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { isUint8Array } from 'node:util/types';
+import { checkAggregateType, checkEventType, checkValueName } from '../../core/check-names.js';
 import type {
   AppendRequest,
   ProposedEvent,
@@ -12,9 +13,9 @@ import { RingfoldError } from '../../core/errors.js';
 import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { JSON_DEPTH_MAX, NotJsonError, toJson } from '../../core/model/json.js';
-import { checkAggregateType, checkEventType, checkValueName } from '../../core/names.js';
 import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../../core/stream/log-entry.js';
-import { joinBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { joinBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { Scratch } from '../../lib/binary/scratch-buffer.js';
 import {
   checkInputDepth,
   checkWholeCharacters,
@@ -22,10 +23,9 @@ import {
   InexactJsonError,
   isNestedDeeper,
   parseExactJson,
-} from '../../lib/exact-json.js';
-import { jsonPath } from '../../lib/json-path.js';
-import { Scratch } from '../../lib/scratch.js';
-import { shorten } from '../../lib/shorten.js';
+} from '../../lib/json/exact-json.js';
+import { jsonPath } from '../../lib/json/json-path.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { Digest } from '../../ports/digest.js';
 
 /** What a Date can hold: 100 million days either side of 1970. */

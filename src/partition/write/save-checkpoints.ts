@@ -2,7 +2,7 @@ import { encodeCursor } from '../../codec/checkpoint.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { SetEntry } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
-import type { PartitionScope } from '../scope.js';
+import type { PartitionScope } from '../partition-scope.js';
 
 /**
  * Moves checkpoints of views or consumers to `cursor`, together with their rows, and waits until that can be read.

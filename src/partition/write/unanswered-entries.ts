@@ -1,4 +1,4 @@
-import { ChurningMap } from '../../lib/churning-map.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
 
 /** Counts the entries of each customer that are on their way through the log. */
 export class UnansweredEntries {

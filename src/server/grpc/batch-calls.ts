@@ -11,7 +11,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { groupBy } from '../../lib/group-by.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Dispatcher } from '../../service/dispatch.js';

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { ServerUnaryCall } from '@grpc/grpc-js';
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
-import type { Credentials, Gate } from '../../core/access/gate.js';
+import type { Credentials, Gate } from '../../core/access/authentication-gate.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';

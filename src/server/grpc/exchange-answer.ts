@@ -3,7 +3,7 @@ import type { AnyCall, Handler } from '../../api/call.js';
 import { TOO_LARGE_FOR_EXCHANGE } from '../../api/exchange.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { answerSizeBytes } from '../answer-size.js';
 
 /**

@@ -6,11 +6,11 @@ import {
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { HealthImplementation } from 'grpc-health-check';
-import { type Gate, OPEN_GATE } from '../../core/access/gate.js';
+import { type Gate, OPEN_GATE } from '../../core/access/authentication-gate.js';
 import { RingfoldError } from '../../core/errors.js';
-import { formatHostPort } from '../../lib/host-port.js';
-import type { TlsSource } from '../../lib/tls-watcher.js';
-import { renewedFrom } from '../../lib/tls-watcher.js';
+import { formatHostPort } from '../../lib/network/host-port.js';
+import type { TlsSource } from '../../lib/network/tls-watcher.js';
+import { renewedFrom } from '../../lib/network/tls-watcher.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { CallEnvironment } from '../call-environment.js';

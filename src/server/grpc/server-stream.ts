@@ -1,7 +1,7 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { AnyCall } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { RequestTrace } from '../../lib/request-trace.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';

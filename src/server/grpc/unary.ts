@@ -1,7 +1,7 @@
 import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
 import type { AnyCall, Handler } from '../../api/call.js';
-import { ANONYMOUS, type Gate } from '../../core/access/gate.js';
-import { RequestTrace } from '../../lib/request-trace.js';
+import { ANONYMOUS, type Gate } from '../../core/access/authentication-gate.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';

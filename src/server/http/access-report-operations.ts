@@ -1,7 +1,7 @@
-import { doubtfulCustomers } from '../../core/doubtful-customers.js';
-import { checkCustomerId } from '../../core/names.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
-import { momentText } from '../../lib/moment.js';
+import { checkCustomerId } from '../../core/check-names.js';
+import { doubtfulCustomers } from '../../core/possibly-related-customers.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { momentText } from '../../lib/time/moment.js';
 import { customerSearch } from './customer-search.js';
 import type { HttpEnvironment } from './environment.js';
 import { storedJson } from './json-text.js';

@@ -5,10 +5,10 @@
  */
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { RequestTrace } from '../../lib/request-trace.js';
-import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { REQUEST_ID_HEADER } from '../request-id.js';

@@ -2,7 +2,7 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { HttpRefusal } from './problem.js';
 
 export const PREFLIGHT_HEADERS = {

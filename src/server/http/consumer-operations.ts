@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { checkConsumerName } from '../../core/check-names.js';
 import type { ChangeConsumerRequest, ConsumerView } from '../../core/consumers.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { checkConsumerName } from '../../core/names.js';
-import { momentText } from '../../lib/moment.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';

@@ -4,8 +4,8 @@ import type { GetRequest, ReadBatch, RecordedEvent } from '../../core/customer-s
 import { RingfoldError } from '../../core/errors.js';
 import { parsePath, pathText } from '../../core/model/path-text.js';
 import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
-import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';

@@ -1,9 +1,9 @@
 import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { type CustomerSearch, knownIdsOf } from '../../core/doubtful-customers.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
-import { findAll, LINEARIZABLE } from '../../features/own-streams.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { type CustomerSearch, knownIdsOf } from '../../core/possibly-related-customers.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { findAll, LINEARIZABLE } from '../../features/reserved-streams.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 
 /** Searches for doubtful customers with the rights of the request. */
 export function customerSearch(

@@ -2,7 +2,7 @@ import type { Calls } from '../../api/calls.js';
 import type { ClusterView, MemberView, NodeView } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
-import type { TlsSource } from '../../lib/tls-watcher.js';
+import type { TlsSource } from '../../lib/network/tls-watcher.js';
 import type { Deadlines } from '../../ports/deadlines.js';
 import type { Catalog, Ownership } from '../../ports/engine.js';
 import type { IdentityProvider } from '../../ports/identity-provider.js';

@@ -3,7 +3,7 @@ import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { onAbort } from '../../lib/on-abort.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { HttpEnvironment } from './environment.js';
 import { jsonText } from './json-text.js';

@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { momentText } from '../../lib/moment.js';
+import { momentText } from '../../lib/time/moment.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';

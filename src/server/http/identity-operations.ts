@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { IdentifierChange } from '../../core/people.js';
-import { momentText } from '../../lib/moment.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './people-schemas.js';

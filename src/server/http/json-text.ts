@@ -1,9 +1,9 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListedOrder } from '../../core/reports.js';
-import { utf8Text } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
-import { printable } from '../../lib/printable.js';
-import { uuidText } from '../../lib/uuid.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
+import { printable } from '../../lib/text/printable.js';
+import { momentText } from '../../lib/time/moment.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 
 /** JSON from the store. It is passed on without parsing, which is faster and rounds no number. */
 export class StoredJson {

@@ -1,7 +1,7 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import type { Credentials } from '../../core/access/authentication-gate.js';
 import type { Caller } from '../../core/access/caller.js';
-import type { Credentials } from '../../core/access/gate.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { CallMemory } from '../memory-budget.js';
 import { HTTP_LIMITS } from './limits.js';

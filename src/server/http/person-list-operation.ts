@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { CURRENCY_CODE, PERSON_SORTS } from '../../core/directory.js';
-import { momentText } from '../../lib/moment.js';
+import { CURRENCY_CODE, PERSON_SORTS } from '../../core/person-directory.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
 import { PersonPage } from './person-list-schemas.js';

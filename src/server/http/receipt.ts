@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { CallContext } from '../../core/customer-store.js';
 import { receiptFrom, unconfirmed } from '../../core/erasure.js';
 import { customerHash } from '../../core/hash.js';
-import { momentText } from '../../lib/moment.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { HTTP_LIMITS } from './limits.js';
 import type * as schemas from './schemas.js';

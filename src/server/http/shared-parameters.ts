@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Consistency } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import { parseMoment } from '../../lib/moment.js';
+import { parseMoment } from '../../lib/time/moment.js';
 import { invalid } from './request-input.js';
 import { aggregate } from './schemas.js';
 

@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
+import { checkValueName } from '../../core/check-names.js';
 import type { ExpectedRevision, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkValueName } from '../../core/names.js';
-import { asBuffer } from '../../lib/bytes.js';
-import { momentText } from '../../lib/moment.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
+import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';
 import { type Call, type Operation, operation } from './operation.js';

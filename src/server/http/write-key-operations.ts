@@ -1,6 +1,6 @@
 import type { Calls } from '../../api/calls.js';
+import { newWriteKey } from '../../core/access/write-key-text.js';
 import type { WriteKey } from '../../core/write-keys.js';
-import { newWriteKey } from '../../lib/write-key-text.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 import { DeletionList, Key, KeyList, NewKey, name, RejectedList, WarningList } from './write-key-schemas.js';

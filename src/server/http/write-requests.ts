@@ -1,11 +1,11 @@
 /** What appends and writes share: conditions, append ids, events and revisions. */
 
 import { checkEventCount } from '../../codec/wire/append.js';
+import { checkEventType } from '../../core/check-names.js';
 import type { AppendResult, ExpectedRevision, ProposedEvent } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkEventType } from '../../core/names.js';
-import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import { keyedUuid } from '../../lib/keyed-uuid.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { keyedUuid } from '../../lib/uuid/keyed-uuid.js';
 import type { Call } from './operation.js';
 import { invalid } from './request-input.js';
 import type { NewEvent } from './schemas.js';

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
-import { momentText } from '../../lib/moment.js';
+import { momentText } from '../../lib/time/moment.js';
 
 /** Directs the library to the address that it has asked. */
 export function segmentSettings({ key }: StoredKey, { headers, socket }: IncomingMessage): object {

@@ -4,6 +4,8 @@
  * reveal neither nodes nor stored data. Tracking libraries retry only after 429 and 5xx, so the status decides whether
  * a message is sent again.
  */
+
+import { withoutTokens } from '../../core/access/token-text.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { WEBHOOKS_PATH } from '../../core/write-keys.js';
 import { MESSAGE_TYPES } from '../../features/tracking/message.js';
@@ -13,9 +15,8 @@ import type { FoundKey, WriteKeys } from '../../features/tracking/write-keys.js'
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import type { DeliveryResult } from '../../features/webhooks/delivery-counts.js';
 import type { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
-import { andThen } from '../../lib/reply.js';
-import { RequestTrace } from '../../lib/request-trace.js';
-import { withoutTokens } from '../../lib/token-text.js';
+import { andThen } from '../../lib/async/reply.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Logger } from '../../ports/logger.js';
 import type { SlowRequests } from '../../service/slow-requests.js';
 import type { HeaderList, HttpRequest, Routes } from '../http/http-request.js';

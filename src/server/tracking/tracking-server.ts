@@ -1,7 +1,7 @@
 import { Tracker, type TrackerParts } from '../../features/tracking/tracker.js';
 import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
 import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
-import type { NodePem, TlsSource } from '../../lib/tls-watcher.js';
+import type { NodePem, TlsSource } from '../../lib/network/tls-watcher.js';
 import { Deadlines } from '../../ports/deadlines.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
 import { TRACKING_HEADERS, type TrackingServices, trackingRoutes } from './tracking-routes.js';

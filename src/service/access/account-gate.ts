@@ -5,14 +5,14 @@
  * needs.
  */
 import { type Account, isExpired } from '../../core/access/account.js';
+import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/authentication-gate.js';
 import { Caller } from '../../core/access/caller.js';
-import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';
-import { findEntry } from '../../core/access/listed-people.js';
 import { parsePrincipal, principalOf } from '../../core/access/principal.js';
 import type { SessionRecord } from '../../core/access/session-record.js';
-import type { ClusterRecord, FinishedRestore } from '../../core/cluster/record.js';
+import { findEntry } from '../../core/access/sign-in-lists.js';
+import type { ClusterRecord, FinishedRestore } from '../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../core/errors.js';
-import { hexText, utf8Bytes } from '../../lib/bytes.js';
+import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import { sessionEnded, verifySession } from './signed-session.js';

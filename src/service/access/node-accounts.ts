@@ -1,11 +1,11 @@
 import type { AccessAdmin, AccessChange } from '../../core/access/access-admin.js';
 import { type Account, ALL, type Rights } from '../../core/access/account.js';
-import { eventRight, parseAppendRight } from '../../core/access/narrow-rights.js';
+import { eventRight, parseAppendRight } from '../../core/access/fine-grained-rights.js';
+import { checkEventType } from '../../core/check-names.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkEventsKnown } from '../../core/model/chosen-events.js';
+import { checkEventsKnown } from '../../core/model/event-type-selection.js';
 import type { Model } from '../../core/model/model.js';
-import { checkEventType } from '../../core/names.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';

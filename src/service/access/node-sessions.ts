@@ -1,8 +1,8 @@
-import { accountListing, type VerifiedUser } from '../../core/access/listed-people.js';
 import { changedSessions } from '../../core/access/session-record.js';
+import { accountListing, type VerifiedUser } from '../../core/access/sign-in-lists.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hexText } from '../../lib/bytes.js';
+import { hexText } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';

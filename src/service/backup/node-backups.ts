@@ -21,13 +21,13 @@ import type {
   ReadBackupRequest,
 } from '../../core/backup-admin.js';
 import { clusterChanged } from '../../core/backup-admin.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
-import { asBuffer, hexText } from '../../lib/bytes.js';
+import { asBuffer, hexText } from '../../lib/binary/bytes.js';
 import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';

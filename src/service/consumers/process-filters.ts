@@ -1,5 +1,5 @@
 import { type ConsumerFilter, filterText } from '../../core/consumer-filter.js';
-import { type Demand, NO_DEMAND, type ProcessFilter } from '../../partition/consumers/demand.js';
+import { type Demand, NO_DEMAND, type ProcessFilter } from '../../partition/consumers/process-filters.js';
 import type { Clock } from '../../ports/clock.js';
 
 /**

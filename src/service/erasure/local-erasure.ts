@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
-import type { PartitionScope } from '../../partition/scope.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
 import type { Engine } from '../../ports/engine.js';
 
 /** One node's answers to the question whether its files still hold removed data of some customers. */

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
-import { latin1Text } from '../../lib/bytes.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
 
 /** A request's place in the queue of its customer. */
 export interface Turn {

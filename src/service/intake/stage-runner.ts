@@ -10,8 +10,8 @@ import {
   stageThrew,
   stageUnavailable,
 } from '../../core/model/stage.js';
-import { Cancellation } from '../../lib/cancellation.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Cancellation } from '../../lib/async/cancellation.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 

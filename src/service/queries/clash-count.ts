@@ -1,7 +1,7 @@
 import type { KeyPage, KeyPlace, KeyRow } from '../../core/key-pages.js';
-import type { Index, Key } from '../../core/model/derived.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
-import { compareBytes, latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import type { Index, Key } from '../../core/model/view-types.js';
+import { compareBytes, latin1Text, NO_BYTES } from '../../lib/binary/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Ownership } from '../../ports/engine.js';
 import type { KeyQueries } from './key-queries.js';

@@ -1,10 +1,10 @@
 import type { KeyPlace } from '../../core/key-pages.js';
-import type { Projection } from '../../core/model/derived.js';
 import type { Model } from '../../core/model/model.js';
+import type { Projection } from '../../core/model/view-types.js';
 import type { Job } from '../../partition/jobs.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import type { PartitionScope } from '../../partition/scope.js';
-import { decodeRuns, lifetimeOf } from '../../partition/views/total-runs.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
+import { decodeRuns, lifetimeOf } from '../../partition/views/expiring-total-runs.js';
 import type { Clock } from '../../ports/clock.js';
 import type { KeyQueries } from './key-queries.js';
 

@@ -27,7 +27,6 @@ import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { type KeyPage, type KeyPlace, type KeyRow, mergePages, NO_PAGE } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../../core/model/derived.js';
 import type { Model } from '../../core/model/model.js';
 import {
   decodeKey,
@@ -36,11 +35,12 @@ import {
   selectKeys,
   withFirstItem,
 } from '../../core/model/ordered-key.js';
+import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../../core/model/view-types.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import { isReserved } from '../../core/reserved.js';
-import { asBuffer, compareBytes, NO_BYTES } from '../../lib/bytes.js';
-import { groupBy } from '../../lib/group-by.js';
-import { similarName } from '../../lib/similar-name.js';
+import { isReserved } from '../../core/reserved-names.js';
+import { asBuffer, compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { similarName } from '../../lib/text/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';

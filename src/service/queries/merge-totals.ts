@@ -6,9 +6,15 @@ import {
   PAGE_BYTES_MAX,
   rowSizeBytes,
 } from '../../core/key-pages.js';
-import type { Projection } from '../../core/model/derived.js';
-import { utf8Bytes } from '../../lib/bytes.js';
-import { decodeRuns, encodeRuns, hasRuns, liveChain, totalOfRuns } from '../../partition/views/total-runs.js';
+import type { Projection } from '../../core/model/view-types.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
+import {
+  decodeRuns,
+  encodeRuns,
+  hasRuns,
+  liveChain,
+  totalOfRuns,
+} from '../../partition/views/expiring-total-runs.js';
 import type { Clock } from '../../ports/clock.js';
 
 export interface AnswerPage {

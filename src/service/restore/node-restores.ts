@@ -3,7 +3,7 @@
  * rows before all are closed and known to be empty. One change of the cluster's record finishes the restore and
  * installs the backup's accounts. The restored partitions open only after that, even if the command has died.
  */
-import { hasNarrowRights } from '../../core/access/narrow-rights.js';
+import { hasNarrowRights } from '../../core/access/fine-grained-rights.js';
 import type {
   BackupRestores,
   ClusterRestoreStep,
@@ -19,8 +19,8 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { summaryOf } from '../../core/model/model-summary.js';
-import { Semaphore } from '../../lib/semaphore.js';
-import { encodedViewsOf } from '../../partition/backup/checkpoints-plan.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { encodedViewsOf } from '../../partition/backup/checkpoints-restore-plan.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
 import { checkTruncationVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';

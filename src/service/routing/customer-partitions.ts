@@ -1,3 +1,4 @@
+import { checkCustomerId } from '../../core/check-names.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -9,10 +10,9 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { checkCustomerId } from '../../core/names.js';
-import type { Reply } from '../../lib/reply.js';
+import type { Reply } from '../../lib/async/reply.js';
 import type { Partition } from '../../partition/partition.js';
-import { hasMovedOn } from '../../partition/split/moved-on.js';
+import { hasMovedOn } from '../../partition/split/moved-customer-error.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import type { WriteCall } from '../../partition/write/entry-runs.js';
 import type { PartitionDirectory } from '../partition-directory.js';

@@ -1,9 +1,9 @@
 import type { CustomerKey } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { Cancellation } from '../../lib/cancellation.js';
-import { ChurningMap } from '../../lib/churning-map.js';
-import { onAbort } from '../../lib/on-abort.js';
+import { Cancellation } from '../../lib/async/cancellation.js';
+import { onAbort } from '../../lib/async/on-abort.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { Routes } from './routes.js';

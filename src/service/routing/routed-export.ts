@@ -5,7 +5,7 @@ import type { CallContext, CustomerStore, ExportRequest } from '../../core/custo
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import { NO_BYTES } from '../../lib/bytes.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { hashAfterSlot } from '../../partition/rows/keys.js';
 import type { Engine } from '../../ports/engine.js';
 import { serveStream } from './forwarding.js';

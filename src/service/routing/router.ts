@@ -8,11 +8,11 @@ import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '
 import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { ChurningMap } from '../../lib/churning-map.js';
-import { promised, type Reply, relay } from '../../lib/reply.js';
+import { promised, type Reply, relay } from '../../lib/async/reply.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import { isBeingRestored } from '../../partition/restore/restoration.js';
-import { hasMovedOn } from '../../partition/split/moved-on.js';
+import { isBeingRestored } from '../../partition/restore/restore-status.js';
+import { hasMovedOn } from '../../partition/split/moved-customer-error.js';
 import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import { type ForwardedCall, forwardCall, forwardStream } from './forwarding.js';

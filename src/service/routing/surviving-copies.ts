@@ -1,7 +1,7 @@
 import { CALLS } from '../../api/calls.js';
 import type { CustomerStore, GetResult } from '../../core/customer-store.js';
-import type { ReadCopies } from '../../features/own-streams.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import type { ReadCopies } from '../../features/reserved-streams.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { forwardCall } from './forwarding.js';

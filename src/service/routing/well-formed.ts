@@ -1,6 +1,6 @@
+import { checkAggregateType, checkCustomerId, checkEventType } from '../../core/check-names.js';
 import type { AppendRequest, ProposedEvent, WriteRequest } from '../../core/customer-store.js';
 import { VERSION_MAX } from '../../core/model/check-fields.js';
-import { checkAggregateType, checkCustomerId, checkEventType } from '../../core/names.js';
 import { checkBounds, checkTime } from '../../partition/write/prepare-append.js';
 
 export type CustomerRequest = AppendRequest | WriteRequest | { customerId: string };

@@ -1,5 +1,5 @@
-import { Queue } from '../../lib/queue.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { Queue } from '../../lib/collections/queue.js';
 import type { Clock } from '../../ports/clock.js';
 
 /** Evaluations wait for the disk and for other nodes, so a node runs many at once. */

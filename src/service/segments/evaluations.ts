@@ -1,9 +1,9 @@
 import { RingfoldError } from '../../core/errors.js';
 import { joinTriggers, type Trigger } from '../../core/segment-trigger.js';
 import { isDataFailure } from '../../features/segments/person-facts.js';
-import type { Home, ReconcileParts } from '../../features/segments/reconcile.js';
+import type { Home, ReconcileParts } from '../../features/segments/reconcile-memberships.js';
 import type { Attempts } from '../../partition/job-failures.js';
-import type { PartitionScope } from '../../partition/scope.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
 import { sleep } from '../../ports/clock.js';
 import type { HomeRouter } from './home-router.js';
 

@@ -4,15 +4,15 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Trigger } from '../../core/segment-trigger.js';
+import { lastPersonIdOf, wasEvaluatedAfter } from '../../features/segments/evaluation-cache.js';
 import {
   type Home,
   type Reconciled,
   type ReconcileParts,
   reconcile,
-} from '../../features/segments/reconcile.js';
-import { lastPersonIdOf, wasEvaluatedAfter } from '../../features/segments/settlements.js';
-import { KeyedQueue } from '../../lib/keyed-queue.js';
-import { Semaphore } from '../../lib/semaphore.js';
+} from '../../features/segments/reconcile-memberships.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Engine } from '../../ports/engine.js';
 import { EvaluationPace } from './evaluation-pace.js';
 

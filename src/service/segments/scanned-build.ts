@@ -3,7 +3,7 @@ import type { KeyRange } from '../../core/key-range.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type { ScannedCustomer } from '../../core/scanned-customer.js';
 import type { Trigger } from '../../core/segment-trigger.js';
-import { scannedIdentity } from '../../features/identity/unlinked-member.js';
+import { scannedIdentity } from '../../features/identity/scanned-identity.js';
 import type { Reading } from '../../features/reading/reading.js';
 import type { Definitions } from '../../features/segments/definitions.js';
 import {
@@ -12,10 +12,10 @@ import {
   planScanned,
   type ReconcileParts,
   type RoutedParts,
-} from '../../features/segments/reconcile.js';
+} from '../../features/segments/reconcile-memberships.js';
 import { ScannedFacts } from '../../features/segments/scanned-facts.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
 import { scanCustomers } from '../../partition/read/customer-scan.js';
-import type { PartitionScope } from '../../partition/scope.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { EVALUATION_MS_MAX, type Evaluations } from './evaluations.js';
 

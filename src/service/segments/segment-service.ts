@@ -20,12 +20,12 @@ import {
 import { DefinitionStore } from '../../features/segments/definitions.js';
 import { NodeSegments } from '../../features/segments/node-segments.js';
 import type { FactSources } from '../../features/segments/person-facts.js';
-import { NO_BYTES } from '../../lib/bytes.js';
-import { Semaphore } from '../../lib/semaphore.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import { customerAddress } from '../../partition/rows/keys.js';
-import { withRows } from '../../partition/rows/with-rows.js';
+import { withRows } from '../../partition/rows/prefetch-rows.js';
 import { sleep } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';

@@ -2,7 +2,7 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { SEGMENTS_CHECKPOINT_ID, segmentEvents } from '../../core/model/segment-events.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import type { PartitionScope } from '../../partition/scope.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
 import { saveCheckpoints } from '../../partition/write/save-checkpoints.js';
 
 /** How far a partition has come. It is stored as the checkpoint's fingerprint. */

@@ -1,7 +1,7 @@
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Job } from '../../partition/jobs.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import type { PartitionScope } from '../../partition/scope.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
 import { PartitionSegments, type SegmentEnvironment } from './partition-segments.js';
 import { hasCheckpoint } from './segments-checkpoint.js';
 

@@ -3,7 +3,7 @@
 import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { eventOf } from '../../core/model/stored-json.js';
-import { isReserved, LINK_EVENTS } from '../../core/reserved.js';
+import { isReserved, LINK_EVENTS } from '../../core/reserved-names.js';
 import type { Backfill, Leaving, Trigger } from '../../core/segment-trigger.js';
 import { identity } from '../../features/identity/aggregates.js';
 import { ANONYMOUS } from '../../features/identity/identifiers.js';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../lib/group-by.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 
 /** How long a node that failed to serve a partition is avoided. The time doubles with each failure. */

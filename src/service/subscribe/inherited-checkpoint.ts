@@ -6,16 +6,21 @@ import {
   encodeCursor,
   invalidCheckpoint,
 } from '../../codec/checkpoint.js';
-import { indexBaseAfter, mapOfOrigin, type Origin, type OriginPart } from '../../core/cluster/origin.js';
+import {
+  indexBaseAfter,
+  mapOfOrigin,
+  type Origin,
+  type OriginPart,
+} from '../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { LIMITS } from '../../core/limits.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import { FORGOTTEN_MARK, OMITTED_MARK, TermMarks } from '../../core/stream/history-marks.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
-import { momentText } from '../../lib/moment.js';
+import { FORGOTTEN_MARK, OMITTED_MARK, TermMarks } from '../../core/stream/term-marks.js';
+import { momentText } from '../../lib/time/moment.js';
 import { type Cursors, wantedPartitions } from './subscription-start.js';
 
 export interface RestoredCluster {

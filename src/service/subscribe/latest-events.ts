@@ -15,7 +15,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import { OMITTED_MARK } from '../../core/stream/history-marks.js';
+import { OMITTED_MARK } from '../../core/stream/term-marks.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 

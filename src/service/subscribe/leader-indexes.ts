@@ -2,7 +2,7 @@ import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import { groupBy } from '../../lib/group-by.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { sleep } from '../../ports/clock.js';
 import { DAMAGE_CODES } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';

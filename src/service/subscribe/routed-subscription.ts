@@ -12,7 +12,7 @@ import type {
   SubscriptionStep,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
 import { within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';

@@ -1,7 +1,7 @@
 import { decodeCheckpoint } from '../../codec/checkpoint.js';
 import type { SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { WakeUp } from '../../lib/wake-up.js';
+import type { WakeUp } from '../../lib/async/wake-up.js';
 import type { Cursors } from './subscription-start.js';
 
 /** The share of a subscription that one node serves. It holds at most one step, and fetches the next when that is taken. */

@@ -1,8 +1,8 @@
 import { decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { groupBy } from '../../lib/group-by.js';
-import type { WakeUp } from '../../lib/wake-up.js';
+import type { WakeUp } from '../../lib/async/wake-up.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { AvoidedServers } from './avoided-servers.js';
 import { blamedOf, DAMAGE_CODES } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';

@@ -3,8 +3,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import { OMITTED_MARK, type TermMarks } from '../../core/stream/history-marks.js';
 import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
+import { OMITTED_MARK, type TermMarks } from '../../core/stream/term-marks.js';
 
 /** Encoded cursors by partition. */
 export type Cursors = ReadonlyMap<number, Uint8Array>;

@@ -3,8 +3,8 @@ import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core
 import { RingfoldError } from '../../core/errors.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { skippingRestored } from '../../core/stream/inherited-cursor.js';
-import type { Semaphore } from '../../lib/semaphore.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import type { Semaphore } from '../../lib/async/semaphore.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Feed } from '../../partition/feed/feed.js';
 import type { FeedStep } from '../../partition/feed/feed-step.js';
 import type { Partition } from '../../partition/partition.js';

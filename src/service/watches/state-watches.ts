@@ -2,11 +2,11 @@ import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
-import { AgeOrder } from '../../lib/age-order.js';
 import { assert } from '../../lib/assert.js';
+import { AgeOrder } from '../../lib/collections/arrival-queue.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
-import type { StateWatcher } from '../../partition/read/interests.js';
+import type { StateWatcher } from '../../partition/read/state-watchers.js';
 import { type Clock, within } from '../../ports/clock.js';
 
 export interface NodeStateWatchesOptions {

@@ -1,16 +1,16 @@
 import Big from 'big.js';
 import { customerEvents, ITEM_NAME_LENGTH_MAX, type Money } from '../../core/shop/customer-events.js';
-import { counted } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { counted } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { BadLine } from '../bad-line.js';
 import { CellError } from '../cells.js';
 import type { Names } from '../columns.js';
 import { type KeyedEvent, keyPart } from '../keyed-event.js';
+import { labelOf } from '../labels-and-booleans.js';
 import { type MappedRecord, sumOf } from '../mapped-record.js';
 import { moneyOf, priceOf } from '../minor-units.js';
+import { sideField } from '../optional-fields.js';
 import type { Remark } from '../remark.js';
-import { sideField } from '../side-fields.js';
-import { labelOf } from '../words.js';
 
 /** Extracts the digits of a plain or global id. An id that a spreadsheet has turned into `6.01E+12` does not match. */
 const INTERNAL_ID = /(?:^|\/)(\d{1,20})$/;

@@ -5,8 +5,8 @@
  */
 import Big from 'big.js';
 import type { Money } from '../../core/shop/customer-events.js';
-import { groupBy } from '../../lib/group-by.js';
-import { counted } from '../../lib/printable.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { counted } from '../../lib/text/printable.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';

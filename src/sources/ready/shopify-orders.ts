@@ -1,12 +1,12 @@
 import Big from 'big.js';
 import type { Money } from '../../core/shop/customer-events.js';
 import { TIME_TOLERANCE_MS } from '../../core/shop/sales/line-events.js';
-import { counted } from '../../lib/printable.js';
+import { counted } from '../../lib/text/printable.js';
 import { BadLine } from '../bad-line.js';
+import { plainWord } from '../labels-and-booleans.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';
-import { plainWord } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
 import { afterEdits } from './shopify-edits.js';

@@ -1,5 +1,5 @@
 /** Stripe's webhooks and its list of events wrap each object: https://docs.stripe.com/api/events/object. */
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { MappedRecord } from '../mapped-record.js';
 
 const SHOWN_MAX = 50;

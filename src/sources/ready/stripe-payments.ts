@@ -1,13 +1,13 @@
 import Big from 'big.js';
 import type { Money } from '../../core/shop/customer-events.js';
-import { counted } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { counted } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { BadLine } from '../bad-line.js';
 import { type KeyedEvent, keyPart } from '../keyed-event.js';
+import { labelOf, plainWord, yesOrNo } from '../labels-and-booleans.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { moneyOf } from '../minor-units.js';
 import type { Remark } from '../remark.js';
-import { labelOf, plainWord, yesOrNo } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, withFormerAmount } from './shop-order.js';
 import { objectInEvent, otherEvent, withEventContext } from './stripe-events.js';

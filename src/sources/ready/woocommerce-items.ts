@@ -4,7 +4,7 @@ import { CellError } from '../cells.js';
 import { parseDate } from '../dates.js';
 import type { MappedRecord } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
-import { sideField } from '../side-fields.js';
+import { sideField } from '../optional-fields.js';
 import { itemsOfRows, moneyIn, priceIn, quantityIn, type ShopItem } from './shop-order.js';
 
 /** PHP wrote these numbers, so they have a decimal point whatever the rest of the file has. */

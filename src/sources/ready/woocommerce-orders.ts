@@ -1,11 +1,11 @@
 import type { Money } from '../../core/shop/customer-events.js';
-import { counted } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { counted } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { BadLine } from '../bad-line.js';
 import type { KeyedEvent } from '../keyed-event.js';
+import { plainWord } from '../labels-and-booleans.js';
 import type { MappedRecord } from '../mapped-record.js';
 import type { Remark } from '../remark.js';
-import { plainWord } from '../words.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import {
   moneyIn,

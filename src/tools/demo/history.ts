@@ -1,7 +1,7 @@
 /** Invents the past of the demo's shop. */
 
 import type { NewEvent } from '../../client/types.js';
-import type { Prng } from '../../lib/prng.js';
+import type { Prng } from '../../lib/numbers/prng.js';
 import type { CustomerEvent } from '../generate/customer-state.js';
 import { CURRENCY, MARKETING, PRODUCTS } from './shop.js';
 import { type Order, type Shoppers, VISIT_MS_MAX, type Visit } from './shoppers.js';

@@ -1,8 +1,8 @@
 /** Invents the people who come to the demo's shop, and what they do in one visit. The past and the present share it. */
 
 import type { Address, OrderItem } from '../../core/model/index.js';
-import type { Prng } from '../../lib/prng.js';
-import { uuidText } from '../../lib/uuid.js';
+import type { Prng } from '../../lib/numbers/prng.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import { fullName, inventAddress, inventEmail, inventPerson } from '../generate/person.js';
 import { CHECKOUT_STARTED, CURRENCY, PRODUCT_ADDED, PRODUCT_VIEWED, PRODUCTS, type Product } from './shop.js';
 

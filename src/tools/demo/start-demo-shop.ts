@@ -5,8 +5,8 @@
 
 import type { AdminClient } from '../../client/admin-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
-import { mapInBatches } from '../../lib/batches.js';
-import { Prng } from '../../lib/prng.js';
+import { mapInBatches } from '../../lib/async/batches.js';
+import { Prng } from '../../lib/numbers/prng.js';
 import { ANA, inventHistory, type PersonHistory } from './history.js';
 import { SEGMENTS } from './shop.js';
 import { Shoppers } from './shoppers.js';

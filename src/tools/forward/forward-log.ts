@@ -1,4 +1,4 @@
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import type { NoteWriter } from '../terminal/note-writer.js';
 
 const WARNING_INTERVAL_MS = 10_000;

@@ -11,7 +11,7 @@ import { setMaxListeners } from 'node:events';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { SEGMENT_VALUE } from '../../core/forwarder-state.js';
-import { onAbort } from '../../lib/on-abort.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 import type { Session } from '../terminal/session.js';
 import type { ForwardSettings } from './forward-dependencies.js';
 import { forwardEvents } from './forward-events.js';

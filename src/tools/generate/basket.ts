@@ -1,5 +1,5 @@
 import type { Money } from '../../core/model/index.js';
-import type { Prng } from '../../lib/prng.js';
+import type { Prng } from '../../lib/numbers/prng.js';
 import type { Market } from './markets.js';
 
 /** The contents of an order. */

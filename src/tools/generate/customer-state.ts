@@ -1,5 +1,5 @@
 import type { customer, EventOf, Money } from '../../core/model/index.js';
-import type { Prng } from '../../lib/prng.js';
+import type { Prng } from '../../lib/numbers/prng.js';
 import type { Basket } from './basket.js';
 import { fullName, inventAddress, inventEmail, inventPerson, inventPhone, type Person } from './person.js';
 

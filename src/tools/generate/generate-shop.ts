@@ -8,8 +8,8 @@
 
 import type { NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { Prng } from '../../lib/prng.js';
-import { uuidText } from '../../lib/uuid.js';
+import { Prng } from '../../lib/numbers/prng.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import { nextAction } from './customer-actions.js';
 import { beginLife, type CustomerEvent, type CustomerLife, register } from './customer-state.js';
 

@@ -1,5 +1,5 @@
 import type { Address } from '../../core/model/index.js';
-import type { Prng } from '../../lib/prng.js';
+import type { Prng } from '../../lib/numbers/prng.js';
 import { MARKETS, type Market } from './markets.js';
 
 export interface Person {

@@ -16,11 +16,11 @@ import type {
 } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { REDACTION } from '../../core/redaction-schema.js';
-import { batchesOf } from '../../lib/batches.js';
-import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { momentText, utcMoment } from '../../lib/moment.js';
-import { uuidBytes, uuidText } from '../../lib/uuid.js';
-import { jsonFields } from './json-fields.js';
+import { batchesOf } from '../../lib/async/batches.js';
+import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { momentText, utcMoment } from '../../lib/time/moment.js';
+import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
+import { jsonFields } from './split-json-object.js';
 
 /** This many fit into one request, together with the rest of the line. */
 const APPENDS_PER_LINE_MAX = 1000;

@@ -1,5 +1,5 @@
 import type { RingfoldError } from '../../core/errors.js';
-import { shorten } from '../../lib/shorten.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { SourceRecord } from './imported-append.js';
 
 /** A line that could not be imported. */

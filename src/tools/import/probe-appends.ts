@@ -13,8 +13,8 @@ import type {
 } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
-import { mapInBatches } from '../../lib/batches.js';
-import { groupBy } from '../../lib/group-by.js';
+import { mapInBatches } from '../../lib/async/batches.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { firstRevisionOf, streamOf } from './imported-append.js';
 
 const READS_AT_ONCE_MAX = 64;

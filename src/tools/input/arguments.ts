@@ -3,10 +3,10 @@ import { InvalidArgumentError } from 'commander';
 import type { Expected } from '../../client/types.js';
 import type { ExpectedVersion } from '../../client/value-types.js';
 import { LIMITS } from '../../core/limits.js';
-import { parseDurationMs } from '../../lib/duration.js';
-import { keyedUuid } from '../../lib/keyed-uuid.js';
-import { MomentError, parseMoment } from '../../lib/moment.js';
-import { uuidText } from '../../lib/uuid.js';
+import { parseDurationMs } from '../../lib/time/duration.js';
+import { MomentError, parseMoment } from '../../lib/time/moment.js';
+import { keyedUuid } from '../../lib/uuid/keyed-uuid.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 
 export function parseDeadline(text: string): number {
   const deadlineMs = parseDurationMs(text);

@@ -1,4 +1,4 @@
-import { utf8Text } from '../../lib/bytes.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
 import type { LineDecoder } from './line-decoder.js';
 
 export interface Line {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { NewEvent } from '../../client/types.js';
-import { MomentError, parseMoment } from '../../lib/moment.js';
-import { similarName } from '../../lib/similar-name.js';
+import { similarName } from '../../lib/text/similar-name.js';
+import { MomentError, parseMoment } from '../../lib/time/moment.js';
 
 /** The fields of an event as users write it, in `append --events` and in the lines of `import`. */
 export const EVENT_INPUT_SHAPE = {

@@ -1,7 +1,7 @@
 import type { NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkInputDepth, InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
+import { checkInputDepth, InexactJsonError, parseExactJson } from '../../lib/json/exact-json.js';
 import type { InputStream } from '../terminal/terminal.js';
 import { EVENT_INPUT, firstIssue, newEventOf } from './event-input.js';
 import { readAll } from './stdin.js';

@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkInputDepth, InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
-import { shorten } from '../../lib/shorten.js';
+import { checkInputDepth, InexactJsonError, parseExactJson } from '../../lib/json/exact-json.js';
+import { shorten } from '../../lib/text/shorten.js';
 import type { InputStream } from '../terminal/terminal.js';
 import { readAll } from './stdin.js';
 import { readTextFile } from './text-file.js';

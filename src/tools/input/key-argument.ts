@@ -1,8 +1,13 @@
 import { type Command, Option } from 'commander';
 import type { KeyRange } from '../../client/query-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Key } from '../../core/model/derived.js';
-import { checkInputDepth, InexactJsonError, isExactNumber, parseExactJson } from '../../lib/exact-json.js';
+import type { Key } from '../../core/model/view-types.js';
+import {
+  checkInputDepth,
+  InexactJsonError,
+  isExactNumber,
+  parseExactJson,
+} from '../../lib/json/exact-json.js';
 import { parseCount } from './arguments.js';
 
 /** Which keys of an index or projection a command shows. */

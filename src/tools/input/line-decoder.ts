@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
-import { asBuffer, utf8Text } from '../../lib/bytes.js';
+import { asBuffer, utf8Text } from '../../lib/binary/bytes.js';
 
 /** The text, or the reason why the bytes cannot be decoded. */
 export type Decoded = { text: string; problem?: undefined } | { text?: undefined; problem: string };

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { RingfoldError } from '../../core/errors.js';
-import { systemFailureOf } from '../../lib/system-failure.js';
+import { systemFailureOf } from '../../lib/system/system-failure.js';
 import { readAll } from './stdin.js';
 
 /**

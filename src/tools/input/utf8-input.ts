@@ -1,6 +1,6 @@
 import iconv from 'iconv-lite';
 import { RingfoldError } from '../../core/errors.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
 import { peek } from './decompressed.js';
 
 const SAMPLE_BYTES = 512;

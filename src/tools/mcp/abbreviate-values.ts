@@ -1,8 +1,8 @@
 /** Writes stored values for an assistant, whose context is small, and which would read 4990 cents as 4,990 euros. */
-import { childOf, currencyOf, type Field, isTime } from '../../lib/json-fields.js';
-import { moneyText } from '../../lib/money.js';
-import { shorten } from '../../lib/shorten.js';
-import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
+import { childOf, currencyOf, type Field, isTime } from '../../core/display-fields.js';
+import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
+import { moneyText } from '../../lib/numbers/money.js';
+import { shorten } from '../../lib/text/shorten.js';
 
 /** @limit command Characters of one text in an answer of `ringfold mcp`. The text ends with an ellipsis. */
 const TEXT_LENGTH_MAX = 500;

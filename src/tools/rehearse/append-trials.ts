@@ -1,13 +1,13 @@
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { eventText } from '../../core/model/change-text.js';
 import type { Model } from '../../core/model/model.js';
+import { eventText } from '../../core/model/model-change-text.js';
 import { eventOutline, type ModelChange } from '../../core/model/model-changes.js';
 import type { EventOutline, ModelOutline } from '../../core/model/model-outline.js';
 import { rulesOf } from '../../core/model/rules.js';
 import { applyStage, type IncomingEvent, type Stage, stagesFor } from '../../core/model/stage.js';
-import { deepFreeze } from '../../lib/deep-freeze.js';
+import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { ModelComparison, Unchecked } from './model-comparison.js';
 
 /** Stored events of one type that the new model would not store if they were appended again. */

@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
-import { changeText, eventText, replacementLosses } from '../../core/model/change-text.js';
+import { changeText, eventText, replacementLosses } from '../../core/model/model-change-text.js';
 import { isBackward, type ModelChange, needsTwoSteps } from '../../core/model/model-changes.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { RefusedAppends } from './append-trials.js';
 import type { Deployment, Unchecked } from './model-comparison.js';
 import type { FailingSegment } from './segment-check.js';

@@ -1,9 +1,9 @@
 import type { CallOptions, Client } from '../../client/types.js';
+import { outlineWithSchemas } from '../../core/describe-model.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { isBackward, type ModelChange, modelChanges, needsTwoSteps } from '../../core/model/model-changes.js';
 import type { ModelOutline, RunningModel } from '../../core/model/model-outline.js';
-import { outlineWithSchemas } from '../../core/running-model.js';
 
 /** Something that the rehearsal could not check. */
 export interface Unchecked {

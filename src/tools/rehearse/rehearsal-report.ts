@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
 import type { StateDifference } from '../../core/model/state-differences.js';
-import { counted, printable } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { counted, printable } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { type Consequences, consequencesJson } from './consequences-report.js';
 import type { ChangedState, RehearsalTally } from './rehearsal.js';
 import type { FailedEvent } from './stream-rehearsal.js';

@@ -13,7 +13,7 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
-import { isReserved } from '../../core/reserved.js';
+import { isReserved } from '../../core/reserved-names.js';
 import type { AppendTrials } from './append-trials.js';
 import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
 

@@ -2,8 +2,8 @@ import type { RecordedEvent, StateBefore } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
-import { newestState } from '../../core/model/newest-state.js';
-import { parseJsonBytes } from '../../lib/bytes.js';
+import { newestState } from '../../core/model/upgrade-state.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { AppendTrials } from './append-trials.js';
 
 /** An event that the new model cannot fold, or does not know. */

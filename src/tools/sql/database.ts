@@ -1,7 +1,7 @@
 import { totalmem } from 'node:os';
 import type * as DuckDB from '@duckdb/node-api';
 import { RingfoldError } from '../../core/errors.js';
-import { systemFailureOf } from '../../lib/system-failure.js';
+import { systemFailureOf } from '../../lib/system/system-failure.js';
 
 export type DuckDBModule = typeof DuckDB;
 

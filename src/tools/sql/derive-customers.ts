@@ -1,4 +1,4 @@
-import { UNDATED_AT_MS } from '../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Workspace } from './update-context.js';
 
 const STATE = JSON.stringify({

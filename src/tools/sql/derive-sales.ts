@@ -1,6 +1,6 @@
 /** Derives `orders`, `order_items` and `payments` from the ledger, so that their sums equal the persons' states. */
 import { type EntryKind, entryKindOf, SALE_EVENTS } from '../../core/shop/sales/report.js';
-import { decimalsOf } from '../../lib/money.js';
+import { decimalsOf } from '../../lib/numbers/money.js';
 import { quoted } from './parse-sql.js';
 import { readLedgers } from './read-ledgers.js';
 import { ITEM_MONEY, QUANTITY, type TableName } from './tables.js';

@@ -5,12 +5,12 @@ import type { ReadableModel, ReadOptions, SubscribeOptions, Subscription } from 
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
-import { batchesOf } from '../../lib/batches.js';
-import { utf8Text } from '../../lib/bytes.js';
-import { parseKeepingDigits } from '../../lib/exact-json.js';
-import { counted } from '../../lib/printable.js';
-import { uuidText } from '../../lib/uuid.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';
+import { batchesOf } from '../../lib/async/batches.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
+import { parseKeepingDigits } from '../../lib/json/exact-json.js';
+import { counted } from '../../lib/text/printable.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import { FeedFolds, type FoldOptions } from './fold-during-load.js';
 import { quoted } from './parse-sql.js';
 import { ORDER_COLUMNS } from './read-ledgers.js';

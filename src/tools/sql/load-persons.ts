@@ -2,10 +2,10 @@ import type { Person } from '../../client/people-types.js';
 import type { ReadableModel } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
-import { hasOnlyContact } from '../../core/provisional-marks.js';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
-import { batchesOf } from '../../lib/batches.js';
-import { counted } from '../../lib/printable.js';
+import { hasOnlyContact } from '../../core/provisional-link-evidence.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { batchesOf } from '../../lib/async/batches.js';
+import { counted } from '../../lib/text/printable.js';
 import { jsonText, type Workspace } from './update-context.js';
 
 /** A node merges only a few histories at once, and further lookups wait. */

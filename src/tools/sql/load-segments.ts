@@ -1,4 +1,4 @@
-import { counted } from '../../lib/printable.js';
+import { counted } from '../../lib/text/printable.js';
 import type { Workspace } from './update-context.js';
 
 const REPORT_EVERY_ROWS = 1000;

@@ -1,7 +1,7 @@
 import type { DuckDBAppender } from '@duckdb/node-api';
-import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
-import { groupBy } from '../../lib/group-by.js';
-import { counted } from '../../lib/printable.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { counted } from '../../lib/text/printable.js';
 import { appendText, jsonText, type Workspace } from './update-context.js';
 
 /** A page is looked up in several batches, so that the node folds one while this process stores another. */

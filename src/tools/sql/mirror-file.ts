@@ -14,7 +14,7 @@ import {
 import { basename, dirname, join, resolve } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { RingfoldError } from '../../core/errors.js';
-import { syncDirectory } from '../../lib/directories.js';
+import { syncDirectory } from '../../lib/system/directories.js';
 import { fileError } from '../input/text-file.js';
 import { quoted } from './parse-sql.js';
 

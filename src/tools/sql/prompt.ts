@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { RingfoldError } from '../../core/errors.js';
-import { printableLines } from '../../lib/printable.js';
+import { printableLines } from '../../lib/text/printable.js';
 import type { Session } from '../terminal/session.js';
 import { splitSqlStatements } from './parse-sql.js';
 

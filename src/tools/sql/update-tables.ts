@@ -1,7 +1,7 @@
 /** One update of the tables from the cluster. docs/internals/decisions/0048-sql-runs-in-the-command.md explains it. */
 import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
-import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { assert } from '../../lib/assert.js';
 import { deriveCustomers } from './derive-customers.js';

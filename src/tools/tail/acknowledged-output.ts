@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
-import { counted } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
+import { counted } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { LineReader } from '../input/line-reader.js';
 import type { Session } from '../terminal/session.js';
 import type { Delivery, TailItem } from './delivery.js';

@@ -1,6 +1,6 @@
 import type { ConsumeOptions } from '../../client/consume-types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
+import { printable } from '../../lib/text/printable.js';
 import { eventJson } from '../terminal/event-json.js';
 import type { Session } from '../terminal/session.js';
 import { eventName } from './item-line.js';

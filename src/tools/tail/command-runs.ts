@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { counted, printable } from '../../lib/printable.js';
-import { WakeUp } from '../../lib/wake-up.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
+import { counted, printable } from '../../lib/text/printable.js';
 import type { Session } from '../terminal/session.js';
 import type { Delivery, TailItem } from './delivery.js';
 import { runCommand } from './run-command.js';

@@ -1,5 +1,5 @@
 import { builtInModel } from '../../core/shop/built-in-model.js';
-import { similarName } from '../../lib/similar-name.js';
+import { similarName } from '../../lib/text/similar-name.js';
 
 /**
  * Returns warnings for filter names that are probably misspelt. A node accepts any name, because events of a new type

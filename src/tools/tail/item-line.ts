@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
 import type { RecordedEvent, RedactionItem, StreamRemoval } from '../../client/types.js';
-import { printable } from '../../lib/printable.js';
-import { shorten } from '../../lib/shorten.js';
+import { printable } from '../../lib/text/printable.js';
+import { shorten } from '../../lib/text/shorten.js';
 import { eventJson } from '../terminal/event-json.js';
 import type { TailItem } from './delivery.js';
 

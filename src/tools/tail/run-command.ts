@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { onAbort } from '../../lib/on-abort.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 
 /** Windows has no process groups, and opens a console window for each detached process. */
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { RingfoldError } from '../../core/errors.js';
-import { withManualPaths } from '../../lib/manual-paths.js';
-import { printableLines } from '../../lib/printable.js';
-import { wrapWords } from '../../lib/wrap-words.js';
+import { withManualPaths } from '../../lib/system/manual-paths.js';
+import { printableLines } from '../../lib/text/printable.js';
+import { wrapWords } from '../../lib/text/wrap-words.js';
 import { columnsOf, type OutputStream } from './terminal.js';
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the sequences that commands write themselves

@@ -4,8 +4,8 @@ import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-j
 import { afterEach, describe, expect, test } from 'vitest';
 import { PEER_SERVICE } from '../../../src/adapters/grpc-peer/grpc-options.js';
 import { encodePacket, type LinkPart, PART } from '../../../src/codec/peer-link.js';
-import { parseHostPort } from '../../../src/lib/host-port.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import { parseHostPort } from '../../../src/lib/network/host-port.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';

@@ -7,8 +7,8 @@ import type { PeerMessage, PostMessage } from '../../../src/adapters/grpc-peer/m
 import { PacketQueue } from '../../../src/adapters/grpc-peer/packet-queue.js';
 import { decodeLinkMessage } from '../../../src/codec/peer-link.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
-import { Cancellation } from '../../../src/lib/cancellation.js';
+import { Cancellation } from '../../../src/lib/async/cancellation.js';
+import { utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { PeerCallContext } from '../../../src/ports/peer-transport.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { RecordingLogger } from '../../support/recording-logger.js';

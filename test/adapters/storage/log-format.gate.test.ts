@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LogEnd, readLog } from '../../../src/adapters/leveldb/verify/log-format.js';
 import { readWriteAheadLog } from '../../../src/adapters/leveldb/verify/verify-logs.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { batchRecord, leveldbLog } from '../../support/leveldb-log-writer.js';
 import { seededPrng } from '../../support/seeds.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LoggedStorage } from '../../../src/adapters/logged-storage.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import type { LoggedEntry } from '../../../src/ports/entry-log.js';
 import type { RowBatch } from '../../../src/ports/storage.js';
 import { LoggedDisk, textsOf } from '../../support/logged-disk.js';

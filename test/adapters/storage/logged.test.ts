@@ -4,7 +4,7 @@ import { FLUSH_MARK_KEY } from '../../../src/adapters/logged-storage/flush.js';
 import { readSegments } from '../../../src/adapters/logged-storage/replay.js';
 import { salvageLog } from '../../../src/adapters/logged-storage/salvage-log.js';
 import type { LoggedStorage } from '../../../src/adapters/logged-storage.js';
-import { PackedRows } from '../../../src/lib/packed-rows.js';
+import { PackedRows } from '../../../src/lib/binary/packed-rows.js';
 import { FileClearing } from '../../../src/partition/erasure/file-clearing.js';
 import { ROW_KINDS } from '../../../src/partition/rows/row-kinds.js';
 import type { LoggedEntry } from '../../../src/ports/entry-log.js';

@@ -5,7 +5,7 @@ import { type DatagramSeal, datagramSeal } from '../../../src/adapters/swim/data
 import { GOSSIP_BOUNDS, SWIM_DEFAULTS } from '../../../src/adapters/swim/gossip-limits.js';
 import { decodeMessages } from '../../../src/adapters/swim/gossip-message.js';
 import type { SwimMembership } from '../../../src/adapters/swim/swim-membership.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { memberOf, profileOf, startAll, untilAgreed, useWorld } from '../../ports/membership/nodes.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';

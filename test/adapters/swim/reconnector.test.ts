@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { GOSSIP_BOUNDS } from '../../../src/adapters/swim/gossip-limits.js';
 import { HostTable } from '../../../src/adapters/swim/host-table.js';
 import { Reconnector } from '../../../src/adapters/swim/reconnector.js';
-import { formatHostPort } from '../../../src/lib/host-port.js';
+import { formatHostPort } from '../../../src/lib/network/host-port.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { seededPrng } from '../../support/seeds.js';
 

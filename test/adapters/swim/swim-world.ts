@@ -5,7 +5,7 @@ import {
   swimMembership,
 } from '../../../src/adapters/swim/swim-membership.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import { parseHostPort } from '../../../src/lib/host-port.js';
+import { parseHostPort } from '../../../src/lib/network/host-port.js';
 import type { GossipProfile, Membership } from '../../../src/ports/membership.js';
 import type { MembershipWorld } from '../../ports/membership.js';
 import { RecordingLogger } from '../../support/recording-logger.js';

@@ -1,5 +1,5 @@
 import type { Client } from '../../../src/client/index.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import type { AcknowledgedRevisions } from './acknowledged-revisions.js';
 
 /** Between turns of the event loop: appends of the same process are to be made as well. */

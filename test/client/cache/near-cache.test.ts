@@ -8,7 +8,7 @@ import {
 import type { Connection } from '../../../src/client/transport/connection.js';
 import type { Lookup } from '../../../src/client/types.js';
 import type { Confirmation } from '../../../src/core/state-watch.js';
-import { AgeOrder } from '../../../src/lib/age-order.js';
+import { AgeOrder } from '../../../src/lib/collections/arrival-queue.js';
 
 const MAX_STALENESS_MS = 900;
 

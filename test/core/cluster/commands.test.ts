@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyClusterCommand } from '../../../src/core/cluster/apply-command.js';
+import type { ClusterRecord, MemberStatus } from '../../../src/core/cluster/cluster-record.js';
 import {
   CLUSTER_LIMITS,
   type ClusterCommand,
   type MemberProfile,
 } from '../../../src/core/cluster/commands.js';
-import type { ClusterRecord, MemberStatus } from '../../../src/core/cluster/record.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import {
   clusterAfter,

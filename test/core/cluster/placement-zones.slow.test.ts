@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
+import type { ClusterRecord } from '../../../src/core/cluster/cluster-record.js';
 import { placementOf, votersOf } from '../../../src/core/cluster/placement.js';
-import type { ClusterRecord } from '../../../src/core/cluster/record.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { times } from '../../support/thorough.js';
 

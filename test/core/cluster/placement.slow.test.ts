@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
+import type { ClusterRecord, Member } from '../../../src/core/cluster/cluster-record.js';
 import { loadMax, type Placement, placementOf } from '../../../src/core/cluster/placement.js';
-import type { ClusterRecord, Member } from '../../../src/core/cluster/record.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
 import { isThorough, times } from '../../support/thorough.js';

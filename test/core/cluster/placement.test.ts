@@ -4,8 +4,8 @@ import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import { assignOwners } from '../../../src/core/cluster/assign-owners.js';
 import { assignReplicas } from '../../../src/core/cluster/assign-replicas.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
+import type { Member } from '../../../src/core/cluster/cluster-record.js';
 import { placementOf, votersOf } from '../../../src/core/cluster/placement.js';
-import type { Member } from '../../../src/core/cluster/record.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
 

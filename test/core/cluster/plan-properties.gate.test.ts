@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { GroupView } from '../../../src/core/cluster/group-view.js';
 import { nextStep, type Step } from '../../../src/core/cluster/plan-replica-moves.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 import { PlannedGroup } from './planned-group.js';

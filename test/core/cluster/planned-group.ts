@@ -3,7 +3,7 @@ import type { WantedReplicas } from '../../../src/core/cluster/placement.js';
 import { preferredLeader, type Step } from '../../../src/core/cluster/plan-replica-moves.js';
 import type { MemberHealth } from '../../../src/core/cluster-admin.js';
 import type { Configuration, Replica, ReplicaId } from '../../../src/core/raft/types.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 
 type NodeStatus = 'active' | 'draining' | 'dead';
 

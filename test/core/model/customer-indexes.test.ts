@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../../src/core/model/built-in-versions.js';
-import type { Key } from '../../../src/core/model/derived.js';
 import { customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import { selectKeys } from '../../../src/core/model/ordered-key.js';
+import type { Key } from '../../../src/core/model/view-types.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { given } from '../../support/given.js';
 

@@ -1,6 +1,5 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
-import type { Key } from '../../../src/core/model/derived.js';
 import {
   type CustomerState,
   customer,
@@ -9,6 +8,7 @@ import {
   z,
 } from '../../../src/core/model/index.js';
 import { selectKeys } from '../../../src/core/model/ordered-key.js';
+import type { Key } from '../../../src/core/model/view-types.js';
 import { thrownBy } from '../../support/thrown-by.js';
 
 interface Cart {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { runningModel } from '../../../src/core/describe-model.js';
 import { defineAggregate, defineIndex, filter, z } from '../../../src/core/model/index.js';
 import { createModel } from '../../../src/core/model/model.js';
-import { runningModel } from '../../../src/core/running-model.js';
 import { compareModels } from '../../../src/tools/rehearse/model-comparison.js';
 
 const seen = { schema: z.object({ ip: z.string() }), fold: (state: object) => state };

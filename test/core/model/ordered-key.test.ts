@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
-import type { EncodedKeyRange, Key, KeySelection } from '../../../src/core/model/derived.js';
 import { checkKey, decodeKey, encodeKey, selectKeys } from '../../../src/core/model/ordered-key.js';
+import type { EncodedKeyRange, Key, KeySelection } from '../../../src/core/model/view-types.js';
 
 const number = fc.oneof(
   fc.integer({ min: -3, max: 3 }),

@@ -1,8 +1,8 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
-import type { Projection } from '../../../src/core/model/derived.js';
 import { activity, customer, defineProjection } from '../../../src/core/model/index.js';
 import { projectedEvent } from '../../../src/core/model/projected-event.js';
+import type { Projection } from '../../../src/core/model/view-types.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { recorded } from '../../support/given.js';
 import { thrownBy } from '../../support/thrown-by.js';

@@ -9,7 +9,11 @@ import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
 import { isOvertaken, stepsOutOf } from '../../../src/core/shop/sales/moves-between-customers.js';
 import { nextStep, planSale, type StepOutcome } from '../../../src/core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
-import { type ReportedOrder, reportOf, type SaleReport } from '../../../src/core/shop/sales/sale-report.js';
+import {
+  type ReportedOrder,
+  reportOf,
+  type SaleReport,
+} from '../../../src/core/shop/sales/report-request.js';
 import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
 
 const aggregate = customerModel.aggregate('customer');

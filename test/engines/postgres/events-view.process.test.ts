@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/client/types.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { collect } from '../../support/collect.js';
 import { anyCall } from '../../support/open-node.js';
 import { newSchemaName } from '../../support/postgres-node.js';

@@ -17,7 +17,7 @@ import type { Replica, ReplicatedMachine } from '../../../src/engines/raft/repli
 import { ReplicaMessages } from '../../../src/engines/raft/replica/replica-messages.js';
 import { Replicas } from '../../../src/engines/raft/replica/replicas.js';
 import { SlotRegistry } from '../../../src/engines/raft/replica/slot-registry.js';
-import { utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { SlotKeys } from '../../../src/partition/rows/keys.js';
 import { SLOT_KINDS } from '../../../src/partition/rows/row-kinds.js';
 import type { LogFiles } from '../../../src/ports/log-files.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PackedFigures, PackedIdSet } from '../../../src/features/directory/packed.js';
+import { PackedFigures, PackedIdSet } from '../../../src/features/directory/packed-figures.js';
 
 const PERSONS = Array.from({ length: 3100 }, (_, at) => ({
   id: `"👋\n${at}`.padEnd(36, '-'),

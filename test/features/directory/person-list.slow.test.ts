@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import { OPEN_GATE } from '../../../src/core/access/gate.js';
+import { OPEN_GATE } from '../../../src/core/access/authentication-gate.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { Directory } from '../../../src/features/directory/directory.js';

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/client/index.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
-import { Prng } from '../../../src/lib/prng.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { collect } from '../../support/collect.js';
 import { anyCall } from '../../support/open-node.js';

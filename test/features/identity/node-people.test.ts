@@ -3,7 +3,7 @@ import { createModel, defineAggregate, z } from '../../../src/core/model/index.j
 import { identity } from '../../../src/features/identity/aggregates.js';
 import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
 import type { NodePeople } from '../../../src/features/identity/node-people.js';
-import { ANY } from '../../../src/features/own-streams.js';
+import { ANY } from '../../../src/features/reserved-streams.js';
 import { collect } from '../../support/collect.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { rowsOf } from '../../../src/api/call.js';
 import { CALLS } from '../../../src/api/calls.js';
 import { errorFromStatus } from '../../../src/client/transport/error-mapping.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { LocalCluster } from '../../support/local-cluster.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';

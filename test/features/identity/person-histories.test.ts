@@ -3,7 +3,7 @@ import { LIMITS } from '../../../src/core/limits.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import { type HistoryRequest, MergedHistory } from '../../../src/features/identity/merged-history.js';
 import type { NodePeople } from '../../../src/features/identity/node-people.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { retain } from '../../support/job-rounds.js';
 import { anyCall } from '../../support/open-node.js';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
-import { ANY } from '../../../src/features/own-streams.js';
+import { ANY } from '../../../src/features/reserved-streams.js';
 import { anyCall } from '../../support/open-node.js';
 import { anOrder } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';

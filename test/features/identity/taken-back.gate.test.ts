@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { Calls } from '../../../src/api/calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { IDENTITY_AGGREGATE } from '../../../src/core/reserved.js';
+import { IDENTITY_AGGREGATE } from '../../../src/core/reserved-names.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import type { Model } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { newWriteKey } from '../../../src/lib/write-key-text.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { trackerOn } from '../../support/tracker.js';

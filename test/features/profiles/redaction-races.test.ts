@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { NO_BYTES, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { anyCall } from '../../support/open-node.js';
 import { day } from '../../support/reports.js';
 import { eventsOf } from '../../support/store-requests.js';

@@ -4,7 +4,7 @@ import type { WantedCustomer } from '../../../src/core/customer-reading.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
-import { parseJsonBytes, utf8Bytes } from '../../../src/lib/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { listsOf, segmentsOf } from '../../support/segments.js';

@@ -1,16 +1,16 @@
 /** Reports on a second node, whose calls a test can count and delay. */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { REPEATS_MAX } from '../../../src/core/attempts.js';
 import type { StreamEvents } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
+import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { removalConflict } from '../../../src/core/stream/removal-guard.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { listOrders } from '../../../src/features/reports/person-orders.js';
 import { Reporter } from '../../../src/features/reports/reporter.js';
-import { SaleWriter } from '../../../src/features/reports/sale-write.js';
+import { SaleWriter } from '../../../src/features/reports/sale-writer.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify, orderOnDay } from '../../support/people.js';

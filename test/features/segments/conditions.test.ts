@@ -5,12 +5,12 @@ import { Caller } from '../../../src/core/access/caller.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import { checkPredicate } from '../../../src/features/segments/check-rule.js';
+import { checkSalesPredicate } from '../../../src/features/segments/check-paths.js';
+import { checkPredicate } from '../../../src/features/segments/check-predicate.js';
 import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
+import { parsePredicate, type SalesPredicate } from '../../../src/features/segments/predicate.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
-import { parsePredicate, type SalesPredicate } from '../../../src/features/segments/rule.js';
-import { checkSalesPredicate } from '../../../src/features/segments/shapes.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { evaluate, type Facts } from '../../../src/features/segments/evaluate.js';
-import { parsePredicate } from '../../../src/features/segments/rule.js';
+import { parsePredicate } from '../../../src/features/segments/predicate.js';
 import { factsAt } from './facts.js';
 
 const HOUR_MS = 3_600_000;

@@ -4,12 +4,12 @@ import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import type { Comparison, Condition } from '../../../src/core/segments.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import { checkPredicate } from '../../../src/features/segments/check-rule.js';
+import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
+import { checkPredicate } from '../../../src/features/segments/check-predicate.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
-import { parsePredicate } from '../../../src/features/segments/rule.js';
-import { DECIMAL_LENGTH_MAX } from '../../../src/lib/decimal.js';
-import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
+import { parsePredicate } from '../../../src/features/segments/predicate.js';
+import { DECIMAL_LENGTH_MAX } from '../../../src/lib/numbers/decimal.js';
 import { factsAt } from './facts.js';
 
 const NOW_MS = Date.parse('2026-11-27T12:00:00Z');

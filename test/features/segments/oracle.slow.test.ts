@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Calls } from '../../../src/api/calls.js';
-import { utf8Bytes } from '../../../src/lib/bytes.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { DAY_MS, segmentsOf } from '../../support/segments.js';

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { createModel } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { customer } from '../../../src/core/shop/customer.js';
 import { WRITE_KEYS_STREAM } from '../../../src/core/write-keys.js';
-import { newWriteKey } from '../../../src/lib/write-key-text.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
 import { aGet } from '../../support/store-requests.js';

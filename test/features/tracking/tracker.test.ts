@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { REPEATS_MAX } from '../../../src/core/attempts.js';
+import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
+import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
-import { newWriteKey } from '../../../src/lib/write-key-text.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';

@@ -42,7 +42,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
   {
     name: 'a new leader does not resume the pending work of a consumer',
     patches: [
-      insertAfter('src/partition/consumers/consumption.ts', 'resumeAll(): Promise<void> {', 'return;'),
+      insertAfter('src/partition/consumers/consumer-run.ts', 'resumeAll(): Promise<void> {', 'return;'),
     ],
     caughtBy: ['consumed'],
     world: 'manyConsumers',
@@ -51,7 +51,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
     name: 'several handlers work on one customer at a time',
     patches: [
       insertAfter(
-        'src/partition/consumers/lanes.ts',
+        'src/partition/consumers/customer-lanes.ts',
         'add(customerId: string, item: WorkItem | DueStream): void {',
         'this.lanes.delete(customerId);',
       ),

@@ -31,7 +31,7 @@ export const PEOPLE_BUGS: readonly PlantedBug[] = [
     name: 'two evaluations of a person both append their changes of segments',
     patches: [
       replace(
-        'src/features/segments/reconcile.ts',
+        'src/features/segments/reconcile-memberships.ts',
         'expected: unchanged(stream)',
         "expected: { kind: 'any' }",
       ),
@@ -43,7 +43,7 @@ export const PEOPLE_BUGS: readonly PlantedBug[] = [
     name: 'a link counts although only one of its customers has it',
     patches: [
       replace(
-        'src/features/identity/members.ts',
+        'src/features/identity/customer-identities.ts',
         'level = candidates.filter((candidate) =>',
         'level = candidates.filter((candidate) => candidate.revision !== undefined ||',
       ),

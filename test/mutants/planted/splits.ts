@@ -19,7 +19,7 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'both sides of a split serve the customers that moved',
-    patches: [insertAfter('src/partition/copy.ts', 'narrow(range: KeyRange): void {', 'return;')],
+    patches: [insertAfter('src/partition/partition-copy.ts', 'narrow(range: KeyRange): void {', 'return;')],
     caughtBy: ['appends-kept', 'reads-fresh', 'same-state', 'values-kept'],
     world: 'manyPartitionSplits',
   },

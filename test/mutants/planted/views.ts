@@ -7,7 +7,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     name: 'view changes apply although another leader has moved the checkpoint',
     patches: [
       replace(
-        'src/partition/write/apply-set.ts',
+        'src/partition/write/apply-checkpoint-changes.ts',
         'if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))',
         'entry = { ...entry, keepers: entry.keepers.map((one) => ({ ...one, counter: counterOf(one.id) })) }; if (false)',
       ),
@@ -50,7 +50,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     name: 'view changes from before a removal bring the customer back',
     patches: [
       replace(
-        'src/partition/write/apply-set.ts',
+        'src/partition/write/apply-checkpoint-changes.ts',
         "const customer = this.rows.latest(address, 'peek');",
         "const customer = { streams: [{ aggregateType: 'customer' }], hasTombstone: false };",
       ),
@@ -62,7 +62,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     name: 'a removal leaves the keys of the customer in indexes',
     patches: [
       replace(
-        'src/partition/write/apply-set.ts',
+        'src/partition/write/apply-checkpoint-changes.ts',
         'const { keepers } = rows.checkpoints.latest();',
         'const keepers = [];',
       ),

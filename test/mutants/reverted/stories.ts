@@ -76,7 +76,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/guard-ahead-of-reads.test.ts',
     patches: [
       {
-        file: 'src/partition/erasure/guard-removal.ts',
+        file: 'src/partition/erasure/check-removal-guard.ts',
         find: '&& !copy.customers.hasUnpublishedTombstone(address)',
         replace: '',
       },
@@ -92,7 +92,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/features/identity/claims.ts',
+        file: 'src/features/identity/identifier-claims.ts',
         find: "isIdentified: false }, context)) === 'found'",
         replace: "isIdentified: false }, context)) === 'never'",
       },
@@ -114,7 +114,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/partition/erasure/guard-removal.ts',
+        file: 'src/partition/erasure/check-removal-guard.ts',
         find: 'takenBack?.index ?? 0',
         replace: '0',
       },
@@ -169,7 +169,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/folded-state-after-split.test.ts',
     patches: [
       {
-        file: 'src/partition/scope.ts',
+        file: 'src/partition/partition-scope.ts',
         find: 'this.keys.has(address.hash) ? this.copy.customers.published(address, cacheUse) : undefined',
         replace: 'this.copy.customers.published(address, cacheUse)',
       },
@@ -180,7 +180,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/damaged-index-row.test.ts',
     patches: [
       {
-        file: 'src/partition/scope.ts',
+        file: 'src/partition/partition-scope.ts',
         find: "if (error.code !== 'STORAGE_DAMAGED') return error;",
         replace: 'return error;',
       },
@@ -191,7 +191,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/failed-read-of-consumer.test.ts',
     patches: [
       {
-        file: 'src/partition/consumers/consumption.ts',
+        file: 'src/partition/consumers/consumer-run.ts',
         find: "if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED' || error instanceof RowNotLoaded) this.context.pacer.fail(thrown);",
         replace: '',
       },

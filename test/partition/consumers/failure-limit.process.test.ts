@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { TRACKED_STREAMS_MAX } from '../../../src/partition/consumers/stream-schedule.js';
 import { ConsumedNode, done, failure, HOUR_MS, nameOf } from '../../support/consumed-node.js';
 

@@ -1,6 +1,6 @@
 import { promiseHooks } from 'node:v8';
 import { describe, expect, it } from 'vitest';
-import { NO_BYTES, utf8Bytes } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { ConsumedNode, done, nameOf } from '../../support/consumed-node.js';
 import { anyCall } from '../../support/open-node.js';
 import { aWrite, valuesOf } from '../../support/store-requests.js';

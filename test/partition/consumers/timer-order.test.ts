@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { ConsumedNode, done, HOUR_MS, nameOf } from '../../support/consumed-node.js';
 
 const REMIND = done({ later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Checkpoints } from '../../../src/core/stream/checkpoints.js';
-import { compareBytes, NO_BYTES } from '../../../src/lib/bytes.js';
+import { compareBytes, NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { ROWS_PER_BATCH } from '../../../src/partition/erasure/delete-rows.js';
 import { clearDroppedViews } from '../../../src/partition/erasure/dropped-views.js';
 import { parseDerivedKey } from '../../../src/partition/rows/keys.js';

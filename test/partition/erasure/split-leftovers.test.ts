@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.js';
-import type { PartitionScope } from '../../../src/partition/scope.js';
+import type { PartitionScope } from '../../../src/partition/partition-scope.js';
 
 it('what a split leaves behind is still due after an attempt to clear it has failed', async () => {
   const leftovers = new SplitLeftovers();

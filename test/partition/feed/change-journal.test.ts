@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { hexText } from '../../../src/lib/bytes.js';
+import { hexText } from '../../../src/lib/binary/bytes.js';
 import { JOURNAL_ENTRIES_MAX, Journal } from '../../../src/partition/feed/change-journal.js';
 import { SlotKeys } from '../../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../../src/service/node.js';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Delivery, DeliveryDone } from '../../../src/core/consumers.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { placeOrders, STAYING } from '../../scenarios/support/customers.js';
 import { SimClock } from '../../sim/sim-clock.js';

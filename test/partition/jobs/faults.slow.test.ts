@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { groupOf } from '../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { JOBS, type JobName } from '../../../src/partition/jobs.js';
 import { StoreError } from '../../../src/ports/key-value-store.js';
 import { tracesOf } from '../../scenarios/support/customers.js';

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { z } from 'zod';
 import { customerHash } from '../../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
-import { groupOf } from '../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../src/features/segments/aggregates.js';
 import type { JobName } from '../../../src/partition/jobs.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from '../../scenarios/support/customers.js';

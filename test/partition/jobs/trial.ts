@@ -1,6 +1,6 @@
 import { customerHash } from '../../../src/core/hash.js';
 import type { JobName, JobObserver } from '../../../src/partition/jobs.js';
-import type { ScopeOperation } from '../../../src/partition/scope.js';
+import type { ScopeOperation } from '../../../src/partition/partition-scope.js';
 import { Cluster } from '../../scenarios/support/cluster.js';
 import { LEAVING, STAYING } from '../../scenarios/support/customers.js';
 import type { StoryNode, StoryNodeOptions } from '../../scenarios/support/story-node.js';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { decodeTotal } from '../../../src/codec/derived-rows.js';
 import { createModel, customer, defineProjection } from '../../../src/core/model/index.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import { sleep } from '../../../src/ports/clock.js';
 import {
   findByEmail,

@@ -6,7 +6,7 @@ import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { customer, defineIndex } from '../../../src/core/model/index.js';
 import { encodeKey } from '../../../src/core/model/ordered-key.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
-import { groupBy } from '../../../src/lib/group-by.js';
+import { groupBy } from '../../../src/lib/collections/group-by.js';
 import { ClashCount } from '../../../src/service/queries/clash-count.js';
 import { ManualClock } from '../../support/manual-clock.js';
 

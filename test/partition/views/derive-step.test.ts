@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../../src/core/model/index.js';
-import { Semaphore } from '../../../src/lib/semaphore.js';
+import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../../src/partition/views/derive-step.js';
 import { SharedTimeSlice } from '../../../src/partition/views/shared-time-slice.js';
 import { ViewProblems } from '../../../src/partition/views/view-problems.js';

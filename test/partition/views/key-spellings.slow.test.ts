@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Client, connect, type KeyRange } from '../../../src/client/index.js';
-import type { Key } from '../../../src/core/model/derived.js';
+import type { Key } from '../../../src/core/model/view-types.js';
 import type { RunningNode } from '../../../src/embedded.js';
 import { collect } from '../../support/collect.js';
 import { askHttp } from '../../support/http-api.js';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { loadModel } from '../../../src/adapters/model-file.js';
 import { type AppendItem, type Client, connect, RingfoldError } from '../../../src/client/index.js';
-import type { ProjectedEvent, Projection } from '../../../src/core/model/derived.js';
+import type { ProjectedEvent, Projection } from '../../../src/core/model/view-types.js';
 import { DERIVED_ROW_KINDS } from '../../../src/partition/rows/row-kinds.js';
 import { LocalCluster } from '../../support/local-cluster.js';
 import { contentsOf } from '../../support/replica-contents.js';

@@ -12,12 +12,12 @@ import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../../src/core/model/ordered-key.js';
 import type { LogEntry, SetEntry } from '../../../src/core/stream/log-entry.js';
 import { headOf } from '../../../src/core/stream/records.js';
-import { timedUuid } from '../../../src/lib/uuid.js';
-import { PartitionCopy } from '../../../src/partition/copy.js';
+import { timedUuid } from '../../../src/lib/uuid/uuid.js';
 import { Eraser } from '../../../src/partition/erasure/eraser.js';
 import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.js';
+import { PartitionCopy } from '../../../src/partition/partition-copy.js';
 import { FoldCache } from '../../../src/partition/read/fold-cache.js';
-import { StateWatchers } from '../../../src/partition/read/interests.js';
+import { StateWatchers } from '../../../src/partition/read/state-watchers.js';
 import { ByteBoundedCache } from '../../../src/partition/rows/byte-bounded-cache.js';
 import {
   customerDigest,

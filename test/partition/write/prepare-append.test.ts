@@ -6,7 +6,7 @@ import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { compiledSchema } from '../../../src/core/model/compiled-schema.js';
 import { defineAggregate } from '../../../src/core/model/index.js';
-import { hexText, NO_BYTES, utf8Text } from '../../../src/lib/bytes.js';
+import { hexText, NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { prepareAppend, requestDigest } from '../../../src/partition/write/prepare-append.js';
 import { thrownBy } from '../../support/thrown-by.js';
 

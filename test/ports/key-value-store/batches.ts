@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Prng } from '../../../src/lib/prng.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import { ALL_KEYS, bytes, drain, scanTexts, write } from '../../support/rows.js';
 import type { StoreFactory } from '../key-value-store.js';
 import { opened } from './opened.js';

@@ -1,6 +1,6 @@
 import { storedValue } from '../../../src/adapters/checked-storage/row-checksum.js';
 import { decodeReplicaPlace, type ReplicaPlace } from '../../../src/codec/replica-rows.js';
-import { Prng } from '../../../src/lib/prng.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import { type RowKind, replicaKey } from '../../../src/partition/rows/keys.js';
 import { type ByteRange, StoreError, type WriteBatch } from '../../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../../src/ports/log-files.js';

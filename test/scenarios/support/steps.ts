@@ -1,13 +1,13 @@
 /** Steps that many stories share. They concern the first partition, which is the only one by default. */
 import { decodeSlots } from '../../../src/codec/replica-rows.js';
-import { groupOf } from '../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { anyCall } from '../../support/open-node.js';
 import { anAppend, anOrder, eventsOf, orderIdsOf } from '../../support/store-requests.js';
 import { Cluster, replicaOn } from './cluster.js';
 import type { Sent } from './network.js';
 import type { StoryNode, StoryNodeOptions } from './story-node.js';
 
-export { CLUSTER_GROUP } from '../../../src/engines/raft/groups.js';
+export { CLUSTER_GROUP } from '../../../src/engines/raft/group-ids.js';
 
 /** The Raft group of the first partition. */
 export const GROUP = groupOf(0);

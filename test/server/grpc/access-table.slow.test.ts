@@ -19,7 +19,7 @@ import {
 } from '../../../src/client/index.js';
 import { ROLES } from '../../../src/core/access/roles.js';
 import { customerHash } from '../../../src/core/hash.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { orderReport } from '../../support/reports.js';

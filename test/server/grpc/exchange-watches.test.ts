@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { ExchangeAnswer, ExchangeCall } from '../../../src/api/exchange.js';
-import { OPEN_GATE } from '../../../src/core/access/gate.js';
+import { OPEN_GATE } from '../../../src/core/access/authentication-gate.js';
 import type { CustomerStore, GetResult } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { StateWatch } from '../../../src/core/state-watch.js';

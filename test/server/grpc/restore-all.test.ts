@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CustomerHistory, RestoreResult } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { hexText } from '../../../src/lib/bytes.js';
+import { hexText } from '../../../src/lib/binary/bytes.js';
 import { restoreAll } from '../../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { aHistory, aStoredEvent } from '../../support/histories.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { printable } from '../../../src/lib/printable.js';
+import { printable } from '../../../src/lib/text/printable.js';
 import { jsonText } from '../../../src/server/http/json-text.js';
 import { operation } from '../../../src/server/http/operation.js';
 import { readParameters } from '../../../src/server/http/request-input.js';

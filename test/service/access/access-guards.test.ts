@@ -3,12 +3,12 @@
 import { expect, it, vi } from 'vitest';
 import { maskedEvent } from '../../../src/api/masks.js';
 import { NO_RIGHTS, type Rights } from '../../../src/core/access/account.js';
+import { OPEN_GATE } from '../../../src/core/access/authentication-gate.js';
 import { Caller } from '../../../src/core/access/caller.js';
-import { OPEN_GATE } from '../../../src/core/access/gate.js';
 import type { TakeRequest } from '../../../src/core/consumers.js';
 import type { RecordedEvent, WriteRequest } from '../../../src/core/customer-store.js';
 import { customerModel as model } from '../../../src/core/shop/customer.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 
 const CALL = { principal: 'shop', deadlineMs: Number.POSITIVE_INFINITY };

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
-import { utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { NodeCallOptions, PeerHandler } from '../../../src/ports/engine.js';
 import { serveForwardedCalls } from '../../../src/service/routing/forwarding.js';
 import { LookupRuns } from '../../../src/service/routing/lookup-runs.js';

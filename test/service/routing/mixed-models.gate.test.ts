@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Model } from '../../../src/core/model/index.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import { collect } from '../../support/collect.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';

@@ -5,7 +5,7 @@ import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import type { GetRequest } from '../../../src/core/customer-store.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { customerModel, defineAggregate, type Model, z } from '../../../src/core/model/index.js';
-import { parseJsonBytes } from '../../../src/lib/bytes.js';
+import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall } from '../../support/open-node.js';
 import { aGet, anAppend, anEvent, anOrder } from '../../support/store-requests.js';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { CallContext } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
-import { Cancellation } from '../../../src/lib/cancellation.js';
+import { Cancellation } from '../../../src/lib/async/cancellation.js';
 import type { NodeCallOptions } from '../../../src/ports/engine.js';
 import { OwnerWatch } from '../../../src/service/routing/owner-watch.js';
 import { ManualClock } from '../../support/manual-clock.js';

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { CALLS } from '../../../src/api/calls.js';
-import { Cancellation } from '../../../src/lib/cancellation.js';
+import { Cancellation } from '../../../src/lib/async/cancellation.js';
 import type { PeerHandler } from '../../../src/ports/engine.js';
 import { Consumers, type ConsumersOptions } from '../../../src/service/consumers/consumers.js';
 

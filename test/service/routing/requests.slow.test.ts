@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decodeSessionToken } from '../../../src/codec/session-token.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { groupOf } from '../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { appendBatch, batchGet } from '../../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';

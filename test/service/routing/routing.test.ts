@@ -4,7 +4,7 @@ import type { CallContext, CustomerStore } from '../../../src/core/customer-stor
 import { RingfoldError } from '../../../src/core/errors.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { LookupRuns } from '../../../src/service/routing/lookup-runs.js';
 import { OwnerWatch } from '../../../src/service/routing/owner-watch.js';
 import { Router } from '../../../src/service/routing/router.js';

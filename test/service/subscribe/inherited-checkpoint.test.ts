@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeCursor } from '../../../src/codec/checkpoint.js';
-import type { Origin } from '../../../src/core/cluster/origin.js';
+import type { Origin } from '../../../src/core/cluster/restore-origins.js';
 import { HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';

@@ -1,5 +1,5 @@
 import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
-import { Prng } from '../../../src/lib/prng.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import type { ByteRange, RowScan, ScanOptions } from '../../../src/ports/key-value-store.js';
 
 /** A store in memory whose scans give fewer rows than asked for, as the port allows. */

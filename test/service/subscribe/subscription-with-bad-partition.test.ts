@@ -9,8 +9,8 @@ import type {
 } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { Cursor } from '../../../src/core/stream/cursor.js';
-import { TermMarks } from '../../../src/core/stream/history-marks.js';
-import { Semaphore } from '../../../src/lib/semaphore.js';
+import { TermMarks } from '../../../src/core/stream/term-marks.js';
+import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import type { PartitionDirectory } from '../../../src/service/partition-directory.js';
 import { RoutedSubscription } from '../../../src/service/subscribe/routed-subscription.js';
 import { subscribe } from '../../../src/service/subscribe/subscription.js';

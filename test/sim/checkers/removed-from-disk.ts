@@ -1,4 +1,4 @@
-import { asBuffer } from '../../../src/lib/bytes.js';
+import { asBuffer } from '../../../src/lib/binary/bytes.js';
 import type { DiskImage } from '../../support/disk-image.js';
 import type { StoreImage } from '../../support/sorted-store.js';
 import { type FinalStreams, type History, REMOVED } from '../history.js';

@@ -6,7 +6,7 @@ import type { SegmentMember } from '../../../src/api/segment-calls.js';
 import type { Reason } from '../../../src/core/segments.js';
 import type { ActivityState } from '../../../src/core/shop/activity.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import {
   CURRENCY,
   consentedEmailOf,

@@ -4,7 +4,7 @@
  * have failed, and each half of a link.
  */
 import type { AppendEntry, LogEntry, RedactEntry } from '../../../src/core/stream/log-entry.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { AppendedStream, Outcome } from '../../../src/partition/write/outcome.js';
 import type { PartitionStateMachine } from '../../../src/partition/write/state-machine.js';
 import { AGGREGATE_TYPES, type AggregateType, type Timeline } from './timeline.js';

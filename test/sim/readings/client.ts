@@ -1,4 +1,4 @@
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import type { CallTargets } from '../call-port.js';
 import type { ClientOptions } from '../client-options.js';
 import { exponential } from '../exponential.js';

@@ -1,4 +1,4 @@
-import type { Prng } from '../../../src/lib/prng.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { CallPort } from '../call-port.js';
 import { checkClientError } from '../checkers/client-errors.js';
 import { checkOneMoment } from '../checkers/one-moment.js';

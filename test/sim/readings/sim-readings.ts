@@ -1,4 +1,4 @@
-import { Prng } from '../../../src/lib/prng.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import { CallPort } from '../call-port.js';
 import { checkClientError } from '../checkers/client-errors.js';
 import { appliedWritesWatcher } from './applied-writes.js';

@@ -1,7 +1,7 @@
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../../src/core/errors.js';
-import { NO_BYTES, utf8Bytes } from '../../../src/lib/bytes.js';
-import type { Prng } from '../../../src/lib/prng.js';
+import { NO_BYTES, utf8Bytes } from '../../../src/lib/binary/bytes.js';
+import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { CallPort } from '../call-port.js';
 import { checkClientError } from '../checkers/client-errors.js';
 import { EPOCH_MS } from '../sim-clock.js';

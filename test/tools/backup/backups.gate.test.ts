@@ -7,7 +7,7 @@ import type { Client } from '../../../src/client/types.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
 import { mergedHistories } from '../../../src/tools/backup/merge/merged-histories.js';

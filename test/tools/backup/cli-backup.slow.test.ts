@@ -5,7 +5,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.
 import type { SnapshotChunk, SnapshotRequest } from '../../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { HISTORY_FORMAT, type Manifest, manifestText } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository } from '../../../src/tools/backup/repository/repository.js';
 import { parseHistoryLine } from '../../../src/tools/histories/history-lines.js';

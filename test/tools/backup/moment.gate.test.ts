@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeHistories } from '../../../src/client/calls/encoded-histories.js';
-import type { MarkedPosition } from '../../../src/core/stream/history-marks.js';
+import type { MarkedPosition } from '../../../src/core/stream/term-marks.js';
 import { streamOf } from '../../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { openBackup } from '../../../src/tools/backup/repository/repository.js';

@@ -4,7 +4,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { customerDigest } from '../../../src/client/customer-digest.js';
 import { encodeCommit } from '../../../src/codec/rows.js';
 import { customerHash } from '../../../src/core/hash.js';
-import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved.js';
+import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved-names.js';
 import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
 import { type RemovedCustomer, type Suppression, union } from '../../../src/tools/backup/removals/removal.js';
 import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
-import { utf8Text } from '../../../src/lib/bytes.js';
+import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { run } from '../../support/command-line.js';
 import type { FakeClient } from '../../support/fake-client.js';

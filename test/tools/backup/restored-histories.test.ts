@@ -3,7 +3,7 @@ import type { Client } from '../../../src/client/types.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { customerHash } from '../../../src/core/hash.js';
-import { NO_BYTES, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { SingleCustomerReader } from '../../../src/tools/backup/merge/single-customer-reader.js';
 import { checkUntil } from '../../../src/tools/backup/restore/check-until.js';
 import { HistoryWriter, noTotals } from '../../../src/tools/backup/restore/history-writer.js';

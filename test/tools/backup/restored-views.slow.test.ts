@@ -6,7 +6,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../../src/core/model/index.js';
 import { encodeKey } from '../../../src/core/model/ordered-key.js';
 import type { CheckpointsChunk } from '../../../src/core/stream/checkpoints-chunk.js';
-import { utf8Bytes } from '../../../src/lib/bytes.js';
+import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { collect } from '../../support/collect.js';
 import { TestCluster } from '../../support/restoring.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { outlineOfCommit } from '../../../src/codec/commit-outline.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import * as jobs from '../../support/job-rounds.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { type CustomerState, customer } from '../../../src/core/model/index.js';
-import { uuidBytes } from '../../../src/lib/uuid.js';
+import { uuidBytes } from '../../../src/lib/uuid/uuid.js';
 import {
   generateShop,
   type ShopAppend,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CustomerHistory } from '../../../src/client/types.js';
 import type { RecordedEvent } from '../../../src/core/customer-store.js';
 import { customerHash } from '../../../src/core/hash.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { linesOf, parseHistoryLine } from '../../../src/tools/histories/history-lines.js';
 
 const appendId = Buffer.alloc(16, 7);

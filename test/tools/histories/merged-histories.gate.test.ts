@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../../src/core/model/index.js';
-import { NO_BYTES } from '../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { HurtStore } from '../../support/hurt-store.js';
 import { anyCall } from '../../support/open-node.js';

@@ -25,7 +25,7 @@ async function importing(client: FakeClient, lines: readonly Line[], ...words: s
 const typesIn = ({ log }: FakeClient) => log.map(({ type }) => type);
 const appendIdOfAnImportWithoutKeys = async (line: Line): Promise<FakeClient> => {
   // A note has no key of its own, so its id follows from its content, as that of an order once did.
-  const { canonicalJson } = await import('../../../src/lib/canonical-json.js');
+  const { canonicalJson } = await import('../../../src/lib/json/canonical-json.js');
   const client = new FakeClient();
   const { appendId } = new AppendIds('').next(canonicalJson(line));
   const { customerId, type, data } = line as { customerId: string; type: string; data: unknown };

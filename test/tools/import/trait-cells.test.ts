@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { timeZone } from '../../../src/lib/time-zone.js';
+import { timeZone } from '../../../src/lib/time/time-zone.js';
 import { traitInCell } from '../../../src/tools/import/read/rows/trait-cells.js';
 
 it.each([

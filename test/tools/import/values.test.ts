@@ -1,16 +1,16 @@
 import Big from 'big.js';
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { countryCode } from '../../../src/lib/countries.js';
-import { decimalsOf } from '../../../src/lib/money.js';
-import { timeZone } from '../../../src/lib/time-zone.js';
+import { decimalsOf } from '../../../src/lib/numbers/money.js';
+import { countryCode } from '../../../src/lib/text/countries.js';
+import { timeZone } from '../../../src/lib/time/time-zone.js';
 import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../../src/sources/amounts.js';
+import type { DecimalSign } from '../../../src/sources/date-and-decimal-formats.js';
 import { dateOrderOf, parseDate } from '../../../src/sources/dates.js';
 import { moneyOf } from '../../../src/sources/minor-units.js';
-import type { DecimalSign } from '../../../src/sources/notation.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
 import { explained } from '../../../src/tools/import/write/values/explain-refusal.js';
-import { looksOdd, repairedData } from '../../../src/tools/import/write/values/mend-values.js';
+import { looksOdd, repairedData } from '../../../src/tools/import/write/values/repair-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;

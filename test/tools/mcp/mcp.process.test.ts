@@ -5,7 +5,7 @@ import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeAddress } from '../../../bench/free-ports.js';
 import { connectAdmin } from '../../../src/client/index.js';
-import { UNDATED_AT_MS } from '../../../src/lib/undated.js';
+import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import { codeBlocks } from '../../docs/markdown.js';
 import { membersOf } from '../../features/reports/law/readers.js';
 import { startRealNode } from '../../support/real-node.js';

@@ -11,7 +11,7 @@ import {
   defineAggregate,
   type SubscribeOptions,
 } from '../../../src/client/index.js';
-import { Prng } from '../../../src/lib/prng.js';
+import { Prng } from '../../../src/lib/numbers/prng.js';
 import { TABLE_NAMES } from '../../../src/tools/sql/tables.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { onAbort } from '../../../lib/on-abort.js';
+import { onAbort } from '../../../lib/async/on-abort.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 

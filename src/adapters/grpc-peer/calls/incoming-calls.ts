@@ -1,9 +1,9 @@
 import { PART } from '../../../codec/peer-link.js';
 import { encodeErrorForPeer } from '../../../codec/wire/error-detail.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
-import { Cancellation } from '../../../lib/cancellation.js';
-import { ChurningMap } from '../../../lib/churning-map.js';
+import { Cancellation } from '../../../lib/async/cancellation.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
+import { ChurningMap } from '../../../lib/collections/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerCallContext, PeerHandlers } from '../../../ports/peer-transport.js';

@@ -10,8 +10,8 @@
 import { PART } from '../../../codec/peer-link.js';
 import { decodeError } from '../../../codec/wire/error-detail.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
-import { ChurningMap } from '../../../lib/churning-map.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
+import { ChurningMap } from '../../../lib/collections/churning-map.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerCallOptions } from '../../../ports/peer-transport.js';
 import type { PeerBounds } from '../link-limits.js';

@@ -1,4 +1,4 @@
-import { WakeUp } from '../../../lib/wake-up.js';
+import { WakeUp } from '../../../lib/async/wake-up.js';
 import { itemCost } from './stream-receiver.js';
 
 /** The sending end of a stream. It pulls the next item only when the other side has room for it. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
-import { asBuffer } from '../../../lib/bytes.js';
+import { asBuffer } from '../../../lib/binary/bytes.js';
 
 const CLUSTER_KEY_BYTES = 32;
 const KEY_ID_BYTES = 8;

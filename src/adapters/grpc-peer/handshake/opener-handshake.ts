@@ -15,7 +15,7 @@ import {
   type LinkWelcome,
 } from '../../../codec/peer-link.js';
 import { assert } from '../../../lib/assert.js';
-import { shorten } from '../../../lib/shorten.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import { checkCluster, checkNodeId, checkNonce } from './checks.js';
 import { type Established, type LinkIdentity, nonceFrom, sealPair } from './identity.js';
 import { isProofOf, proofOf, transcriptOf } from './proofs.js';

@@ -1,4 +1,4 @@
-import { systemFailureOf } from '../../../lib/system-failure.js';
+import { systemFailureOf } from '../../../lib/system/system-failure.js';
 
 /** Keys from `first` to `last`, both included. */
 export interface KeySpan {

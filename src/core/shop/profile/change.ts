@@ -1,5 +1,5 @@
 /** Turns the changed fields of a profile into events, and into times for `$profile`. */
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import { type Fact, type StatedTimes, type StoredFact, timeKeyOf } from './facts.js';
 
 export interface ProfileEvent {

@@ -8,7 +8,7 @@
  * - A repeated value adds no event to `customer`. Its time goes to `$profile`, so that an older statement still loses.
  * - A winning value's event is never dated before the event that it replaces, or the fold would ignore it.
  */
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../undated-time.js';
 import {
   eventsOf,
   eventTypeOf,

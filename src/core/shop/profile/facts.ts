@@ -1,8 +1,8 @@
 /** A profile as a set of dated facts, and the rule for which of two facts counts. docs/reference/profiles.md states it. */
-import { utf8Bytes } from '../../../lib/bytes.js';
-import { canonicalJson } from '../../../lib/canonical-json.js';
+import { utf8Bytes } from '../../../lib/binary/bytes.js';
+import { canonicalJson } from '../../../lib/json/canonical-json.js';
 import { xxHash32 } from '../../hash.js';
-import { ownField } from '../../model/by-label.js';
+import { ownField } from '../../model/label-maps.js';
 import { REDACTED } from '../../redaction.js';
 import { CONTACT_FIELDS } from '../customer-profile.js';
 import type { CustomerState } from '../customer-state.js';

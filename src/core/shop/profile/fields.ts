@@ -2,7 +2,7 @@
  * Reads profile fields as sources write them. Each function returns the normalized value, or undefined if it is
  * unusable.
  */
-import { countryCode } from '../../../lib/countries.js';
+import { countryCode } from '../../../lib/text/countries.js';
 import { compiledSchema } from '../../model/compiled-schema.js';
 import { trimmed } from '../../model/normal-forms.js';
 import { addressParts, customerEvents } from '../customer-events.js';

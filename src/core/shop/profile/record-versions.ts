@@ -3,7 +3,7 @@
  * so they must not replace another source's newer values. They must still replace values from earlier records of the
  * same account. So each contact field remembers the account and the version of the record that it came from.
  */
-import { utf8Bytes } from '../../../lib/bytes.js';
+import { utf8Bytes } from '../../../lib/binary/bytes.js';
 import { xxHash32 } from '../../hash.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
 import {

@@ -2,9 +2,9 @@
  * Decides on the tags from dated lists and webhooks. Each list's latest statement says whether that list sets a tag. A
  * customer has the tag while any list or a program sets it. docs/reference/profiles.md states the rule.
  */
-import { groupBy } from '../../../lib/group-by.js';
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
+import { UNDATED_AT_MS } from '../../undated-time.js';
 import { type ProfileChange, type ProfileEvent, RESTATED } from './change.js';
 import { hashedKey, isRedacted, type StatedTimes, type StoredProfile } from './facts.js';
 import { LIST_FIELD } from './lists/list-row.js';

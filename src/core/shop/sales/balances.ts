@@ -1,7 +1,8 @@
 /** Computes the amounts that a sale should count, from what all its sources have stated. */
-import { flatMap } from '../../../lib/flat-map.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { flatMap } from '../../../lib/collections/flat-map.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Money } from '../customer-events.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import {
   countedBy,
   isActive,
@@ -11,11 +12,10 @@ import {
   isReversal,
   type LedgerEntry,
   sourceGroupOf,
-} from './claim.js';
-import { ENTRIES_PER_SALE_MAX } from './decision.js';
-import { shares } from './evidence.js';
+} from './ledger-entry.js';
 import type { Sale } from './match-payments.js';
 import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
+import { shares } from './payment-references.js';
 import { best } from './rank.js';
 import type { EntryKind } from './report.js';
 import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './source-totals.js';

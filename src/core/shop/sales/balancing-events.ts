@@ -1,11 +1,11 @@
 /** Creates the events that close the gap between a sale's stored sums and its right sums. */
-import { flatMap } from '../../../lib/flat-map.js';
-import { decimalsOf } from '../../../lib/money.js';
-import { sorted } from '../../../lib/sorted.js';
+import { flatMap } from '../../../lib/collections/flat-map.js';
+import { sorted } from '../../../lib/collections/sorted.js';
+import { decimalsOf } from '../../../lib/numbers/money.js';
 import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
-import { isAdHoc, isReversal, type LedgerEntry } from './claim.js';
+import { isAdHoc, isReversal, type LedgerEntry } from './ledger-entry.js';
 import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
 import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, type SaleEvent, STATING_EVENTS } from './report.js';
 import { areEqual, effectOf, isNothing, minorIn, minus, type Sums } from './sums.js';

@@ -1,12 +1,12 @@
 /** Chooses the customer for whom a payment provider's charge counts. */
-import { groupBy } from '../../../lib/group-by.js';
-import { isActive, isCharge, type LedgerEntry, referenceName } from './claim.js';
-import { isUnique, shares } from './evidence.js';
-import { type Holding, latestHolderOf } from './holders.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { isActive, isCharge, type LedgerEntry, referenceName } from './ledger-entry.js';
+import { areOtherShops, placesOrder, shareAmount } from './match-orders.js';
 import { mayPay } from './match-payments.js';
+import { type Holding, latestHolderOf } from './order-holders.js';
+import { isUnique, shares } from './payment-references.js';
 import { areCompatible } from './possible-duplicates.js';
 import { best } from './rank.js';
-import { areOtherShops, placesOrder, shareAmount } from './same-order.js';
 
 /** Returns a customer's charges, each as a group of the payment and its refunds. */
 export function chargesIn({ entries }: Holding): LedgerEntry[][] {

@@ -1,6 +1,8 @@
 /** Decides which events one stream needs so that its sums are right after a report. */
 import { amountOf, type Balance, balancesOf } from './balances.js';
 import { differenceEvents, withItems } from './balancing-events.js';
+import type { Decision, Target } from './decision.js';
+import type { Ledger } from './ledger.js';
 import {
   countedBy,
   isActive,
@@ -10,15 +12,13 @@ import {
   isReversal,
   type LedgerEntry,
   statedBy,
-} from './claim.js';
-import type { Decision, Target } from './decision.js';
-import { Draft, type DraftLine } from './draft.js';
-import type { Ledger } from './ledger.js';
+} from './ledger-entry.js';
 import { canBeEmbedded, hasOtherSums, lineEvents } from './line-events.js';
 import { salesOf } from './match-payments.js';
 import { itemsIn, orderValueOf } from './order-value.js';
 import { hasOrder, matchesOf } from './possible-duplicates.js';
 import { isMoney, isStating, type NewSaleEvent, type Report } from './report.js';
+import { Draft, type DraftLine } from './report-draft.js';
 import { mayBeNewer } from './source-totals.js';
 import { repairMetadataOf } from './stored-report.js';
 import { areEqual, isSameMoney, minorIn, minus, moneyIn, NOTHING, type Sums, sumsOf, total } from './sums.js';

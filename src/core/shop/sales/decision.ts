@@ -1,7 +1,8 @@
 /** The inputs and results of `decide`. */
-import { momentText } from '../../../lib/moment.js';
-import { moneyText } from '../../../lib/money.js';
-import type { LedgerEntry } from './claim.js';
+
+import { moneyText } from '../../../lib/numbers/money.js';
+import { momentText } from '../../../lib/time/moment.js';
+import type { LedgerEntry } from './ledger-entry.js';
 import type { NewSaleEvent } from './report.js';
 import type { WarningCode } from './warnings.js';
 

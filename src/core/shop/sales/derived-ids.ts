@@ -1,6 +1,6 @@
 /** Derives append ids by hashing a name. Stored events have these ids, so the formulas must not change. */
-import { utf8Bytes } from '../../../lib/bytes.js';
-import { uuidText } from '../../../lib/uuid.js';
+import { utf8Bytes } from '../../../lib/binary/bytes.js';
+import { uuidText } from '../../../lib/uuid/uuid.js';
 
 /** Returns the first 16 bytes of a SHA-256. */
 export type Sha256 = (bytes: Uint8Array) => Uint8Array;

@@ -1,5 +1,5 @@
-import { CompactMultimap } from '../../../lib/compact-multimap.js';
-import { isAdHoc, type LedgerEntry, sourceGroupOf } from './claim.js';
+import { CompactMultimap } from '../../../lib/collections/compact-multimap.js';
+import { isAdHoc, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
 import { isMoney } from './report.js';
 import { Timeline } from './timeline.js';
 

@@ -25,12 +25,13 @@
  *
  * Writers start at `planSale` and `decide`, and readers at `viewsOf`.
  */
-import { entryOf, isCharge, type LedgerEntry, restated } from './claim.js';
+
 import { derivedId, followingName, type Sha256 } from './derived-ids.js';
 import { EntryIndex } from './entry-index.js';
-import { orderKey, referencesIn, textOf } from './evidence.js';
+import { entryOf, isCharge, type LedgerEntry, restated } from './ledger-entry.js';
+import { orderKey, referencesIn, textOf } from './payment-references.js';
 import { entryKindOf, type Line, type Report, type SaleEvent } from './report.js';
-import { entryId } from './sale-report.js';
+import { entryId } from './report-request.js';
 import { type StoredReport, storedReportOf } from './stored-report.js';
 
 /** Returns the orders and payments of one stream, or of a person's streams. Each stream's events must be in order. */

@@ -1,13 +1,13 @@
 /** Adds metadata and times to a line's events, so that the ledger can later read the line back from them. */
 import { amountOf, type Balance } from './balances.js';
 import { moneyEvent, orderIdOf } from './balancing-events.js';
-import { isActive, type LedgerEntry, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './claim.js';
 import type { Target } from './decision.js';
-import type { DraftLine } from './draft.js';
-import { internalIdIn, mentionsIn } from './evidence.js';
+import { isActive, type LedgerEntry, rankByDate, SAME_AS, SEPARATE_FROM, statedBy } from './ledger-entry.js';
 import { itemsIn } from './order-value.js';
+import { internalIdIn, mentionsIn } from './payment-references.js';
 import { best } from './rank.js';
 import { isMoney, isStating, type Metadata, type NewSaleEvent, NOTE_EVENT } from './report.js';
+import type { DraftLine } from './report-draft.js';
 import { evidenceIn, reportMetadataOf } from './stored-report.js';
 import { areEqual, effectOf, isNothing } from './sums.js';
 

@@ -1,13 +1,13 @@
 /** Decides which payments and refunds belong together, and to which orders. */
-import { flatMap } from '../../../lib/flat-map.js';
-import { groupBy } from '../../../lib/group-by.js';
-import { sorted } from '../../../lib/sorted.js';
-import { isAdHoc, isCharge, type LedgerEntry, referenceName, sourceGroupOf } from './claim.js';
+import { flatMap } from '../../../lib/collections/flat-map.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { sorted } from '../../../lib/collections/sorted.js';
 import { ENTRIES_PER_REFERENCE_MAX, momentKey } from './entry-index.js';
-import { isUnique } from './evidence.js';
+import { isAdHoc, isCharge, type LedgerEntry, referenceName, sourceGroupOf } from './ledger-entry.js';
+import { areOtherShops, type Order, Orders, placesOrder } from './match-orders.js';
+import { isUnique } from './payment-references.js';
 import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';
-import { areOtherShops, type Order, Orders, placesOrder } from './same-order.js';
 
 /**
  * Orders with their payments and refunds. A sale has several orders if one charge paid them all, and none if a charge

@@ -1,14 +1,14 @@
 /** Describes the move of an entry from one customer to another as two reports, one for each stream. */
-import { CORRECTED_TO_FIELD } from '../../names.js';
-import { isManual, type LedgerEntry, SAME_AS, SEPARATE_FROM } from './claim.js';
+import { CORRECTED_TO_FIELD } from '../../check-names.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
-import { entriesOf } from './draft.js';
-import { type Holder, type Holding, isActiveCopy } from './holders.js';
 import type { Ledger } from './ledger.js';
+import { isManual, type LedgerEntry, SAME_AS, SEPARATE_FROM } from './ledger-entry.js';
+import type { Order } from './match-orders.js';
 import { salesOf } from './match-payments.js';
+import { type Holder, type Holding, isActiveCopy } from './order-holders.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import type { Line, Report } from './report.js';
-import type { Order } from './same-order.js';
+import { entriesOf } from './report-draft.js';
 import { REPORTED_FIELD } from './stored-report.js';
 
 /** One write: a report, and the customer whose stream gets it. */

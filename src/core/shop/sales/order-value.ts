@@ -1,9 +1,10 @@
 /** What an order and its cancellation are worth, given all entries about them. */
-import { flatMap } from '../../../lib/flat-map.js';
-import { groupBy } from '../../../lib/group-by.js';
-import { decimalsOf } from '../../../lib/money.js';
-import { sorted } from '../../../lib/sorted.js';
+import { flatMap } from '../../../lib/collections/flat-map.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { sorted } from '../../../lib/collections/sorted.js';
+import { decimalsOf } from '../../../lib/numbers/money.js';
 import type { Money, OrderItem } from '../customer-events.js';
+import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import {
   countedBy,
   isActive,
@@ -13,11 +14,10 @@ import {
   rankByArrival,
   rankByDate,
   statedBy,
-} from './claim.js';
-import { ENTRIES_PER_SALE_MAX } from './decision.js';
+} from './ledger-entry.js';
+import { type Order, shareAmount } from './match-orders.js';
 import { best, compareRanks } from './rank.js';
 import type { SaleEvent } from './report.js';
-import { type Order, shareAmount } from './same-order.js';
 import { adHocSums, latestOfEach } from './source-totals.js';
 import { storedReportOf } from './stored-report.js';
 import {

@@ -6,17 +6,8 @@
  * one. After a crash between the two, the money counts twice until the sale's next report finishes the move. It is never lost.
  */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
-import { isActive, isCharge, type LedgerEntry } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
-import { entriesOf } from './draft.js';
-import {
-  type Holder,
-  type Holding,
-  hasMovedToNobody,
-  holdersOfCopies,
-  isActiveCopy,
-  latestHolderOf,
-} from './holders.js';
+import { isActive, isCharge, type LedgerEntry } from './ledger-entry.js';
 import {
   leavesCorrection,
   type Move,
@@ -25,7 +16,16 @@ import {
   partsOfOrder,
   type Step,
 } from './moves-between-customers.js';
+import {
+  type Holder,
+  type Holding,
+  hasMovedToNobody,
+  holdersOfCopies,
+  isActiveCopy,
+  latestHolderOf,
+} from './order-holders.js';
 import type { Report } from './report.js';
+import { entriesOf } from './report-draft.js';
 import type { WarningCode } from './warnings.js';
 
 /** The report with the customer who gets it, and the moves that follow. */

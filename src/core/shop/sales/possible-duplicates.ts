@@ -2,11 +2,11 @@
 
 import { isProvider } from '../vendors.js';
 import { ofKind } from './balances.js';
-import { isActive, isAdHoc, type LedgerEntry, sourceGroupOf } from './claim.js';
-import { STRIPE_ID, shares } from './evidence.js';
 import type { Ledger } from './ledger.js';
+import { isActive, isAdHoc, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
+import { SAME_PAYMENT_WITHIN_MS } from './match-orders.js';
 import { type Sale, salesOf } from './match-payments.js';
-import { SAME_PAYMENT_WITHIN_MS } from './same-order.js';
+import { STRIPE_ID, shares } from './payment-references.js';
 import { isSameMoney } from './sums.js';
 
 /**

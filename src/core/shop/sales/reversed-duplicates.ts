@@ -3,8 +3,8 @@
  * for orders.
  */
 import type { Balance } from './balances.js';
-import { isManual, type LedgerEntry, sourceGroupOf } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
+import { isManual, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
 import { CORRECTING_EVENTS, isMoney, type SaleEvent, STATING_EVENTS } from './report.js';
 import { areEqual, effectOf, isNothing, plus } from './sums.js';
 

@@ -1,7 +1,7 @@
 import type { OrderItem } from '../customer-events.js';
-import { countedBy, isActive, isManual, type LedgerEntry } from './claim.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
+import { countedBy, isActive, isManual, type LedgerEntry } from './ledger-entry.js';
 import { salesOf } from './match-payments.js';
 import { itemsEventOf, itemsIn, orderValueOf } from './order-value.js';
 import { quoteIn } from './stored-report.js';

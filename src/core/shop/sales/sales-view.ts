@@ -1,11 +1,11 @@
 /** What readers take from a ledger: the orders with their sums, and the events that count for a person. */
 
-import { flatMap } from '../../../lib/flat-map.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { flatMap } from '../../../lib/collections/flat-map.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofKind } from './balances.js';
 import { differenceEvents, placedEventsOf } from './balancing-events.js';
-import { isActive, type LedgerEntry } from './claim.js';
 import type { Ledger } from './ledger.js';
+import { isActive, type LedgerEntry } from './ledger-entry.js';
 import { type Sale, salesOf } from './match-payments.js';
 import { itemsEventOf, type OrderValue } from './order-value.js';
 import { best } from './rank.js';

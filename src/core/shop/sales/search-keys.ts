@@ -1,9 +1,9 @@
 /** The index keys by which nodes and imports find the customers who may hold a part of a sale. */
 import { isProvider } from '../vendors.js';
-import { isAdHoc, isCharge, type LedgerEntry } from './claim.js';
-import { entriesOf } from './draft.js';
-import { paymentKeys } from './evidence.js';
+import { isAdHoc, isCharge, type LedgerEntry } from './ledger-entry.js';
+import { paymentKeys } from './payment-references.js';
 import type { Report } from './report.js';
+import { entriesOf } from './report-draft.js';
 
 /** Keys to look up in the indexes `order` and `payment`. */
 export interface SearchKeys {

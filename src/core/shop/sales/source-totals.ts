@@ -1,5 +1,5 @@
 /** Sums the amounts that one source has reported for a sale, without counting any of them twice. */
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import {
   isActive,
   isAdHoc,
@@ -8,10 +8,10 @@ import {
   rankByDate,
   referenceName,
   statedBy,
-} from './claim.js';
-import { shares } from './evidence.js';
+} from './ledger-entry.js';
+import { SAME_ORDER_WITHIN_MS } from './match-orders.js';
+import { shares } from './payment-references.js';
 import { best } from './rank.js';
-import { SAME_ORDER_WITHIN_MS } from './same-order.js';
 import { minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 import { Timeline } from './timeline.js';
 

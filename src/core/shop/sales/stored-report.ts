@@ -3,11 +3,11 @@
  * its metadata *quotes* the original statement. docs/reference/sales.md describes the fields.
  */
 import { z } from 'zod';
-import { CORRECTED_TO_FIELD } from '../../names.js';
+import { CORRECTED_TO_FIELD } from '../../check-names.js';
 import { TRACKING_SOURCE } from '../../write-keys.js';
 import { isKnownSource, sourceOf } from '../vendors.js';
-import { defaultScope, type LedgerEntry } from './claim.js';
 import { isDerivedId } from './derived-ids.js';
+import { defaultScope, type LedgerEntry } from './ledger-entry.js';
 import {
   entryKindOf,
   isMoney,

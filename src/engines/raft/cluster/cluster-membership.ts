@@ -6,7 +6,7 @@
  * process, and its removal is final.
  */
 
-import type { ClusterRecord } from '../../../core/cluster/record.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';

@@ -8,7 +8,7 @@ import type { ClusterCommand } from '../../../core/cluster/commands.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerTarget, PeerTransport } from '../../../ports/peer-transport.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { KnownCluster } from './known-cluster.js';
 
 export interface ClusterProposalsOptions {

@@ -5,8 +5,8 @@ import {
   encodeClusterRecord,
 } from '../../../codec/cluster-record.js';
 import { applyClusterCommand, type ClusterCommandOutcome } from '../../../core/cluster/apply-command.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { SlotKeys } from '../../../partition/rows/keys.js';
 import type { PartitionLog, StateMachine } from '../../../ports/partition-log.js';

@@ -1,13 +1,13 @@
 import { clusterGroupPlacement } from '../../../core/cluster/cluster-group-placement.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import {
   type Placement,
   placementOf,
   votersOf,
   type WantedReplicas,
 } from '../../../core/cluster/placement.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
 import type { MakeRing } from '../../../ports/ring.js';
-import { CLUSTER_GROUP, partitionOf } from '../groups.js';
+import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import type { KnownCluster } from './known-cluster.js';
 
 interface Placed {

@@ -1,7 +1,7 @@
 import type { Founding } from '../../../codec/rows.js';
 import type { ClusterCommandOutcome } from '../../../core/cluster/apply-command.js';
+import type { ClusterRecord, Member } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { PartitionLog } from '../../../ports/partition-log.js';
 import { PartitionTable } from '../replica/partition-table.js';

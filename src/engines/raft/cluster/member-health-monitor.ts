@@ -1,11 +1,11 @@
+import type { Member } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { Member } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Ownership } from '../../../ports/engine.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import type { KnownCluster } from './known-cluster.js';

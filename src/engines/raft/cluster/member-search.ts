@@ -1,4 +1,4 @@
-import type { Member } from '../../../core/cluster/record.js';
+import type { Member } from '../../../core/cluster/cluster-record.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';

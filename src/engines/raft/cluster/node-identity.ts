@@ -7,13 +7,13 @@ import {
 } from '../../../codec/replica-rows.js';
 import { decodeApplied, decodeFounding, encodeFounding, type Founding } from '../../../codec/rows.js';
 import { applyClusterCommand } from '../../../core/cluster/apply-command.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { equalKeyRanges } from '../../../core/key-range.js';
 import type { Position } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
-import { uuidText } from '../../../lib/uuid.js';
+import { uuidText } from '../../../lib/uuid/uuid.js';
 import {
   FORMAT_VERSION,
   FOUNDING_KEY,
@@ -27,7 +27,7 @@ import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Random } from '../../../ports/random.js';
 import type { ByteRange, RowBatch, Storage } from '../../../ports/storage.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
 import { refusalToStart } from '../replica/fatal-damage.js';
 import { FEATURE_LEVEL_MIN } from './known-cluster.js';

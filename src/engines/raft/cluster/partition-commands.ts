@@ -1,4 +1,4 @@
-import type { ReplicaMove } from '../../../core/cluster/record.js';
+import type { ReplicaMove } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { KeyRange } from '../../../core/key-range.js';

@@ -10,7 +10,7 @@ import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
 import type { CurrentPlacement } from './current-placement.js';

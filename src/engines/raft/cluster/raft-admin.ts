@@ -17,7 +17,7 @@ import { type Clock, sleep } from '../../../ports/clock.js';
 import type { EngineAdmin, Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
-import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
+import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionMachine } from '../replica/partition-state-machine.js';
 import type { Replica } from '../replica/replica.js';

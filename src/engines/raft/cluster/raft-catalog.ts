@@ -1,11 +1,11 @@
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { checkFeatureLevel } from '../../../partition/history/restore-history.js';
 import { type Cancel, type Clock, sleep } from '../../../ports/clock.js';
 import type { Catalog } from '../../../ports/engine.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import type { KnownCluster } from './known-cluster.js';
 import { askLevels } from './supported-levels.js';

@@ -1,11 +1,11 @@
-import type { ClusterRecord, PartitionSplit } from '../../../core/cluster/record.js';
+import type { ClusterRecord, PartitionSplit } from '../../../core/cluster/cluster-record.js';
 import type { RingfoldError } from '../../../core/errors.js';
 import { PartitionMap } from '../../../core/partition-map.js';
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Cancel } from '../../../ports/clock.js';
 import type { Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
-import { groupOf } from '../groups.js';
+import { groupOf } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
 import type { CurrentPlacement } from './current-placement.js';

@@ -1,7 +1,7 @@
 import type { Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { GroupCommit } from '../commit/group-commit.js';
-import { CLUSTER_GROUP, groupOf } from '../groups.js';
+import { CLUSTER_GROUP, groupOf } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { KnownCluster } from './known-cluster.js';
 

@@ -1,6 +1,6 @@
 import { CONTROL_CALLS } from '../../../api/control-calls.js';
 import { encodePeerRequest } from '../../../codec/peer-request.js';
-import type { Member } from '../../../core/cluster/record.js';
+import type { Member } from '../../../core/cluster/cluster-record.js';
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';

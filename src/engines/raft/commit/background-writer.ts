@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { Queue } from '../../../lib/queue.js';
+import { Queue } from '../../../lib/collections/queue.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { RowBatch } from '../../../ports/storage.js';
 import type { BatchSource, GroupCommit } from './group-commit.js';

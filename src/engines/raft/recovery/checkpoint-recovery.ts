@@ -10,7 +10,7 @@ import { customerHash } from '../../../core/hash.js';
 import { decodeKey } from '../../../core/model/ordered-key.js';
 import { SEGMENTS_CHECKPOINT_ID } from '../../../core/model/segment-events.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
-import type { ConsumedStream } from '../../../core/stream/consumed-stream.js';
+import type { ConsumedStream } from '../../../core/stream/consumer-stream-state.js';
 import { headOf } from '../../../core/stream/records.js';
 import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js';
 import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partition/rows/keys.js';

@@ -1,6 +1,6 @@
 import { decodeRestoration } from '../../../codec/restoration.js';
-import type { FinishedRestore } from '../../../core/cluster/record.js';
-import { NEVER_RESTORED, type RestorationRecord } from '../../../core/stream/restoration.js';
+import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
+import { NEVER_RESTORED, type RestorationRecord } from '../../../core/stream/restore-state.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
 import type { Recovery } from './store-under-recovery.js';

@@ -15,7 +15,7 @@ import {
   type ValueHead,
   writtenAtIndex,
 } from '../../../core/stream/records.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import {
   customerDigest,
   isDigestKey,

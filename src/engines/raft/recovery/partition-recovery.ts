@@ -10,12 +10,12 @@ import {
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import type { RecoveredPartition } from '../../../core/recovery-report.js';
-import { INDEXES_SKIPPED } from '../../../core/stream/history-marks.js';
 import { removedValueVersion } from '../../../core/stream/records.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
+import { INDEXES_SKIPPED } from '../../../core/stream/term-marks.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys } from '../../../partition/rows/keys.js';
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../../partition/rows/row-kinds.js';
-import { partitionOf } from '../groups.js';
+import { partitionOf } from '../group-ids.js';
 import { CheckpointRecovery } from './checkpoint-recovery.js';
 import { countEvents, diagnoseCustomer } from './diagnose-customer.js';
 import { type CustomerEvidence, customersOf } from './intact-customer-rows.js';

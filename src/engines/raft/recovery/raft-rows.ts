@@ -12,7 +12,7 @@ import {
   encodeSlots,
 } from '../../../codec/replica-rows.js';
 import { decodeApplied, encodeApplied, type Founding } from '../../../codec/rows.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../../../core/key-range.js';
 import {
@@ -26,7 +26,7 @@ import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
 import { foundingRecord } from '../cluster/node-identity.js';
-import { CLUSTER_GROUP, partitionOf } from '../groups.js';
+import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import { finishedRestoreOf } from './detect-finished-restore.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
 import { decodeIntact, type Reading, type Recovery } from './store-under-recovery.js';

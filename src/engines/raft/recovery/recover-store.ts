@@ -12,13 +12,13 @@ import { decodeApplied, encodeFounding, type Founding } from '../../../codec/row
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-report.js';
-import { markOf } from '../../../core/stream/history-marks.js';
-import { shorten } from '../../../lib/shorten.js';
-import { uuidText } from '../../../lib/uuid.js';
+import { markOf } from '../../../core/stream/term-marks.js';
+import { shorten } from '../../../lib/text/shorten.js';
+import { uuidText } from '../../../lib/uuid/uuid.js';
 import { FOUNDING_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
 import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import { restartSegments } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './detect-finished-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';

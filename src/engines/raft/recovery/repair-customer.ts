@@ -8,8 +8,8 @@ import {
 import type { RecordedEvent } from '../../../core/customer-store.js';
 import { metadataOf } from '../../../core/model/stored-json.js';
 import { assert } from '../../../lib/assert.js';
-import { NO_BYTES, parseJsonBytes } from '../../../lib/bytes.js';
-import { uuidText } from '../../../lib/uuid.js';
+import { NO_BYTES, parseJsonBytes } from '../../../lib/binary/bytes.js';
+import { uuidText } from '../../../lib/uuid/uuid.js';
 import { recordedEvent } from '../../../partition/read/recorded-event.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../partition/rows/keys.js';
 import type { CustomerDiagnosis } from './diagnose-customer.js';

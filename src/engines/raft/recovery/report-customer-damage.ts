@@ -1,5 +1,5 @@
-import { hexText } from '../../../lib/bytes.js';
-import { shorten } from '../../../lib/shorten.js';
+import { hexText } from '../../../lib/binary/bytes.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import { type CustomerDiagnosis, countEvents, type StreamDiagnosis } from './diagnose-customer.js';
 import type { CustomerEvidence } from './intact-customer-rows.js';
 import type { RecoveryFindings } from './recovery-findings.js';

@@ -13,7 +13,7 @@ import {
   type SplitCopyRow,
 } from '../../../codec/replica-rows.js';
 import { decodeApplied, decodeFounding, type Founding } from '../../../codec/rows.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
+import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { equalKeyRanges, isSameRange, type KeyRange } from '../../../core/key-range.js';
 import { LIMITS } from '../../../core/limits.js';
 import type { Configuration, Position } from '../../../core/raft/types.js';
@@ -30,7 +30,7 @@ import {
 import { cellOf, SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
-import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
+import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
 import { dividedHashes, type KnownRange } from './partition-ranges.js';
 import { decodeIntact, type Reading, type Recovery } from './store-under-recovery.js';
 

@@ -1,4 +1,4 @@
-import { PackedRows } from '../../../lib/packed-rows.js';
+import { PackedRows } from '../../../lib/binary/packed-rows.js';
 import type { RowBatch } from '../../../ports/storage.js';
 
 /** A buffer up to this size serves the next rows too, unless it was mostly empty. */

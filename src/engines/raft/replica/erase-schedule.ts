@@ -4,7 +4,7 @@ import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import { type Clock, sleep } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { LogErasure } from '../../../ports/partition-log.js';
-import { groupOf } from '../groups.js';
+import { groupOf } from '../group-ids.js';
 import type { ReplicatedLog } from './replicated-log.js';
 import type { SlotRegistry } from './slot-registry.js';
 

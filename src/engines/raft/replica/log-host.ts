@@ -1,7 +1,7 @@
 import type { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { Message } from '../../../core/raft/types.js';
-import { markOf } from '../../../core/stream/history-marks.js';
+import { markOf } from '../../../core/stream/term-marks.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Random } from '../../../ports/random.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';

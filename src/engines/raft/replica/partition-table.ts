@@ -1,5 +1,5 @@
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 
 /**
  * The leader of each group, as learned from local replicas and from leaders' announcements. It can be stale but

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Position } from '../../../core/raft/types.js';
-import { Queue } from '../../../lib/queue.js';
+import { Queue } from '../../../lib/collections/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
 import { mailboxFull, whyNotToExecute } from '../../log-errors.js';

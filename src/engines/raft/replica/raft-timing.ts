@@ -1,5 +1,5 @@
 import type { Configuration, ReplicaId } from '../../../core/raft/types.js';
-import { Prng } from '../../../lib/prng.js';
+import { Prng } from '../../../lib/numbers/prng.js';
 import type { PromiseLength } from '../commit/read-index-rounds.js';
 import type { RaftOptions } from '../consensus/options.js';
 

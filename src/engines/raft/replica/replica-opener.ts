@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from './reopen-after-failed-read.js';
 import type { Replicas } from './replicas.js';
 

@@ -11,7 +11,7 @@ import {
 import { type AppliedPosition, decodeApplied, encodeApplied } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { Configuration, HardState, PersistedReplica, Position } from '../../../core/raft/types.js';
-import { FORGOTTEN_MARK, type TermMark, TermMarks } from '../../../core/stream/history-marks.js';
+import { FORGOTTEN_MARK, type TermMark, TermMarks } from '../../../core/stream/term-marks.js';
 import { indexOfEntryKey, type SlotKeys } from '../../../partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import { Command, type CommandCodec } from './command.js';

@@ -9,7 +9,7 @@ import type { PartitionLog } from '../../../ports/partition-log.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { GroupCommit } from '../commit/group-commit.js';
 import { Raft } from '../consensus/raft.js';
-import { CLUSTER_GROUP } from '../groups.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { Command, CommandCodec } from './command.js';
 import { refuseUnlessReplaceable } from './fatal-damage.js';
 import type { LogHost } from './log-host.js';

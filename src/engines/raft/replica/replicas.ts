@@ -15,7 +15,7 @@ import { assert } from '../../../lib/assert.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import { CLUSTER_GROUP, groupOf } from '../groups.js';
+import { CLUSTER_GROUP, groupOf } from '../group-ids.js';
 import { LogHost, type LogHostOptions } from './log-host.js';
 import { FailedReads } from './reopen-after-failed-read.js';
 import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';

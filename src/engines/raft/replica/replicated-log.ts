@@ -9,7 +9,7 @@ import type {
   Ready,
   SnapshotMetadata,
 } from '../../../core/raft/types.js';
-import type { TermMarks } from '../../../core/stream/history-marks.js';
+import type { TermMarks } from '../../../core/stream/term-marks.js';
 import { assert } from '../../../lib/assert.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';

@@ -13,11 +13,11 @@ import { type AppliedPosition, decodeApplied, encodeApplied } from '../../../cod
 import { RingfoldError } from '../../../core/errors.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
-import type { TermMark } from '../../../core/stream/history-marks.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
+import type { TermMark } from '../../../core/stream/term-marks.js';
 import { replicaKey, SlotKeys } from '../../../partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
-import { groupOf } from '../groups.js';
+import { groupOf } from '../group-ids.js';
 import type { Replica } from './replica.js';
 import type { AnyLog } from './replicated-log.js';
 import type { SlotRegistry } from './slot-registry.js';

@@ -1,7 +1,7 @@
 import { encodedContent } from '../../../codec/peer-frame.js';
 import { decodeEntryRow, encodeEntryRow } from '../../../codec/replica-rows.js';
 import type { Entry } from '../../../core/raft/types.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { indexOfEntryKey, type SlotKeys } from '../../../partition/rows/keys.js';
 import type { EntryLog, LoggedEntry } from '../../../ports/entry-log.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';

@@ -1,4 +1,4 @@
-import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
+import type { ClusterRecord, Member } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
@@ -12,7 +12,7 @@ import type { Storage } from '../../../ports/storage.js';
 import type { CurrentPlacement } from '../cluster/current-placement.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { PartitionCommands } from '../cluster/partition-commands.js';
-import { groupOf } from '../groups.js';
+import { groupOf } from '../group-ids.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 
 export interface AutomaticSplitsOptions {

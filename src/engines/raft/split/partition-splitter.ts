@@ -9,10 +9,10 @@
 
 import { encodePeerRequest } from '../../../codec/peer-request.js';
 import type { RangeRow, SplitOff } from '../../../codec/replica-rows.js';
-import type { PartitionSplit } from '../../../core/cluster/record.js';
+import type { PartitionSplit } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
-import { asBuffer } from '../../../lib/bytes.js';
+import { asBuffer } from '../../../lib/binary/bytes.js';
 import type { Partition } from '../../../partition/partition.js';
 import type { SlotKeys } from '../../../partition/rows/keys.js';
 import type { PartitionSplits } from '../../../partition/split/splitting.js';
@@ -24,7 +24,7 @@ import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { ClusterProposals } from '../cluster/cluster-proposals.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { RaftOwnership } from '../cluster/raft-ownership.js';
-import { groupOf, partitionOf } from '../groups.js';
+import { groupOf, partitionOf } from '../group-ids.js';
 import { BandwidthLimit } from '../replica/bandwidth-limit.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';

@@ -1,13 +1,12 @@
-import { vendorNumber } from '../../../core/shop/imported-numbers.js';
 import { derivedId, keyName } from '../../../core/shop/sales/derived-ids.js';
-import { hexText, utf8Bytes } from '../../../lib/bytes.js';
-import { shortSha256 } from '../../../lib/sha256.js';
-import { timeZone } from '../../../lib/time-zone.js';
+import { vendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
+import { hexText, utf8Bytes } from '../../../lib/binary/bytes.js';
+import { shortSha256 } from '../../../lib/binary/sha256.js';
+import { timeZone } from '../../../lib/time/time-zone.js';
 import { Columns } from '../../../sources/columns.js';
 import { jsonTableOf } from '../../../sources/json-table.js';
 import type { KeyedEvent } from '../../../sources/keyed-event.js';
 import { MappedRecord } from '../../../sources/mapped-record.js';
-import { occurrenceIn } from '../../../sources/occurrence.js';
 import {
   accountOf,
   asAccount,
@@ -18,13 +17,14 @@ import {
   readPerson,
   standInOf,
 } from '../../../sources/person.js';
-import { withUsableIds } from '../../../sources/ready/id-cells.js';
+import { withUsableIds } from '../../../sources/ready/customer-id-cells.js';
 import type { NamedMapping } from '../../../sources/ready/index.js';
 import { DISPUTE_UNDECIDED } from '../../../sources/ready/stripe-payments.js';
 import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
-import { presumedKind } from '../../identity/members.js';
+import { occurrenceIn } from '../../../sources/record-time.js';
+import { presumedKind } from '../../identity/customer-identities.js';
 import type { DeliveredCustomer, DeliverySource, DeliveryWrite, Meaning } from './delivery.js';
-import { newTableCheck } from './table-size.js';
+import { newTableCheck } from './payload-size-limit.js';
 
 /** A payload as one record of an import. Its methods throw BadLine. */
 export class DeliveredRecord {

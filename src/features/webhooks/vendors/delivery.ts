@@ -1,8 +1,8 @@
 /** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
 import type { Identifier, IdentifyRequest } from '../../../core/people.js';
-import type { VendorNumber } from '../../../core/shop/imported-numbers.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
+import type { VendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
 import type { VendorName } from '../../../core/shop/vendors.js';
 import type { Mapping } from '../../../sources/mapping.js';
 

@@ -7,8 +7,8 @@ import { contactOf } from '../../../core/shop/profile/lists/profile-difference.j
 import { isPartOf, withEmptyParts } from '../../../core/shop/profile/partial-address.js';
 import { STATED_TAGS_MAX, type StatedTags } from '../../../core/shop/profile/tags.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import { listCellsOf } from '../../../sources/customer-list-cells.js';
 import type { KeyedEvent } from '../../../sources/keyed-event.js';
-import { listCellsOf } from '../../../sources/list-cells.js';
 import { recordEventsOf } from '../../../sources/record-events.js';
 import { fieldWarning } from '../../profiles/warnings.js';
 import { DeliveredRecord, plainEvent } from './delivered-record.js';

@@ -5,8 +5,8 @@
  */
 
 import { VENDORS, type VendorName, type VendorWebhooks } from '../../../core/shop/vendors.js';
-import { shorten } from '../../../lib/shorten.js';
-import { timeZone } from '../../../lib/time-zone.js';
+import { shorten } from '../../../lib/text/shorten.js';
+import { timeZone } from '../../../lib/time/time-zone.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { DateError, parseDate } from '../../../sources/dates.js';
 import { parseRecord, withLongNumbersQuoted } from '../../../sources/json-record.js';
@@ -16,7 +16,7 @@ import { DeliveredRecord } from './delivered-record.js';
 import type { Delivery, DeliverySource, Meaning, Reading } from './delivery.js';
 import { type Content, type Envelope, type EnvelopeReader, type Payload, textIn } from './envelope.js';
 import { readConsent, readCustomer, readDeletion, readTagChange } from './read-customer.js';
-import { readMappedEvents } from './read-own-events.js';
+import { readMappedEvents } from './read-mapped-events.js';
 import { readDeletedOrder, readDispute, readRefund, readSale } from './read-sale.js';
 import { shopifyEnvelope } from './shopify.js';
 import { stripeEnvelope } from './stripe.js';

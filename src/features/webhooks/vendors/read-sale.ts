@@ -1,9 +1,9 @@
-import { defaultScope } from '../../../core/shop/sales/claim.js';
-import { internalIdReference, withInternalId } from '../../../core/shop/sales/evidence.js';
+import { defaultScope } from '../../../core/shop/sales/ledger-entry.js';
+import { internalIdReference, withInternalId } from '../../../core/shop/sales/payment-references.js';
 import { entryKindOf, isStating, type Line, type Report } from '../../../core/shop/sales/report.js';
-import { denialsOf, reportOf, reversalOf } from '../../../core/shop/sales/sale-report.js';
+import { denialsOf, reportOf, reversalOf } from '../../../core/shop/sales/report-request.js';
 import { moneyIn } from '../../../core/shop/sales/sums.js';
-import { shortSha256 } from '../../../lib/sha256.js';
+import { shortSha256 } from '../../../lib/binary/sha256.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { areTooMany } from '../../../sources/item-limits.js';
 import { type KeyedEvent, keyPart, undeniedTypesOf } from '../../../sources/keyed-event.js';

@@ -1,6 +1,6 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../../lib/directories.js';
+import { syncDirectory } from '../../../lib/system/directories.js';
 import { AtomicFile, isDraft } from '../../atomic-file.js';
 import { fileError } from '../../input/text-file.js';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from './file-store.js';

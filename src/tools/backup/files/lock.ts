@@ -8,7 +8,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { z } from 'zod';
 import { RingfoldError } from '../../../core/errors.js';
-import { momentText } from '../../../lib/moment.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { pause } from '../pause.js';
 import { deleteFile, join, kindOf, list, readText, writeText } from './files.js';
 

@@ -11,7 +11,7 @@ import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import type { Account } from '../../../core/access/account.js';
 import { PEOPLE_KINDS } from '../../../core/access/account.js';
-import type { Origin } from '../../../core/cluster/origin.js';
+import type { Origin } from '../../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { ModelSummary } from '../../../core/model/model-summary.js';

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { constants, deflate } from 'node:zlib';
 import type { SnapshotMoment } from '../../../client/admin-types.js';
-import { momentText } from '../../../lib/moment.js';
+import { momentText } from '../../../lib/time/moment.js';
 import type { BackupTarget } from '../take/backup-target.js';
 import { type BackupPart, type Manifest, partFile } from './manifest.js';
 import { CHUNK_HEADER_BYTES, encodeRecord, type RecordKind } from './records.js';

@@ -13,7 +13,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { RingfoldError } from '../../../core/errors.js';
-import { continueCrc32 } from '../../../lib/continue-crc32.js';
+import { continueCrc32 } from '../../../lib/binary/continue-crc32.js';
 
 export const RECORD_KINDS = { begin: 1, chunk: 2, end: 3, forget: 4, manifest: 5, keepers: 6 } as const;
 

@@ -3,7 +3,7 @@ import { encodeAppendRecord, encodeCommit, encodeCustomerRecord } from '../../..
 import { APPEND_ID_BYTES } from '../../../core/limits.js';
 import { goneOf, headOf } from '../../../core/stream/records.js';
 import { assert } from '../../../lib/assert.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { type BackupRow, backupRow, customerRowKeys } from '../../../partition/backup/backup-rows.js';
 import type { Backup } from '../format/manifest.js';
 import { joinSuppressions, type RemovedCustomer, type RemovedCustomers } from '../removals/removal.js';

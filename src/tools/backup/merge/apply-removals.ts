@@ -3,7 +3,7 @@
 import type { CustomerHistory, StreamRemoval } from '../../../core/customer-store.js';
 import { includesRedaction, isOfSameEvent, joinRedactions, type Redaction } from '../../../core/redaction.js';
 import { headOf, removedValueVersion, type Tombstone } from '../../../core/stream/records.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import { type CustomerHeads, type HashHeads, NO_HEADS } from './customer-heads.js';
 
 /** @param index the moment of the heads: they already reflect every removal up to it */

@@ -6,7 +6,7 @@ import {
   encodeTombstone,
 } from '../../../codec/rows.js';
 import type { CustomerRecord, Tombstone } from '../../../core/stream/records.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import {
   type BackupRow,
   backupRow,

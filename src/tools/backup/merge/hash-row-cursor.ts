@@ -1,4 +1,4 @@
-import { latin1Text } from '../../../lib/bytes.js';
+import { latin1Text } from '../../../lib/binary/bytes.js';
 import { type BackupRow, compareRows } from '../../../partition/backup/backup-rows.js';
 
 /** Takes rows hash by hash from pages that are in the order of a backup. */

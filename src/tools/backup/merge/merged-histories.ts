@@ -5,7 +5,7 @@ import type {
   RecordedEvent,
 } from '../../../core/customer-store.js';
 import { type Redaction, redactedEvent } from '../../../core/redaction.js';
-import { compareBytes, hexText } from '../../../lib/bytes.js';
+import { compareBytes, hexText } from '../../../lib/binary/bytes.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import { type HashWindow, readPart } from '../format/read-part.js';
 import { appendsOf, DeferredAppends } from '../removals/removed-appends.js';

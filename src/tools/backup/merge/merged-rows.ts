@@ -8,7 +8,7 @@
 
 import { decodeAppendRecord, encodeAppendRecord } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
-import { hexText, latin1Text } from '../../../lib/bytes.js';
+import { hexText, latin1Text } from '../../../lib/binary/bytes.js';
 import { type BackupRow, backupRow } from '../../../partition/backup/backup-rows.js';
 import type { Backup } from '../format/manifest.js';
 import { type HashWindow, readRows } from '../format/read-part.js';

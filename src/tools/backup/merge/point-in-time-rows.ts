@@ -6,7 +6,7 @@ import {
   removedValueVersion,
   type StreamHead,
 } from '../../../core/stream/records.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import { type BackupRow, storeKeyOf, streamOf } from '../../../partition/backup/backup-rows.js';
 import { parseDigestKey } from '../../../partition/rows/keys.js';
 import { type CustomerHeads, digestOfRow, type HashHeads, NO_HEADS } from './customer-heads.js';

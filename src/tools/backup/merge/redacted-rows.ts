@@ -1,6 +1,6 @@
 import { decodeAppendRecord, encodeAppendRecord } from '../../../codec/rows.js';
 import { isRedactedAppend } from '../../../core/redaction.js';
-import { NO_BYTES } from '../../../lib/bytes.js';
+import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { type BackupRow, storeKeyOf, streamOf } from '../../../partition/backup/backup-rows.js';
 import { redactedCommit } from '../../../partition/backup/redacted-commit.js';
 import { parseDigestKey } from '../../../partition/rows/keys.js';

@@ -8,7 +8,7 @@ import {
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { customerHash } from '../../../core/hash.js';
 import { type FoldedState, knownAppend } from '../../../core/stream/records.js';
-import { latin1Text } from '../../../lib/bytes.js';
+import { latin1Text } from '../../../lib/binary/bytes.js';
 import { type BackupRow, storeKeyOf, streamOf } from '../../../partition/backup/backup-rows.js';
 import { eventsOfRow } from '../../../partition/backup/commit-events.js';
 import { parseDigestKey } from '../../../partition/rows/keys.js';

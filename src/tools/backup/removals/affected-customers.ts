@@ -2,7 +2,7 @@ import { decodeCustomerRecord } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { redactionsAt } from '../../../core/redaction.js';
 import { type CustomerRecord, headOf } from '../../../core/stream/records.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
 import { digestOfRow } from '../merge/customer-heads.js';

@@ -7,9 +7,9 @@ import { z } from 'zod';
 import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { customerHash } from '../../../core/hash.js';
-import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
-import { NO_BYTES, utf8Bytes } from '../../../lib/bytes.js';
-import { uuidBytes } from '../../../lib/uuid.js';
+import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
+import { NO_BYTES, utf8Bytes } from '../../../lib/binary/bytes.js';
+import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import type { ParsedHistory } from '../../histories/history-lines.js';
 import { AppendIds } from '../../import/append-ids.js';
 import {

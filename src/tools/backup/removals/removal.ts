@@ -10,7 +10,7 @@ import {
   type Redaction,
 } from '../../../core/redaction.js';
 import { REDACTION } from '../../../core/redaction-schema.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup } from '../format/manifest.js';
 
 /** @limit backup Size of a line in a ledger or a list of removals. The file is refused. */

@@ -1,5 +1,5 @@
 import type { CustomerHistory, RecordedEvent, RemovedAppend } from '../../../core/customer-store.js';
-import { compareBytes, NO_BYTES } from '../../../lib/bytes.js';
+import { compareBytes, NO_BYTES } from '../../../lib/binary/bytes.js';
 
 /**
  * The most append ids that wait for a digest. Further ones may lose it, and a retry with other events then counts as a

@@ -7,8 +7,8 @@ import {
   HIDDEN_ID_PREFIX,
   RESTRICTION_AGGREGATE,
   SUPPRESSION_AGGREGATES,
-} from '../../../core/reserved.js';
-import { asBuffer, parseJsonBytes } from '../../../lib/bytes.js';
+} from '../../../core/reserved-names.js';
+import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import {
   joinSuppressions,

@@ -7,9 +7,9 @@
  */
 
 import { RingfoldError } from '../../../core/errors.js';
-import { mapInBatches } from '../../../lib/batches.js';
-import { isSystemEntry } from '../../../lib/directories.js';
-import { counted } from '../../../lib/printable.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
+import { isSystemEntry } from '../../../lib/system/directories.js';
+import { counted } from '../../../lib/text/printable.js';
 import {
   absolute,
   join,

@@ -1,5 +1,5 @@
 /** `backup --every` names its backups by their time, and continues or deletes no backup with another name. */
-import { momentText } from '../../../lib/moment.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { nameOf } from '../files/files.js';
 
 const REGULAR_NAME = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/;

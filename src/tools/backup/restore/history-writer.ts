@@ -1,7 +1,7 @@
 import type { CallOptions } from '../../../client/types.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { compareBytes } from '../../../lib/bytes.js';
+import { compareBytes } from '../../../lib/binary/bytes.js';
 import { beforeNextAttempt } from '../pause.js';
 import type { RestoreTarget } from './restore-target.js';
 

@@ -1,7 +1,7 @@
 import type { CallOptions, Client, CustomerHistory } from '../../../client/types.js';
 import { decodeCustomerRecord, decodeTombstone } from '../../../codec/rows.js';
 import type { RestoreAnswer, RestoreStep } from '../../../core/backup-restore.js';
-import { indexBaseAfter, type Origin } from '../../../core/cluster/origin.js';
+import { indexBaseAfter, type Origin } from '../../../core/cluster/restore-origins.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import { type BackupRow, packedSizeBytes } from '../../../partition/backup/backup-rows.js';
 import { RowDigest } from '../../../partition/backup/row-digest.js';

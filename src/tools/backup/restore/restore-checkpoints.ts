@@ -10,12 +10,12 @@ import {
   hasSharedTotals,
   type KeyedTotal,
 } from '../../../core/stream/checkpoints-chunk.js';
-import { batchesOf } from '../../../lib/batches.js';
+import { batchesOf } from '../../../lib/async/batches.js';
 import {
   CheckpointsPlan,
   type ListedPart,
   type ViewFate,
-} from '../../../partition/backup/checkpoints-plan.js';
+} from '../../../partition/backup/checkpoints-restore-plan.js';
 import {
   checkpointsWithout,
   customerOfTotal,

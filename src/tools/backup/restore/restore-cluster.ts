@@ -7,9 +7,9 @@
  */
 
 import type { Client } from '../../../client/types.js';
-import type { FinishedRestore } from '../../../core/cluster/record.js';
-import { momentText } from '../../../lib/moment.js';
-import { counted, printable } from '../../../lib/printable.js';
+import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
+import { counted, printable } from '../../../lib/text/printable.js';
+import { momentText } from '../../../lib/time/moment.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';

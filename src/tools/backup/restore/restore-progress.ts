@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { RingfoldError } from '../../../core/errors.js';
-import { Semaphore } from '../../../lib/semaphore.js';
+import { Semaphore } from '../../../lib/async/semaphore.js';
 import { deleteFile, join, readText, writeText } from '../files/files.js';
 
 /** The options that select the restored events. They must stay the same when a restore continues. */

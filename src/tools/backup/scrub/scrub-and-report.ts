@@ -1,6 +1,6 @@
 import { successionAdvice } from '../../../core/backup-admin.js';
-import { momentText } from '../../../lib/moment.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { EXIT, type ExitCode, exitCodeOf } from '../../terminal/exit-codes.js';
 import type { Session } from '../../terminal/session.js';
 import { keepsOldVersions } from '../files/files.js';

@@ -3,7 +3,7 @@
 import { encodeHistories } from '../../../client/calls/encoded-histories.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { redactedEvent } from '../../../core/redaction.js';
-import { hexText } from '../../../lib/bytes.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import type { PartContent } from '../format/part-writer.js';
 import { readPart } from '../format/read-part.js';

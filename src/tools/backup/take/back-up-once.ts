@@ -1,9 +1,9 @@
 import type { AdminClient } from '../../../client/admin-types.js';
 import { CLUSTER_LIMITS } from '../../../core/cluster/commands.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { counted, printable } from '../../../lib/printable.js';
-import { shorten } from '../../../lib/shorten.js';
-import { sizeText } from '../../../lib/size.js';
+import { sizeText } from '../../../lib/numbers/byte-size.js';
+import { counted, printable } from '../../../lib/text/printable.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import type { ByteRate } from '../bandwidth-limit.js';

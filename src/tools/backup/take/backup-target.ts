@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { isSystemEntry } from '../../../lib/directories.js';
+import { isSystemEntry } from '../../../lib/system/directories.js';
 import type { OutputStream } from '../../terminal/terminal.js';
 import {
   createFile,

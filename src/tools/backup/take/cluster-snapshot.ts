@@ -9,7 +9,7 @@ import type {
   PartSummary,
 } from '../../../core/backup-admin.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { MarkedPosition } from '../../../core/stream/history-marks.js';
+import type { MarkedPosition } from '../../../core/stream/term-marks.js';
 
 /** Nodes end a moment after a minute of silence. */
 const KEEP_INTERVAL_MS = 15_000;

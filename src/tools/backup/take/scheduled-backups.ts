@@ -1,7 +1,7 @@
 import type { AdminClient } from '../../../client/admin-types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { momentText } from '../../../lib/moment.js';
-import { printable } from '../../../lib/printable.js';
+import { printable } from '../../../lib/text/printable.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { EXIT, type ExitCode, exitCodeOf } from '../../terminal/exit-codes.js';
 import type { Session } from '../../terminal/session.js';
 import type { ByteRate } from '../bandwidth-limit.js';

@@ -9,8 +9,8 @@
 import { randomUUID } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
-import { momentText } from '../../../lib/moment.js';
-import { printable } from '../../../lib/printable.js';
+import { printable } from '../../../lib/text/printable.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { type Backup, HISTORY_FORMAT, type Manifest, ROW_FORMAT } from '../format/manifest.js';
 import type { BackupRun } from './backup-run.js';
 import { takeHistories } from './take-histories.js';

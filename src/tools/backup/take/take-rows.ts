@@ -1,9 +1,9 @@
 import type { BackupMoment, OpenPart } from '../../../core/backup-admin.js';
-import { recentMarks } from '../../../core/cluster/origin.js';
+import { recentMarks } from '../../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
-import { momentText } from '../../../lib/moment.js';
-import { printable } from '../../../lib/printable.js';
+import { printable } from '../../../lib/text/printable.js';
+import { momentText } from '../../../lib/time/moment.js';
 import { type BackupPart, type Manifest, ROW_FORMAT } from '../format/manifest.js';
 import { PartWriter } from '../format/part-writer.js';
 import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';

@@ -1,6 +1,6 @@
 import type { AdminClient } from '../../../client/admin-types.js';
 import type { CallOptions, Client } from '../../../client/types.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import {
   addCheckpointsRecord,
   type CheckpointsDigest,

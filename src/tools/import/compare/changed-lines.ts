@@ -1,18 +1,18 @@
 import type { CallOptions, NewEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { withoutPartialAddress } from '../../../core/shop/profile/partial-address.js';
-import { mapInBatches } from '../../../lib/batches.js';
-import { counted } from '../../../lib/printable.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
-import type { OnChange } from '../choices.js';
-import type { Fate, Fates } from '../fate.js';
+import type { Fate, Fates } from '../append-fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { OnChange } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
 import { correctingEvents } from './correcting-events.js';
 import { changeOf, type EventContent, withoutItems } from './event-difference.js';
-import { StoredVersions } from './recorded-statements.js';
+import { StoredVersions } from './stored-versions.js';
 
 const AT_ONCE_MAX = 64;
 /** With more than this waiting, corrections are written before the end of the file. */

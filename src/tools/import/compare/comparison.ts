@@ -7,9 +7,10 @@
  * depends on what was read expects that revision. If another writer was faster, the line is compared again, so a comparison
  * must not count a line twice.
  */
-import type { OnChange, OnOverlap, OnRemoved } from '../choices.js';
-import type { Fate } from '../fate.js';
+
+import type { Fate } from '../append-fate.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { OnChange, OnOverlap, OnRemoved } from '../option-values.js';
 import type { StoredStreams } from './stored-streams.js';
 
 export interface WritePolicy {

@@ -1,6 +1,6 @@
 import type { NewEvent } from '../../../client/types.js';
 import type { Address, CustomerEventData, Money } from '../../../core/shop/customer-events.js';
-import { isSame } from '../../../lib/is-same.js';
+import { isSame } from '../../../lib/json/json-equality.js';
 import type { EventContent } from './event-difference.js';
 
 /**

@@ -1,5 +1,5 @@
-import { isSame } from '../../../lib/is-same.js';
-import { shorten } from '../../../lib/shorten.js';
+import { isSame } from '../../../lib/json/json-equality.js';
+import { shorten } from '../../../lib/text/shorten.js';
 
 /** The content of an event, without its time and metadata. */
 export interface EventContent {

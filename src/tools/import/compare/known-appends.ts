@@ -1,8 +1,8 @@
 import type { AppendItem, CallOptions } from '../../../client/types.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend, streamOf } from '../imported-append.js';
-import { lruCache } from '../recent-entries.js';
+import { lruCache } from '../lru-cache.js';
 
 const STREAMS_REMEMBERED_MAX = 100_000;
 

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { isDerivedId } from '../../../core/shop/sales/derived-ids.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import { followingId } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { changeOf } from './event-difference.js';

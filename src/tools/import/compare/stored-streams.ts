@@ -7,8 +7,8 @@ import type {
   StreamHead,
 } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { mapInBatches } from '../../../lib/batches.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';

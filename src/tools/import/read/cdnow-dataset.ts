@@ -1,4 +1,4 @@
-import { parseMoment } from '../../../lib/moment.js';
+import { parseMoment } from '../../../lib/time/moment.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import type { AppendIds } from '../append-ids.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';

@@ -1,6 +1,6 @@
 import type { NewEvent } from '../../../client/types.js';
-import { utcMoment } from '../../../lib/moment.js';
-import { shorten } from '../../../lib/shorten.js';
+import { shorten } from '../../../lib/text/shorten.js';
+import { utcMoment } from '../../../lib/time/moment.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { DateError, type DateRules, parseDate } from '../../../sources/dates.js';
 

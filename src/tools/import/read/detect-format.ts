@@ -1,5 +1,5 @@
 import { RECORD_SEPARATOR, withoutLastCommas } from '../../../sources/json-record.js';
-import type { ImportFormat } from '../choices.js';
+import type { ImportFormat } from '../option-values.js';
 
 /** A code fence or a comment, as in JSON that was copied from a chat or a README. */
 const PREAMBLE = /^\s*(?:(?:```|\/\/)[^\r\n"[{]*[\r\n]\s*)?/;

@@ -1,8 +1,8 @@
 import type { NewEvent } from '../../../client/types.js';
 import type { CustomerHistory, RecordedEvent } from '../../../core/customer-store.js';
 import { LIMITS } from '../../../core/limits.js';
-import { parseJsonBytes } from '../../../lib/bytes.js';
-import { uuidText } from '../../../lib/uuid.js';
+import { parseJsonBytes } from '../../../lib/binary/bytes.js';
+import { uuidText } from '../../../lib/uuid/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { suppressionHistory } from '../../backup/removals/listed-suppressions.js';
 import { parseHistoryLine } from '../../histories/history-lines.js';

@@ -1,4 +1,4 @@
-import { jsonFields } from '../../histories/json-fields.js';
+import { jsonFields } from '../../histories/split-json-object.js';
 import type { Line } from '../../input/line-reader.js';
 
 /** The array that holds the records of an API response: `orders` at depth 1 in `{"orders":[…]}`. */

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { Expected, NewEvent } from '../../../client/types.js';
 import { LIMITS } from '../../../core/limits.js';
-import { canonicalJson } from '../../../lib/canonical-json.js';
-import { uuidBytes } from '../../../lib/uuid.js';
+import { canonicalJson } from '../../../lib/json/canonical-json.js';
+import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import type { DateRules } from '../../../sources/dates.js';
 import { parseRecord } from '../../../sources/json-record.js';

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { similarName } from '../../../lib/similar-name.js';
-import { timeZone } from '../../../lib/time-zone.js';
+import { similarName } from '../../../lib/text/similar-name.js';
+import { timeZone } from '../../../lib/time/time-zone.js';
 import { columnsOf } from '../../../sources/column-roles.js';
 import { MAPPING, type Mapping } from '../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';

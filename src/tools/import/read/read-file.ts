@@ -11,7 +11,7 @@
  *   is loaded whole, up to a limit.
  */
 import { RingfoldError } from '../../../core/errors.js';
-import { utf8Text } from '../../../lib/bytes.js';
+import { utf8Text } from '../../../lib/binary/bytes.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { parseRecord } from '../../../sources/json-record.js';
 import { decompressed, isZip, peek } from '../../input/decompressed.js';
@@ -19,7 +19,7 @@ import { LineDecoder } from '../../input/line-decoder.js';
 import { type Line, LineReader } from '../../input/line-reader.js';
 import { checkEncoding, utf8Input } from '../../input/utf8-input.js';
 import { AppendIds } from '../append-ids.js';
-import { type ImportFormat, TRAITS_NEED_LIST } from '../choices.js';
+import { type ImportFormat, TRAITS_NEED_LIST } from '../option-values.js';
 import { cdnowParser } from './cdnow-dataset.js';
 import { cleaned, guessFormat } from './detect-format.js';
 import type { FileNotes } from './file-notes.js';

@@ -1,4 +1,4 @@
-import { shorten } from '../../../lib/shorten.js';
+import { shorten } from '../../../lib/text/shorten.js';
 
 const EVENT_FIELDS: ReadonlySet<string> = new Set([
   'customerId',

@@ -1,5 +1,5 @@
 import type { RingfoldError } from '../../../core/errors.js';
-import type { Fate } from '../fate.js';
+import type { Fate } from '../append-fate.js';
 import type { NumberedAppend } from '../imported-append.js';
 
 export type CountedFate = Exclude<Fate, RingfoldError> | 'repeatInFile';

@@ -1,4 +1,4 @@
-import { moneyText } from '../../../lib/money.js';
+import { moneyText } from '../../../lib/numbers/money.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import type { LeftOut, RefusedLine } from '../read/read-lines.js';

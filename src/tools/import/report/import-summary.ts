@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
-import { moneyText } from '../../../lib/money.js';
-import { counted, printable } from '../../../lib/printable.js';
-import type { ImportPreview } from './import-preview.js';
+import { moneyText } from '../../../lib/numbers/money.js';
+import { counted, printable } from '../../../lib/text/printable.js';
+import type { ImportPreview } from './dry-run-preview.js';
 import type { ImportTotals } from './import-totals.js';
 
 /** The text beside the progress bar. */

@@ -1,12 +1,12 @@
 import type { RingfoldError } from '../../../core/errors.js';
-import { counted } from '../../../lib/printable.js';
-import { shorten } from '../../../lib/shorten.js';
+import { counted } from '../../../lib/text/printable.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import { READY_MAPPING_NAMES } from '../../../sources/ready/index.js';
 import { NO_CUSTOMER } from '../../../sources/record-events.js';
+import type { RefusedFile } from './bad-lines-file.js';
 import type { FileTally } from './file-tally.js';
 import type { StageResults } from './import-totals.js';
 import { type Reconciliation, remarkText } from './reconciliation.js';
-import type { RefusedFile } from './refused-file.js';
 
 interface Imported {
   reconciliation: Reconciliation;

@@ -1,7 +1,7 @@
 import { netSalesMinor } from '../../../core/shop/sales/sales-view.js';
-import { moneyText } from '../../../lib/money.js';
-import { counted } from '../../../lib/printable.js';
-import { shorten } from '../../../lib/shorten.js';
+import { moneyText } from '../../../lib/numbers/money.js';
+import { counted } from '../../../lib/text/printable.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import type { MoneyKind, Movement } from './money-sums.js';
 
 /**

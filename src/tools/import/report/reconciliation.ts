@@ -11,10 +11,10 @@
  * - If the import ends before the file does, the report has no row counts and no sums of the file.
  */
 
-import { groupBy } from '../../../lib/group-by.js';
-import { moneyText } from '../../../lib/money.js';
-import { counted, printable } from '../../../lib/printable.js';
-import { shorten } from '../../../lib/shorten.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { moneyText } from '../../../lib/numbers/money.js';
+import { counted, printable } from '../../../lib/text/printable.js';
+import { shorten } from '../../../lib/text/shorten.js';
 import { readyMappings } from '../../../sources/ready/index.js';
 import type { FileNotes } from '../read/file-notes.js';
 import type { FileTally } from './file-tally.js';

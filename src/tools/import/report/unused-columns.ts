@@ -1,4 +1,4 @@
-import { shorten } from '../../../lib/shorten.js';
+import { shorten } from '../../../lib/text/shorten.js';
 
 /** Limits the tracked columns, because JSON records can have any number of field names. */
 const COLUMNS_MAX = 10_000;

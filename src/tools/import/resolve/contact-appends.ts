@@ -1,8 +1,8 @@
 /** Adds, replaces and removes the events with contact data that accompany a sale, to suit the customer that gets it. */
 import type { NewEvent } from '../../../client/types.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
-import { UNDER_CONTACT } from '../../../core/shop/imported-numbers.js';
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import { UNDER_CONTACT } from '../../../core/shop/vendor-customer-numbers.js';
+import { UNDATED_AT_MS } from '../../../core/undated-time.js';
 import { asAccount } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';

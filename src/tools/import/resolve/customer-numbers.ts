@@ -1,7 +1,7 @@
 import type { CallOptions, Client, RecordedEvent } from '../../../client/types.js';
-import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import { holderNumberIn } from '../../../core/shop/vendor-customer-numbers.js';
 import { isProvider } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { AppendIds } from '../append-ids.js';

@@ -1,4 +1,4 @@
-import { lruCache } from '../recent-entries.js';
+import { lruCache } from '../lru-cache.js';
 import { type KnownCustomer, united } from './known-customer.js';
 import { phoneEnding } from './phone-numbers.js';
 

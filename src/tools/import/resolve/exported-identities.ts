@@ -1,10 +1,10 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { mapInBatches } from '../../../lib/batches.js';
-import { counted } from '../../../lib/printable.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
-import { type Identities, isUsable } from './identities.js';
+import { type Identities, isUsable } from './identity-calls.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { RefusalReason } from '../../../core/people.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 
 export const LINKED: Remark = {

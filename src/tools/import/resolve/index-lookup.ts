@@ -1,6 +1,6 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { mapInBatches } from '../../../lib/batches.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
 
 /** Reading this many entries in pages costs about as much as looking up one key. */
 const ENTRIES_PER_KEY = 50;

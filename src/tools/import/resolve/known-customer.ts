@@ -1,11 +1,11 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
-import { hasStandIn } from '../../../core/provisional-marks.js';
+import { hasStandIn } from '../../../core/provisional-link-evidence.js';
 import { REDACTED } from '../../../core/redaction.js';
-import { holderNumberIn } from '../../../core/shop/imported-numbers.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
+import { holderNumberIn } from '../../../core/shop/vendor-customer-numbers.js';
+import { plainWord } from '../../../sources/labels-and-booleans.js';
 import type { Person } from '../../../sources/person.js';
-import { plainWord } from '../../../sources/words.js';
 import type { StoredStream } from '../compare/stored-streams.js';
 import { isListRow, mainAppendOf, type PersonRecord } from './person-record.js';
 import { mayBeSamePhone } from './phone-numbers.js';

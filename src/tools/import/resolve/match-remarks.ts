@@ -1,4 +1,4 @@
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 
 export const NOT_CHECKED: Remark = {

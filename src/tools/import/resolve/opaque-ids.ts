@@ -2,10 +2,10 @@ import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sources/person.js';
-import type { OnRemoved } from '../choices.js';
 import { isSale } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { lruCache } from '../recent-entries.js';
+import { lruCache } from '../lru-cache.js';
+import type { OnRemoved } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import {
   customersIn,
@@ -16,7 +16,7 @@ import {
 import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-appends.js';
 import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
-import { type Answer, type Identities, isUsable, removedAtMs } from './identities.js';
+import { type Answer, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
 import type { KnownCustomer } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';

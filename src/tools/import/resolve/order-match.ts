@@ -1,8 +1,8 @@
-import { isSameLine, lineKey } from '../../../core/shop/sales/same-line.js';
+import { isSameLine, lineKey } from '../../../core/shop/sales/match-imported-order.js';
 import { REPORTED_FIELD } from '../../../core/shop/sales/stored-report.js';
 import { vendorOf } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
-import { saleEventOf } from '../compare/sales/planned-stream.js';
+import { saleEventOf } from '../compare/sales/planned-ledger.js';
 import { lineOf } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { hasName, type KnownCustomer, mayHaveName } from './known-customer.js';

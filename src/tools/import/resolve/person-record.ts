@@ -3,8 +3,8 @@ import { isEmail } from '../../../core/email-address.js';
 import type { RingfoldError } from '../../../core/errors.js';
 import { normalEmail } from '../../../core/model/normal-forms.js';
 import { plainNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
-import { type Occurrence, occurrenceIn } from '../../../sources/occurrence.js';
 import type { Person } from '../../../sources/person.js';
+import { type Occurrence, occurrenceIn } from '../../../sources/record-time.js';
 import type { NumberedAppend } from '../imported-append.js';
 
 /** The appends of one record of the file. */

@@ -1,17 +1,17 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { isFiledWithOthers } from '../../../core/shop/imported-numbers.js';
 import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
-import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/same-line.js';
+import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/match-imported-order.js';
+import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';
 import { hasUniqueNumbers, isProvider, vendorOf } from '../../../core/shop/vendors.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
-import type { OnChange, OnRemoved } from '../choices.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { lruCache } from '../recent-entries.js';
+import { lruCache } from '../lru-cache.js';
+import type { OnChange, OnRemoved } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence } from './candidate-customers.js';
 import { CustomersInFile } from './customers-in-file.js';
-import type { Identities } from './identities.js';
+import type { Identities } from './identity-calls.js';
 import {
   customerOfFile,
   hasForeignId,

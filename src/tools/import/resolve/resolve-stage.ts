@@ -33,7 +33,7 @@ import { AddressClaims } from './email-claims.js';
 import { ExportedIdentities } from './exported-identities.js';
 import type { AssignedRecord, Candidates, IdScheme, Outcome } from './id-scheme.js';
 import { IdentifierLookup } from './identifier-lookup.js';
-import { Identities } from './identities.js';
+import { Identities } from './identity-calls.js';
 import { OpaqueIds } from './opaque-ids.js';
 import { isAfter, type PersonRecord } from './person-record.js';
 import { PersonResolver, type ResolverOptions } from './person-resolver.js';

@@ -4,7 +4,7 @@ import { vendorOf } from '../../../core/shop/vendors.js';
 import { accountOf, type Person } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { Identities } from './identities.js';
+import type { Identities } from './identity-calls.js';
 
 const SHOPIFY_NUMBER = /^\d{1,20}$/;
 

@@ -1,9 +1,9 @@
-import { referencesIn, STRIPE_ID } from '../../../core/shop/sales/evidence.js';
+import { referencesIn, STRIPE_ID } from '../../../core/shop/sales/payment-references.js';
 import { isProvider } from '../../../core/shop/vendors.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend } from '../imported-append.js';
-import { lruCache } from '../recent-entries.js';
+import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 
 /**

@@ -1,5 +1,5 @@
-import { isReserved } from '../../../core/reserved.js';
-import { counted } from '../../../lib/printable.js';
+import { isReserved } from '../../../core/reserved-names.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';

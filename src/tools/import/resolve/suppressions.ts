@@ -12,18 +12,18 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { REMOVED_RECORD } from '../../../core/people.js';
-import { HIDDEN_ID_PREFIX } from '../../../core/reserved.js';
-import { accountNameOf, vendorNumber } from '../../../core/shop/imported-numbers.js';
-import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/sale-names.js';
+import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
+import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/suppression-names.js';
+import { accountNameOf, vendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../../../core/shop/vendors.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
 import type { ResolvedRecord } from './candidate-customers.js';
-import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identities.js';
+import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { hasRecord } from './known-customer.js';
 import { idOf, isGuestId, occurrenceOf, type PersonRecord, personOf } from './person-record.js';
 

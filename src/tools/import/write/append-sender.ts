@@ -1,11 +1,11 @@
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customerHash } from '../../../core/hash.js';
-import { isReserved } from '../../../core/reserved.js';
+import { isReserved } from '../../../core/reserved-names.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import type { Fates } from '../append-fate.js';
 import type { BadLines } from '../bad-lines.js';
 import { isRestatedContact, storedUnchanged } from '../compare/restated-contacts.js';
-import type { Fates } from '../fate.js';
 import type { ImportTarget } from '../import-target.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
 import { AppendLane } from './append-lane.js';

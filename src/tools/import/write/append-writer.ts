@@ -12,7 +12,8 @@
  */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import type { Fates } from '../append-fate.js';
 import { ChangedLines } from '../compare/changed-lines.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import type { Comparison, WritePolicy } from '../compare/comparison.js';
@@ -20,17 +21,16 @@ import { ListComparison } from '../compare/lists/list-comparison.js';
 import { UndatedConsents } from '../compare/lists/undated-consents.js';
 import { SalesComparison } from '../compare/sales/sales-comparison.js';
 import { StoredStreams } from '../compare/stored-streams.js';
-import type { Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
 import { DeduplicatingWriter } from './deduplicating-writer.js';
+import { ExportRestorer } from './export-restorer.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
-import { ExportRestorer } from './stored-appends.js';
-import { SideFieldRepairer } from './values/side-field-mender.js';
-import { ValueRepairer } from './values/value-mender.js';
+import { SideFieldRepairer } from './values/side-field-repairer.js';
+import { ValueRepairer } from './values/value-repairer.js';
 
 /** After this many rounds in a row without progress, the appends that still conflict become bad lines. */
 const COMPARISONS_MAX = 20;

@@ -1,13 +1,13 @@
 import type { AppendItem, AppendOutcome, CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import type { Fates } from '../append-fate.js';
 import { followingId } from '../append-ids.js';
-import { alreadyRecorded } from '../compare/already-recorded.js';
 import type { ChangedLines } from '../compare/changed-lines.js';
 import type { WritePolicy } from '../compare/comparison.js';
 import { KnownAppends } from '../compare/known-appends.js';
+import { alreadyRecorded } from '../compare/stored-export-lines.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
-import type { Fates } from '../fate.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend } from '../imported-append.js';
 import type { GuardedWrites } from './guarded-writes.js';

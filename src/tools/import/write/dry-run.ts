@@ -2,7 +2,7 @@ import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customer } from '../../../core/shop/customer.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
-import { counted } from '../../../lib/printable.js';
+import { counted } from '../../../lib/text/printable.js';
 import { statementIn } from '../compare/lists/row-statement.js';
 import type { Connection, ImportStore } from '../import-store.js';
 import { type CheckedStore, DryRunStore } from './dry-run-store.js';

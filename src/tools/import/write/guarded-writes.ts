@@ -2,11 +2,11 @@ import type { AppendItem, AppendOutcome, CallOptions, RestoreOutcome } from '../
 import { RingfoldError } from '../../../core/errors.js';
 import { writeGuarded } from '../../../core/guarded-write.js';
 import type { ReportResult } from '../../../core/reports.js';
-import { groupBy } from '../../../lib/group-by.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
 import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
-import type { Identities } from '../resolve/identities.js';
+import type { Identities } from '../resolve/identity-calls.js';
 import type { Suppressions } from '../resolve/suppressions.js';
 
 /** How an import asks its cluster about people. */

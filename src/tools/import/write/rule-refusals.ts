@@ -1,9 +1,9 @@
 import { isRuleError } from '../../../core/model/rule-errors.js';
 import { WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import type { Fates } from '../append-fate.js';
 import { followingId } from '../append-ids.js';
 import { isSale } from '../compare/sales/sale-record.js';
-import type { Fates } from '../fate.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 
 /**

@@ -10,11 +10,12 @@ import {
   storesFact,
 } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
-import { mapInBatches } from '../../../lib/batches.js';
-import { groupBy } from '../../../lib/group-by.js';
-import { isSame } from '../../../lib/is-same.js';
-import { counted } from '../../../lib/printable.js';
-import { UNDATED_AT_MS } from '../../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../../core/undated-time.js';
+import { mapInBatches } from '../../../lib/async/batches.js';
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { isSame } from '../../../lib/json/json-equality.js';
+import { counted } from '../../../lib/text/printable.js';
+import type { Fates } from '../append-fate.js';
 import type { CompareResult } from '../compare/compare-result.js';
 import { storedEventOf } from '../compare/lists/list-events.js';
 import { listRemark } from '../compare/lists/list-remarks.js';
@@ -22,9 +23,8 @@ import type { RowStatement } from '../compare/lists/row-statement.js';
 import { mayOverrideStatement } from '../compare/restated-contacts.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { StreamOverlay } from '../compare/stream-overlay.js';
-import type { Fates } from '../fate.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { Identities } from '../resolve/identities.js';
+import type { Identities } from '../resolve/identity-calls.js';
 import type { GuardedWrites } from './guarded-writes.js';
 
 const CUSTOMERS_AT_ONCE_MAX = 32;

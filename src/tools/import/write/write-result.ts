@@ -1,6 +1,6 @@
 import type { RingfoldError } from '../../../core/errors.js';
-import { isReserved } from '../../../core/reserved.js';
-import type { Fate } from '../fate.js';
+import { isReserved } from '../../../core/reserved-names.js';
+import type { Fate } from '../append-fate.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { FateCounts } from '../report/fate-counts.js';
 import { Remarks } from '../report/remarks.js';

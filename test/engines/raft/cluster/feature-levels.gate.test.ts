@@ -4,7 +4,7 @@ import { MemoryStore } from '../../../../src/adapters/memory/memory-store.js';
 import { encodeFounding } from '../../../../src/codec/rows.js';
 import { FEATURE_LEVEL } from '../../../../src/core/feature-levels.js';
 import { createModel, customer, defineIndex } from '../../../../src/core/model/index.js';
-import { CLUSTER_GROUP } from '../../../../src/engines/raft/groups.js';
+import { CLUSTER_GROUP } from '../../../../src/engines/raft/group-ids.js';
 import { FOUNDING_KEY } from '../../../../src/partition/rows/keys.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
 import { anyCall } from '../../../support/open-node.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import { CrashDisk } from '../../../support/crash-disk.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
 import { anyCall } from '../../../support/open-node.js';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { IdentityAnswer } from '../../../../src/codec/peer-request.js';
-import type { Member } from '../../../../src/core/cluster/record.js';
+import type { Member } from '../../../../src/core/cluster/cluster-record.js';
 import { MemberSearch } from '../../../../src/engines/raft/cluster/member-search.js';
 import type { Membership } from '../../../../src/ports/membership.js';
 import { member, recordOf } from '../../../support/cluster-records.js';

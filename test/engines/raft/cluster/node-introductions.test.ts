@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import type { Index, Projection } from '../../../../src/core/model/derived.js';
 import {
   createModel,
   customer,
@@ -9,6 +8,7 @@ import {
   z,
 } from '../../../../src/core/model/index.js';
 import { type ModelSummary, summaryOf } from '../../../../src/core/model/model-summary.js';
+import type { Index, Projection } from '../../../../src/core/model/view-types.js';
 import { builtInModel } from '../../../../src/core/shop/built-in-model.js';
 import { Introductions } from '../../../../src/engines/raft/cluster/node-introductions.js';
 import { anIdentity, identifyingPeers, knownCluster } from '../../../support/known-cluster.js';

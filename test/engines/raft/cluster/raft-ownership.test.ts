@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ClusterRecord } from '../../../../src/core/cluster/record.js';
+import type { ClusterRecord } from '../../../../src/core/cluster/cluster-record.js';
 import { HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import type { KeyRange } from '../../../../src/core/key-range.js';
 import {

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { MemberStatus } from '../../../../src/core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../../src/core/cluster/commands.js';
-import type { MemberStatus } from '../../../../src/core/cluster/record.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { equalKeyRanges } from '../../../../src/core/key-range.js';
 import { PartitionMap } from '../../../../src/core/partition-map.js';

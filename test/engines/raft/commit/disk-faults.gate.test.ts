@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../../../src/adapters/memory/memory-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import { createModel, customer, defineIndex } from '../../../../src/core/model/index.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import type { Partition } from '../../../../src/partition/partition.js';
 import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../../../src/partition/rows/keys.js';
 import {

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AppendResult } from '../../../../src/core/customer-store.js';
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { CrashDisk } from '../../../support/crash-disk.js';
 import { anyCall, openTestNode } from '../../../support/open-node.js';

@@ -1,7 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import type { ConfigurationChange, Entry, Message } from '../../../../src/core/raft/types.js';
 import { assert } from '../../../../src/lib/assert.js';
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import { configurationOf, TestDisk, type TestOptions, TestReplica } from './raft-replica.js';
 
 const REPLICAS_MAX = 6;

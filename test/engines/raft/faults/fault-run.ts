@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '../../../../src/client/index.js';
-import { Prng } from '../../../../src/lib/prng.js';
+import { Prng } from '../../../../src/lib/numbers/prng.js';
 import { removedAppends } from '../../../sim/checkers/removed-from-disk.js';
 import { type FinalStreams, History } from '../../../sim/history.js';
 import { AppendHistory } from '../../../support/append-history.js';

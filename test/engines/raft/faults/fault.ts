@@ -1,4 +1,4 @@
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import type { LocalCluster, LocalNode } from '../../../support/local-cluster.js';
 
 /** What a fault may use: a cluster that is well and under load. */

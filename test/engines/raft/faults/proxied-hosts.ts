@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { onTestFinished } from 'vitest';
-import { formatHostPort, parseHostPort } from '../../../../src/lib/host-port.js';
+import { formatHostPort, parseHostPort } from '../../../../src/lib/network/host-port.js';
 import type { NodeHosts, NodePlace } from '../../../support/node-hosts.js';
 import { TcpProxy } from '../../../support/tcp-proxy.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { encodeKey } from '../../../../src/core/model/ordered-key.js';
-import { utf8Text } from '../../../../src/lib/bytes.js';
+import { utf8Text } from '../../../../src/lib/binary/bytes.js';
 import { ConsumedNode, done, HOUR_MS, nameOf } from '../../../support/consumed-node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import { testSettings } from '../../../support/open-node.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createModel, customer, defineIndex, defineProjection } from '../../../../src/core/model/index.js';
-import { utf8Text } from '../../../../src/lib/bytes.js';
+import { utf8Text } from '../../../../src/lib/binary/bytes.js';
 import { kindsWhere } from '../../../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';

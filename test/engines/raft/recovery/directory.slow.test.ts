@@ -9,7 +9,7 @@ import {
 import { SalvageFile } from '../../../../src/adapters/data-directory/salvage-file.js';
 import { LevelDbStore } from '../../../../src/adapters/leveldb/leveldb-store.js';
 import { startNode } from '../../../../src/embedded.js';
-import { recover } from '../../../../src/recovery.js';
+import { recover } from '../../../../src/wiring/recovery.js';
 import { anyCall, silentLogger } from '../../../support/open-node.js';
 import { anAppend, anOrder, eventsOf, orderIdsOf } from '../../../support/store-requests.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';

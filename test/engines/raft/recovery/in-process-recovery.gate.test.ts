@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CLUSTER_GROUP, groupOf } from '../../../../src/engines/raft/groups.js';
+import { CLUSTER_GROUP, groupOf } from '../../../../src/engines/raft/group-ids.js';
 import type { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import type { ByteRange } from '../../../../src/ports/key-value-store.js';
 import { HurtStore } from '../../../support/hurt-store.js';

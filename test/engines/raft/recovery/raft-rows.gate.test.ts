@@ -8,7 +8,7 @@ import {
   encodeReplicaState,
 } from '../../../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../../../src/codec/rows.js';
-import { CLUSTER_GROUP } from '../../../../src/engines/raft/groups.js';
+import { CLUSTER_GROUP } from '../../../../src/engines/raft/group-ids.js';
 import {
   FOUNDING_KEY,
   kindAndSlotOf,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { customerHash } from '../../../../src/core/hash.js';
 import { customerModel, defineAggregate, z } from '../../../../src/core/model/index.js';
-import { utf8Text } from '../../../../src/lib/bytes.js';
-import type { Prng } from '../../../../src/lib/prng.js';
+import { utf8Text } from '../../../../src/lib/binary/bytes.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import { kindAndSlotOf, ROW_KINDS } from '../../../../src/partition/rows/keys.js';
 import type { Row } from '../../../../src/ports/key-value-store.js';
 import { HurtStore } from '../../../support/hurt-store.js';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { CLUSTER_GROUP } from '../../../../src/engines/raft/groups.js';
+import { CLUSTER_GROUP } from '../../../../src/engines/raft/group-ids.js';
 import type { BackupRow } from '../../../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';

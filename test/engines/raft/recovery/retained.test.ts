@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../../../src/core/hash.js';
 import { createModel, defineAggregate, z } from '../../../../src/core/model/index.js';
-import { NO_BYTES } from '../../../../src/lib/bytes.js';
+import { NO_BYTES } from '../../../../src/lib/binary/bytes.js';
 import { customerAddress } from '../../../../src/partition/rows/keys.js';
 import { collect } from '../../../support/collect.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';

@@ -6,7 +6,7 @@ import { encodeEntryRow, encodeRange, encodeSplitCopy } from '../../../../src/co
 import { decodeApplied } from '../../../../src/codec/rows.js';
 import { HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import type { KeyRange } from '../../../../src/core/key-range.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import {
   FOUNDING_KEY,
   kindAndSlotOf,

@@ -7,7 +7,7 @@ import {
   encodeFoldedState,
   encodeQuarantine,
 } from '../../../../src/codec/rows.js';
-import { INDEXES_SKIPPED } from '../../../../src/core/stream/history-marks.js';
+import { INDEXES_SKIPPED } from '../../../../src/core/stream/term-marks.js';
 import { indexAfterJump } from '../../../../src/engines/raft/recovery/partition-recovery.js';
 import { RecoveryFindings } from '../../../../src/engines/raft/recovery/recovery-findings.js';
 import { FOUNDING_KEY } from '../../../../src/partition/rows/keys.js';

@@ -3,7 +3,7 @@ import { storedValue } from '../../../../src/adapters/checked-storage/row-checks
 import { encodeConfiguration, encodeEntryRow } from '../../../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../../../src/codec/rows.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import { CLUSTER_GROUP } from '../../../../src/engines/raft/groups.js';
+import { CLUSTER_GROUP } from '../../../../src/engines/raft/group-ids.js';
 import { FOUNDING_KEY, replicaKey, SLOTS_KEY, SlotKeys } from '../../../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { HurtStore, keysOf } from '../../../support/hurt-store.js';

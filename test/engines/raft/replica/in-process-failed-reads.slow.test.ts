@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../../../src/adapters/memory/memory-store.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import { StoreError } from '../../../../src/ports/key-value-store.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
 import { anyCall } from '../../../support/open-node.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RingfoldError } from '../../../../src/core/errors.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import { type KeyValueStore, StoreError } from '../../../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { CrashDisk } from '../../../support/crash-disk.js';

@@ -3,7 +3,7 @@ import {
   RaftOwnership,
   type RaftOwnershipOptions,
 } from '../../../../src/engines/raft/cluster/raft-ownership.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import { PartitionTable } from '../../../../src/engines/raft/replica/partition-table.js';
 
 it('counts the planned copies of a partition until its leader reports the real ones', () => {

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeRange, encodeSplitCopy } from '../../../../src/codec/replica-rows.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import type { Configuration, Message } from '../../../../src/core/raft/types.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import {
   READ_AGAIN_MS,
   READ_TRIES_MAX,

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { LoggedStorage } from '../../../../src/adapters/logged-storage.js';
 import { Command, type CommandCodec } from '../../../../src/engines/raft/replica/command.js';
 import { ReplicaRows } from '../../../../src/engines/raft/replica/replica-rows.js';
-import { utf8Bytes, utf8Text } from '../../../../src/lib/bytes.js';
+import { utf8Bytes, utf8Text } from '../../../../src/lib/binary/bytes.js';
 import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import type { RowBatch } from '../../../../src/ports/storage.js';
 import { LoggedDisk, textsOf } from '../../../support/logged-disk.js';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../../../src/core/hash.js';
-import { groupOf } from '../../../../src/engines/raft/groups.js';
+import { groupOf } from '../../../../src/engines/raft/group-ids.js';
 import { COPY_QUESTION } from '../../../../src/engines/raft/split/partition-splitter.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
 import { anyCall } from '../../../support/open-node.js';

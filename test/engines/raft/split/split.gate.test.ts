@@ -5,7 +5,7 @@ import type { SubscribeRequest, SubscriptionStep } from '../../../../src/core/cu
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import { createModel, customer, defineIndex, defineProjection } from '../../../../src/core/model/index.js';
-import { NO_BYTES, utf8Text } from '../../../../src/lib/bytes.js';
+import { NO_BYTES, utf8Text } from '../../../../src/lib/binary/bytes.js';
 import type { Partition } from '../../../../src/partition/partition.js';
 import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import { HASHED_KINDS } from '../../../../src/partition/rows/row-kinds.js';

@@ -1,5 +1,5 @@
 /** Delivers the inputs of many trials to one node. Their records share the files of each round. */
-import { groupBy } from '../../../../src/lib/group-by.js';
+import { groupBy } from '../../../../src/lib/collections/group-by.js';
 import { seededPrng } from '../../../support/seeds.js';
 import { table } from '../../../support/shop-exports.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';

@@ -1,7 +1,7 @@
 /** What the laws share: trials, their inputs, and the rounds in which these arrive. */
 import type { Client } from '../../../../src/client/index.js';
 import type { VendorName } from '../../../../src/core/shop/vendors.js';
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
 
 /** How the inputs of each round arrive. The last round only repairs races, and repeats refused overlaps. */

@@ -5,7 +5,7 @@ import type { RestoreStep } from '../../../../src/core/backup-restore.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { createModel, customer } from '../../../../src/core/model/index.js';
 import { activity } from '../../../../src/core/shop/activity.js';
-import type { Prng } from '../../../../src/lib/prng.js';
+import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import { Cluster } from '../../../scenarios/support/cluster.js';
 import type { StoryNode } from '../../../scenarios/support/story-node.js';
 import { type CommandLineResult, run } from '../../../support/command-line.js';

@@ -1,5 +1,5 @@
+import { CORRECTED_TO_FIELD } from '../../../check-names.js';
 import { isOutdated } from '../../../model/is-outdated.js';
-import { CORRECTED_TO_FIELD } from '../../../names.js';
 import { customer } from '../../customer.js';
 import { type CustomerState, noCustomer } from '../../customer-state.js';
 import { isDerivedId } from '../../sales/derived-ids.js';

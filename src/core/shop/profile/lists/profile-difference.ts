@@ -1,4 +1,4 @@
-import { isSame } from '../../../../lib/is-same.js';
+import { isSame } from '../../../../lib/json/json-equality.js';
 import { normalEmail } from '../../../model/normal-forms.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
 import { hasEmptyPart, isPartOf } from '../partial-address.js';

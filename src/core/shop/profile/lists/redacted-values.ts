@@ -2,8 +2,8 @@
  * Keeps an import from undoing a redaction. The file still has the original value, which would otherwise look like a
  * change.
  */
-import { isSame } from '../../../../lib/is-same.js';
-import { ownField } from '../../../model/by-label.js';
+import { isSame } from '../../../../lib/json/json-equality.js';
+import { ownField } from '../../../model/label-maps.js';
 import { REDACTED } from '../../../redaction.js';
 import { isStatedTag } from '../tags.js';
 import { isAboutProfile, isAboutTraits, type ListHistory } from './list-history.js';

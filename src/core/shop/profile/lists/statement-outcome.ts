@@ -1,5 +1,5 @@
 /** Works out what a dated row has changed, or would change, for an import's summary and its dry run. */
-import { ownField } from '../../../model/by-label.js';
+import { ownField } from '../../../model/label-maps.js';
 import { eventTypeOf } from '../change.js';
 import { decideProfile, type ProfileDecision, type ProfileStatement } from '../decide.js';
 import { type Fact, isSameValue, pathOf, storedFact } from '../facts.js';

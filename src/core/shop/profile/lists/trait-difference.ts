@@ -1,5 +1,5 @@
-import { groupBy } from '../../../../lib/group-by.js';
-import { ownField } from '../../../model/by-label.js';
+import { groupBy } from '../../../../lib/collections/group-by.js';
+import { ownField } from '../../../model/label-maps.js';
 import { type TraitChanges, type TraitValue, withTraits } from '../traits.js';
 import {
   fieldOf,

@@ -1,5 +1,5 @@
 import { type ErrorCode, RingfoldError } from '../../../../core/errors.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import { addressOf } from './s3-address.js';
 
 /** The fields of an error of the SDK, of a socket or of TLS that say what went wrong. */

@@ -6,7 +6,7 @@ import {
   replacedValues,
   withValue,
 } from '../../../../core/shop/profile/lists/redacted-values.js';
-import { groupBy } from '../../../../lib/group-by.js';
+import { groupBy } from '../../../../lib/collections/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { hasUsedId } from '../../imported-append.js';

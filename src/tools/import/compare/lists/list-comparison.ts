@@ -24,7 +24,7 @@ import { withoutKnownAddress } from '../../../../core/shop/profile/lists/profile
 import { withStoredValues } from '../../../../core/shop/profile/lists/redacted-values.js';
 import type { ComparedRow, RowDifference } from '../../../../core/shop/profile/lists/row-difference.js';
 import { setsTraits } from '../../../../core/shop/profile/lists/trait-difference.js';
-import { labelOf } from '../../../../sources/words.js';
+import { labelOf } from '../../../../sources/labels-and-booleans.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { hasUsedId } from '../../imported-append.js';
@@ -36,9 +36,9 @@ import { StreamOverlay } from '../stream-overlay.js';
 import { findRedacted } from './find-redacted.js';
 import { rowEventsOf, storedEventOf } from './list-events.js';
 import { listRemark } from './list-remarks.js';
-import { ListSupport } from './list-support.js';
 import { rowAppends } from './row-appends.js';
 import type { RowStatement } from './row-statement.js';
+import { ListSupport } from './supported-list-features.js';
 
 /** Turns each row of a customer list into the events by which it differs from the store. */
 export class ListComparison implements Comparison {

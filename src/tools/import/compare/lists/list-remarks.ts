@@ -1,6 +1,6 @@
 import type { RowRemark } from '../../../../core/shop/profile/lists/row-difference.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../../../core/shop/profile/traits.js';
-import { counted } from '../../../../lib/printable.js';
+import { counted } from '../../../../lib/text/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 
 const TEXTS: Record<RowRemark, Remark['text']> = {

@@ -6,8 +6,8 @@ import {
 } from '../../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD, REFUSED_FIELD, type RowEvent } from '../../../../core/shop/profile/lists/list-row.js';
 import type { ComparedRow, RowDifference } from '../../../../core/shop/profile/lists/row-difference.js';
-import { canonicalJson } from '../../../../lib/canonical-json.js';
-import { UNDATED_AT_MS } from '../../../../lib/undated.js';
+import { UNDATED_AT_MS } from '../../../../core/undated-time.js';
+import { canonicalJson } from '../../../../lib/json/canonical-json.js';
 import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { newEventOf } from './list-events.js';

@@ -6,7 +6,7 @@ import {
   WITHDRAWN,
 } from '../../../../core/shop/profile/lists/list-history.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { lruCache } from '../../recent-entries.js';
+import { lruCache } from '../../lru-cache.js';
 import type { CompareResult } from '../compare-result.js';
 import type { Comparison, Decision } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';

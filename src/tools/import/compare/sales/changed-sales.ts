@@ -1,17 +1,17 @@
 import { areSameGoods } from '../../../../core/shop/sales/balancing-events.js';
-import { isActive, isMisreading, type LedgerEntry } from '../../../../core/shop/sales/claim.js';
+import { isActive, isMisreading, type LedgerEntry } from '../../../../core/shop/sales/ledger-entry.js';
 import { TIME_TOLERANCE_MS } from '../../../../core/shop/sales/line-events.js';
 import type { SaleData } from '../../../../core/shop/sales/report.js';
 import { isSameMoney, moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, isProvider, isShop, vendorOf } from '../../../../core/shop/vendors.js';
-import { isSame } from '../../../../lib/is-same.js';
-import { decimalsOf, moneyText } from '../../../../lib/money.js';
-import type { OnChange } from '../../choices.js';
-import type { Fate } from '../../fate.js';
+import { isSame } from '../../../../lib/json/json-equality.js';
+import { decimalsOf, moneyText } from '../../../../lib/numbers/money.js';
+import type { Fate } from '../../append-fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
+import type { OnChange } from '../../option-values.js';
 import { changedError } from '../changed-lines.js';
 import { changeOf } from '../event-difference.js';
-import { contentsOf } from './planned-stream.js';
+import { contentsOf } from './planned-ledger.js';
 import type { KnownLine, SaleRecord } from './sale-record.js';
 import {
   AMOUNT_MISREAD,

@@ -3,9 +3,9 @@ import type { NewSaleEvent } from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { followingId } from '../../append-ids.js';
-import type { OnChange } from '../../choices.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { newEventOf, type Versions } from './planned-stream.js';
+import type { OnChange } from '../../option-values.js';
+import { newEventOf, type Versions } from './planned-ledger.js';
 
 /** Returns the append for a line's events. It has the line's own id, or the next correction id if the line is stored. */
 export function appendFor(

@@ -1,12 +1,12 @@
 import type { CallOptions, Client } from '../../../../client/types.js';
 import { normalOrderId } from '../../../../core/model/normal-forms.js';
-import { isActive, type LedgerEntry } from '../../../../core/shop/sales/claim.js';
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
+import { isActive, type LedgerEntry } from '../../../../core/shop/sales/ledger-entry.js';
 import { STATING_EVENTS } from '../../../../core/shop/sales/report.js';
-import { deletedOrderOf } from '../../../../core/shop/sales/sale-report.js';
+import { deletedOrderOf } from '../../../../core/shop/sales/report-request.js';
 import { type SaleSummary, summaryOf } from '../../../../core/shop/sales/sale-summary.js';
 import { isShop } from '../../../../core/shop/vendors.js';
-import { counted } from '../../../../lib/printable.js';
+import { counted } from '../../../../lib/text/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -16,7 +16,7 @@ import { IndexLookup } from '../../resolve/index-lookup.js';
 import type { WritePolicy } from '../comparison.js';
 import type { StoredStreams } from '../stored-streams.js';
 import { unlessOlderNode } from './other-holders.js';
-import { PlannedLedger } from './planned-stream.js';
+import { PlannedLedger } from './planned-ledger.js';
 import { BUYER_ERASED, cannotCompareDates, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
 
 const BATCH_ORDERS_MAX = 500;

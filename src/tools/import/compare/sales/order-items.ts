@@ -3,7 +3,7 @@ import { areTooMany } from '../../../../sources/item-limits.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { withoutItems } from '../event-difference.js';
-import type { SupportedEvents } from './model-probe.js';
+import type { SupportedEvents } from '../supported-events.js';
 import { ITEMS_LEFT_OUT, TOO_MANY_ITEMS } from './sales-remarks.js';
 
 /** Undefined unless the append is one order with items. */

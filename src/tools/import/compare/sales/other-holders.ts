@@ -2,19 +2,19 @@ import type { Person } from '../../../../client/people-types.js';
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.js';
-import { hasStandIn } from '../../../../core/provisional-marks.js';
-import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/evidence.js';
-import type { Buyer } from '../../../../core/shop/sales/holders.js';
+import { hasStandIn } from '../../../../core/provisional-link-evidence.js';
+import type { Buyer } from '../../../../core/shop/sales/order-holders.js';
+import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/payment-references.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
 import { searchKeysOf } from '../../../../core/shop/sales/search-keys.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
-import { mapInBatches } from '../../../../lib/batches.js';
+import { mapInBatches } from '../../../../lib/async/batches.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import { readStoredFeed } from '../stored-feed.js';
-import { saleEventOf } from './planned-stream.js';
+import { saleEventOf } from './planned-ledger.js';
 
 /**
  * @limit import Stored payment ids that an import loads if the cluster lacks the index `payment`. Further payments are not

@@ -1,8 +1,8 @@
 import type { CallOptions } from '../../../../client/types.js';
-import type { OnRemoved } from '../../choices.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
 import { hasUsedId } from '../../imported-append.js';
+import type { OnRemoved } from '../../option-values.js';
 import type { StoredStream } from '../stored-streams.js';
 
 /** Prevents a new payment or refund for a removed customer's order from bringing that customer back. */

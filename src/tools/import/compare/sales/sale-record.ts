@@ -1,5 +1,5 @@
-import type { LedgerEntry } from '../../../../core/shop/sales/claim.js';
-import { withInternalId } from '../../../../core/shop/sales/evidence.js';
+import type { LedgerEntry } from '../../../../core/shop/sales/ledger-entry.js';
+import { withInternalId } from '../../../../core/shop/sales/payment-references.js';
 import {
   CORRECTING_EVENTS,
   entryKindOf,
@@ -8,19 +8,19 @@ import {
   type Line,
   type Report,
 } from '../../../../core/shop/sales/report.js';
-import { denialsOf } from '../../../../core/shop/sales/sale-report.js';
+import { denialsOf } from '../../../../core/shop/sales/report-request.js';
 import type { SaleSummary } from '../../../../core/shop/sales/sale-summary.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, sourceOf } from '../../../../core/shop/vendors.js';
-import { shortSha256 } from '../../../../lib/sha256.js';
+import { shortSha256 } from '../../../../lib/binary/sha256.js';
 import type { Remark } from '../../../../sources/remark.js';
-import type { Fate } from '../../fate.js';
+import type { Fate } from '../../append-fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { MoneyEvent } from '../../report/money-sums.js';
 import type { Remarks } from '../../report/remarks.js';
 import type { WritePolicy } from '../comparison.js';
 import { itemsOf } from './order-items.js';
-import type { Versions } from './planned-stream.js';
+import type { Versions } from './planned-ledger.js';
 
 /** A line of the file, with the entry that its source has stored for it before. */
 export interface KnownLine {

@@ -10,21 +10,21 @@ import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
 import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
-import { groupBy } from '../../../../lib/group-by.js';
+import { groupBy } from '../../../../lib/collections/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
-import type { Identities } from '../../resolve/identities.js';
+import type { Identities } from '../../resolve/identity-calls.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
+import { SupportedEvents } from '../supported-events.js';
 import { ChangedSales } from './changed-sales.js';
-import { SupportedEvents } from './model-probe.js';
 import { itemsLeftOut, unstorableItems } from './order-items.js';
 import { OtherHolders, unlessOlderNode } from './other-holders.js';
-import { PlannedLedger } from './planned-stream.js';
+import { PlannedLedger } from './planned-ledger.js';
 import { RemovedOrders } from './removed-orders.js';
 import { isSale, SaleRecord } from './sale-record.js';
-import { type RecordPart, SalesBatch, type SalesContext } from './sales-plan.js';
+import { type RecordPart, SalesBatch, type SalesContext } from './sales-batch.js';
 import {
   cannotCompareDates,
   DATE_NOT_KEPT,

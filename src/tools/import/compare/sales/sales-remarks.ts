@@ -3,7 +3,7 @@ import { RingfoldError } from '../../../../core/errors.js';
 import { ORDER_ITEMS_MAX } from '../../../../core/shop/customer-events.js';
 import type { LineDecision } from '../../../../core/shop/sales/decision.js';
 import { WARNINGS, type WarningCode } from '../../../../core/shop/sales/warnings.js';
-import { counted } from '../../../../lib/printable.js';
+import { counted } from '../../../../lib/text/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { MoneyEvent } from '../../report/money-sums.js';

@@ -3,7 +3,7 @@ import { columnsOf, copiedColumnsOf, summedColumnsOf } from '../../../../sources
 import type { Columns } from '../../../../sources/columns.js';
 import { BadCell, MappedRecord, type RecordTable, type Spelling } from '../../../../sources/mapped-record.js';
 import type { Per } from '../../../../sources/mapping.js';
-import { withUsableIds } from '../../../../sources/ready/id-cells.js';
+import { withUsableIds } from '../../../../sources/ready/customer-id-cells.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { FileNotes } from '../file-notes.js';

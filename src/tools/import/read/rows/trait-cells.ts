@@ -1,12 +1,12 @@
 /** Decides from its text whether a trait's cell is a number, a date or text. No mapping states the types of traits. */
 import { fieldKindOf, isQuantity } from '../../../../core/model/field-kinds.js';
-import { MomentError, parseMoment } from '../../../../lib/moment.js';
-import { timeZone } from '../../../../lib/time-zone.js';
+import { MomentError, parseMoment } from '../../../../lib/time/moment.js';
+import { timeZone } from '../../../../lib/time/time-zone.js';
 import { AmountError, currencyMarkIn, decimalSignOf, parseDecimal } from '../../../../sources/amounts.js';
 import { textOf } from '../../../../sources/cells.js';
+import type { DecimalSign } from '../../../../sources/date-and-decimal-formats.js';
 import { DateError, type DateRules, dayAt, looksLikeDate, parseDate } from '../../../../sources/dates.js';
 import type { Spelling } from '../../../../sources/mapped-record.js';
-import type { DecimalSign } from '../../../../sources/notation.js';
 
 const UTC = timeZone('UTC');
 const BOOLEAN = /^(?:true|false)$/i;

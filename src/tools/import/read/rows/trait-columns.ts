@@ -8,17 +8,17 @@ import {
   type TraitChanges,
   traitName,
 } from '../../../../core/shop/profile/traits.js';
-import { counted } from '../../../../lib/printable.js';
-import { shorten } from '../../../../lib/shorten.js';
-import { timeZone } from '../../../../lib/time-zone.js';
+import { counted } from '../../../../lib/text/printable.js';
+import { shorten } from '../../../../lib/text/shorten.js';
+import { timeZone } from '../../../../lib/time/time-zone.js';
 import { NOT_CALCULATED, textOf } from '../../../../sources/cells.js';
 import { columnsOf } from '../../../../sources/column-roles.js';
 import { Columns } from '../../../../sources/columns.js';
-import { isList, SHORT_ROW } from '../../../../sources/list-cells.js';
+import { isList, SHORT_ROW } from '../../../../sources/customer-list-cells.js';
 import type { MappedRecord, RecordTable, Spelling } from '../../../../sources/mapped-record.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { Remark } from '../../../../sources/remark.js';
-import { TRAITS_NEED_LIST } from '../../choices.js';
+import { TRAITS_NEED_LIST } from '../../option-values.js';
 import { isAboutConsent } from '../../report/unused-columns.js';
 import type { FileNotes } from '../file-notes.js';
 import { givesThreeDecimals } from './trait-cells.js';

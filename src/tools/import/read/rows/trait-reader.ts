@@ -1,9 +1,9 @@
-import { counted } from '../../../../lib/printable.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { counted } from '../../../../lib/text/printable.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import { decimalSignOf } from '../../../../sources/amounts.js';
 import { textOf } from '../../../../sources/cells.js';
+import type { DateOrder, DecimalSign } from '../../../../sources/date-and-decimal-formats.js';
 import { dateOrderOf } from '../../../../sources/dates.js';
-import type { DateOrder, DecimalSign } from '../../../../sources/notation.js';
 import type { Remark } from '../../../../sources/remark.js';
 import {
   holdsQuantities,

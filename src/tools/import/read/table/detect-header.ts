@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../../core/errors.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import { Columns } from '../../../../sources/columns.js';
 import { hasNeededColumns, isRecognised, type NamedMapping } from '../../../../sources/ready/index.js';
 import { missingColumnsHint } from '../../../../sources/ready/missing-columns-hint.js';

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { RingfoldError } from '../../../../core/errors.js';
-import { batchesOf } from '../../../../lib/batches.js';
+import { batchesOf } from '../../../../lib/async/batches.js';
 import { decimalSignOf } from '../../../../sources/amounts.js';
 import { amountColumnsOf, dateColumnsOf } from '../../../../sources/column-roles.js';
 import type { Columns } from '../../../../sources/columns.js';
+import type { DateOrder, DecimalSign } from '../../../../sources/date-and-decimal-formats.js';
 import { dateOrderOf } from '../../../../sources/dates.js';
+import { plainWord } from '../../../../sources/labels-and-booleans.js';
 import type { Spelling } from '../../../../sources/mapped-record.js';
-import type { DateOrder, DecimalSign } from '../../../../sources/notation.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
-import { plainWord } from '../../../../sources/words.js';
 import type { Line } from '../../../input/line-reader.js';
 import { lookAhead } from '../look-ahead.js';
 import type { ReadLines } from '../read-lines.js';

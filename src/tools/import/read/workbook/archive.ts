@@ -1,6 +1,6 @@
 import { unzipSync } from 'fflate';
 import { RingfoldError } from '../../../../core/errors.js';
-import { asBuffer } from '../../../../lib/bytes.js';
+import { asBuffer } from '../../../../lib/binary/bytes.js';
 
 /** @limit import Size of an Excel workbook, packed or unpacked. The file is refused. Save the sheet as CSV. */
 const WORKBOOK_BYTES_MAX = 256 * 1024 * 1024;

@@ -1,9 +1,9 @@
 import Papa from 'papaparse';
 import { RingfoldError } from '../../../../core/errors.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import { decimalSignOf } from '../../../../sources/amounts.js';
 import { NOT_CALCULATED } from '../../../../sources/cells.js';
-import type { DecimalSign } from '../../../../sources/notation.js';
+import type { DecimalSign } from '../../../../sources/date-and-decimal-formats.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import type { Line } from '../../../input/line-reader.js';
 import { AppendIds } from '../../append-ids.js';

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { deserialize } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { zipSync } from 'fflate';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import { workbookError, workbookParts } from './archive.js';
 import { normalizedParts } from './normalize-sheet-xml.js';
 

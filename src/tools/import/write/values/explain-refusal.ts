@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../../../core/errors.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { valueAt } from './mend-values.js';
+import { valueAt } from './repair-values.js';
 
 const SHOWN_MAX = 60;
 

@@ -1,10 +1,10 @@
 import { customerEvents, ITEM_NAME_LENGTH_MAX } from '../../../../core/shop/customer-events.js';
 import { readProfile } from '../../../../core/shop/profile/fields.js';
 import { withEmptyParts } from '../../../../core/shop/profile/partial-address.js';
-import { shorten } from '../../../../lib/shorten.js';
+import { shorten } from '../../../../lib/text/shorten.js';
+import { fieldLeftOut, SIDE_FIELDS } from '../../../../sources/optional-fields.js';
 import type { Remark } from '../../../../sources/remark.js';
-import { fieldLeftOut, SIDE_FIELDS } from '../../../../sources/side-fields.js';
-import { issuesOf, repairedData, valueAt } from './mend-values.js';
+import { issuesOf, repairedData, valueAt } from './repair-values.js';
 
 const SHOWN_MAX = 60;
 const ITEM = customerEvents.orderItemized.shape.items.element;

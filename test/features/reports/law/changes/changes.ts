@@ -1,5 +1,5 @@
 /** The changes that the vendors allow. Each one adds a state to an order, to its charge, or to both. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { type Item, totalOf } from '../sales/history.js';
 import {
   type Buyer,

@@ -1,4 +1,4 @@
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { CURRENCIES, type Currency, DAY_MS, HOUR_MS, START_MS } from '../sales/history.js';
 import { ADDITIONS, addLine, TAKE_BACKS } from './changes.js';
 import type { Buyer, History, Order, OrderState, Sale } from './history.js';

@@ -2,7 +2,7 @@
  * A source's latest statement replaces its earlier ones. Each history runs twice under different names: one copy gets
  * statements from all of its states, in any order, and the other only its final state.
  */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../../../support/seeds.js';
 import { type Delivery, type Law, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.js';
 import { type ChangesTrial, type Copy, check, FAULT_KINDS } from './check.js';

@@ -1,5 +1,5 @@
 /** Writes an order as its shop shows it. */
-import { groupBy } from '../../../../../src/lib/group-by.js';
+import { groupBy } from '../../../../../src/lib/collections/group-by.js';
 import { sum, totalOf } from '../sales/history.js';
 import { iso, major } from '../sales/render.js';
 import { hasAmbiguousRefund } from './exceptions.js';

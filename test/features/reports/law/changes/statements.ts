@@ -2,7 +2,7 @@
  * Chooses what the sources say about a sale. Every statement is true at its date. Earlier states may stay unsaid,
  * but the final state never does.
  */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { DAY_MS, END_MS, START_MS } from '../sales/history.js';
 import { iso } from '../sales/render.js';
 import type { FilePart, Input, Webhook } from '../trial.js';

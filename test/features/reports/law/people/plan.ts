@@ -1,5 +1,5 @@
 /** Chooses the entrance and the rounds of each statement. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { type Delivery, LATER_ROUNDS, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.js';
 import { CHANGED_MS, DAY_MS, type Statement } from './population.js';
 import { renderFile, renderLive } from './render.js';

@@ -1,5 +1,5 @@
 /** Invents a trial's people and what happens to them: one or two episodes, a removal, and what follows it. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import {
   amountMinorOf,
   BOUGHT_MS,

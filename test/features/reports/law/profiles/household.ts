@@ -1,5 +1,5 @@
 /** The people of one trial. Nothing here knows how Ringfold stores or matches them. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 
 export interface Resident {
   /** Part of the resident's ids, email addresses and streets, and of nobody else's. */

@@ -1,4 +1,4 @@
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../../../support/seeds.js';
 import { type Input, type Law, pickRounds, roundsOf } from '../trial.js';
 import { check, defineSegments, type ProfileTrial } from './check.js';

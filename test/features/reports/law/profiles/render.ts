@@ -1,5 +1,5 @@
 /** Writes a statement as its source would: a row of a list, a webhook, an `identify` message or a report. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { stripeEvent } from '../../../../support/vendor-deliveries.js';
 import type { FilePart, Input } from '../trial.js';
 import type { Resident } from './household.js';

@@ -1,5 +1,5 @@
 /** Chooses what the sources say about a resident. Few dates and few values make ties and A-B-A repeats frequent. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import type { Resident } from './household.js';
 
 const DATES_MS = [1, 2, 3, 4].map((month) => Date.UTC(2025, month, 1));

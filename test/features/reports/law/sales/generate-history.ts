@@ -1,5 +1,5 @@
 /** Makes a history. Each comment names a case that is left out, because its reports would also fit another history. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import {
   type Buyer,
   type Charge,

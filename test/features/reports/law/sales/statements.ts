@@ -1,5 +1,5 @@
 /** Chooses what the sources say about a history. Every statement is true at its date, but a source may lag or be silent. */
-import type { Prng } from '../../../../../src/lib/prng.js';
+import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import type { Link } from '../trial.js';
 import {
   type Buyer,

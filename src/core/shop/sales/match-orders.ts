@@ -1,0 +1,229 @@
+/** Decides which entries are about the same order. */
+import { groupBy } from '../../../lib/collections/group-by.js';
+import { sorted } from '../../../lib/collections/sorted.js';
+import { isShop } from '../vendors.js';
+import { isAdHoc, isManual, type LedgerEntry, timeApartMs } from './ledger-entry.js';
+import { best, compareRanks, type Rank } from './rank.js';
+import { isSameMoney } from './sums.js';
+import { Timeline } from './timeline.js';
+
+const DAY_MS = 24 * 60 * 60_000;
+export const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
+/** Times this close are better evidence than a total, which an edit may have changed. */
+const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
+/** An invoice may be paid weeks after the order, but a subscription charges the same amount again after four weeks. */
+export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
+
+export interface Order {
+  /** The entries that say the order was placed. Empty while only its payments, refunds or changes are known. */
+  readonly placings: LedgerEntry[];
+  /** The placings, and the payments, refunds, cancellations and changes that have the order's id. */
+  readonly entries: LedgerEntry[];
+  /** Whether one of the entries could equally belong to another order with the same number. */
+  isDoubtful: boolean;
+}
+
+export function placesOrder(entry: LedgerEntry): boolean {
+  return entry.kind === 'order' && entry.line.role !== 'update' && !isManual(entry);
+}
+
+/** Groups entries into orders, and finds an order by its number. */
+export class Orders {
+  readonly all: Order[] = [];
+  readonly #placed = new Map<string | undefined, Timeline<Order>>();
+  readonly #unplaced = new Map<string | undefined, Order[]>();
+
+  /** @param entries sorted by time. Only those that place an order are added; use `orderFor` for the others. */
+  constructor(entries: readonly LedgerEntry[]) {
+    const placings = entries.filter(placesOrder);
+    const undone = placings.length > 1 ? copiesUndoneByHand(entries) : undefined;
+    // Entries that name their shop go first, so that all their orders exist when the vaguer entries are matched.
+    for (const placing of sorted(placings, (one, other) => matchingPassOf(one) - matchingPassOf(other))) {
+      const candidates =
+        placing.key === undefined || undone?.has(placing) ? [] : this.#near(placing.numbers[0], placing);
+      const fitting = candidates.filter((order) => fits(placing, order));
+      const order = choose(fitting, (one) => rankForPlacing(placing, one), placing) ?? this.#place(placing);
+      if (order.placings.length > 0)
+        order.isDoubtful ||= !order.placings.some((other) => areAlike(placing, other));
+      else
+        order.isDoubtful = candidates.some(({ placings }) =>
+          placings.every((other) => mayBeCopies(placing, other)),
+        );
+      order.placings.push(placing);
+      order.entries.push(placing);
+    }
+  }
+
+  /** Returns the order with this number that a payment, refund, cancellation or change belongs to. */
+  orderFor(entry: LedgerEntry, number: string | undefined): Order {
+    const near = number === undefined ? [] : this.#near(number, entry);
+    const placed = near.filter((order) => mayBelongTo(entry, order));
+    const found = choose(placed, (order) => rankForPart(entry, order), entry);
+    if (found !== undefined) return found;
+    const unplaced = this.#unplaced.get(number) ?? [];
+    const isOfShop = ({ entries: [first] }: Order) => first === undefined || !areOtherShops(first, entry);
+    const order = unplaced.find(isOfShop) ?? this.#newOrder();
+    if (!unplaced.includes(order)) this.#unplaced.set(number, [...unplaced, order]);
+    return order;
+  }
+
+  #near(number: string | undefined, { seenAtMs }: LedgerEntry): Order[] {
+    return this.#placed.get(number)?.nearest(seenAtMs) ?? [];
+  }
+
+  #place({ numbers: [number], seenAtMs }: LedgerEntry): Order {
+    const order = this.#newOrder();
+    const timeline = this.#placed.get(number) ?? new Timeline();
+    this.#placed.set(number, timeline);
+    timeline.add(seenAtMs, order);
+    return order;
+  }
+
+  #newOrder(): Order {
+    this.all.push({ placings: [], entries: [], isDoubtful: false });
+    return this.all.at(-1)!;
+  }
+}
+
+/** Returns the order of the highest rank. In a tie, the time decides, and the order is marked as doubtful. */
+function choose(
+  orders: readonly Order[],
+  rankOf: (order: Order) => Rank,
+  entry: LedgerEntry,
+): Order | undefined {
+  const byTime = ({ placings }: Order) => {
+    const laterMs = entry.seenAtMs - placings[0]!.seenAtMs;
+    return [laterMs > -SAME_ORDER_WITHIN_MS, -Math.abs(laterMs)];
+  };
+  const chosen = best(orders, (order) => [...rankOf(order), ...byTime(order)]);
+  if (orders.some((order) => order !== chosen && compareRanks(rankOf(order), rankOf(chosen!)) === 0))
+    chosen!.isDoubtful = true;
+  return chosen;
+}
+
+function matchingPassOf({ shop, entrance }: LedgerEntry): number {
+  return shop !== undefined ? 0 : entrance === 'file' || entrance === 'report' ? 1 : 2;
+}
+
+function fits(placing: LedgerEntry, { placings }: Order): boolean {
+  return (
+    placings.every((other) => mayBeCopies(placing, other)) &&
+    placings.some((other) => isSameOrder(placing, other))
+  );
+}
+
+export function areOtherShops(one: LedgerEntry, other: LedgerEntry): boolean {
+  if (one.shop !== undefined && other.shop !== undefined && one.shop !== other.shop) return true;
+  return one.source !== other.source && isShop(one.source) && isShop(other.source);
+}
+
+function mayBeCopies(one: LedgerEntry, other: LedgerEntry): boolean {
+  if (one.key !== other.key || areOtherShops(one, other)) return false;
+  if (one.id === other.id) return true;
+  // A source that names one of its shops means another shop when it names none.
+  const isOneSource = one.source === other.source && one.entrance !== 'append' && other.entrance !== 'append';
+  if (isOneSource && one.shop !== other.shop) return false;
+  // Two plain appends to one customer are always two orders. So are two imported lines with different ids.
+  const isOneEntrance = one.customerId === other.customerId && one.entrance === other.entrance;
+  return !(isOneEntrance && (one.entrance === 'append' || one.entrance === 'file'));
+}
+
+/**
+ * Whether two entries with one order number are one order. For one customer, they are unless both total and time
+ * differ.
+ */
+function isSameOrder(one: LedgerEntry, other: LedgerEntry): boolean {
+  const lacksTime = ({ atMs, entrance }: LedgerEntry) => atMs === undefined || entrance === 'tracking';
+  return (
+    areAlike(one, other) || (one.customerId === other.customerId && (lacksTime(one) || lacksTime(other)))
+  );
+}
+
+/** Two shops may number their orders alike, so a match needs more than the number. */
+function areAlike(one: LedgerEntry, other: LedgerEntry): boolean {
+  if (one.shop !== undefined && one.shop === other.shop) return true;
+  const isUntimed = one.atMs === undefined || other.atMs === undefined;
+  if (isUntimed && one.entrance === 'report' && one.source === other.source) return true;
+  return shareAmount(one, other) || areClose(one, other);
+}
+
+export function shareAmount(one: LedgerEntry, other: LedgerEntry): boolean {
+  if (isSameMoney(one.amount, other.amount)) return true;
+  return one.amounts.some((amount) => other.amounts.some((another) => isSameMoney(amount, another)));
+}
+
+function areClose(one: LedgerEntry, other: LedgerEntry, withinMs = SAME_ORDER_WITHIN_MS): boolean {
+  return Math.abs(one.seenAtMs - other.seenAtMs) <= withinMs || timeApartMs(one, other) <= withinMs;
+}
+
+function rankForPlacing(placing: LedgerEntry, { placings }: Order): Rank {
+  return [
+    placings.some(({ id }) => id === placing.id),
+    placings.some((other) => areClose(placing, other, SAME_CHECKOUT_WITHIN_MS)),
+    placings.some((other) => areClose(placing, other)),
+    placings.some((other) => shareAmount(placing, other)),
+  ];
+}
+
+function haveSameWriter(one: LedgerEntry, other: LedgerEntry): boolean {
+  const isOneWriter = isAdHoc(one)
+    ? isAdHoc(other) && one.entrance === other.entrance
+    : one.source === other.source;
+  return isOneWriter && one.customerId === other.customerId;
+}
+
+function mayBelongTo(entry: LedgerEntry, { placings }: Order): boolean {
+  if (entry.key === undefined) return true;
+  if (entry.key !== placings[0]!.key && entry.references.length === 0) return false;
+  if (!isAdHoc(entry)) return !placings.some((placing) => areOtherShops(placing, entry));
+  const isLongBefore = ({ atMs, entrance }: LedgerEntry) =>
+    entrance !== 'tracking' && atMs !== undefined && entry.seenAtMs < atMs - SAME_PAYMENT_WITHIN_MS;
+  return placings.some((placing) => haveSameWriter(placing, entry) || !isLongBefore(placing));
+}
+
+function rankForPart(entry: LedgerEntry, { placings, entries }: Order): Rank {
+  const ofSameWriter = placings.filter((placing) => haveSameWriter(placing, entry));
+  // A shop's file has one line of each kind per order, so prefer an order that lacks this kind.
+  const isSameKindOfLine = (other: LedgerEntry) =>
+    other.kind === entry.kind && other.entrance === entry.entrance && haveSameWriter(other, entry);
+  // A redirected tracked message was sent for a linked customer, so it does not count as this customer's own.
+  const wasRedirected = ({ entrance, move }: LedgerEntry) => entrance === 'tracking' && move === 'in';
+  const isOfSender = (placing: LedgerEntry) =>
+    (placing.customerId === entry.customerId && !wasRedirected(placing)) !== wasRedirected(entry);
+  const earlier = isAdHoc(entry)
+    ? ofSameWriter.filter(({ first }) => first.revision < entry.first.revision)
+    : [];
+  return [
+    entry.scope !== 'order' || !entries.some(isSameKindOfLine),
+    entry.shop !== undefined && placings.some(({ shop }) => shop === entry.shop),
+    !wasRedirected(entry) && ofSameWriter.some(({ shop }) => shop === entry.shop),
+    !wasRedirected(entry) && ofSameWriter.length > 0,
+    entry.key !== undefined && placings.some(isOfSender),
+    earlier.some(({ orderId }) => orderId === entry.orderId),
+    earlier[0]?.first.revision ?? -1,
+    placings.some((placing) => shareAmount(placing, entry)),
+  ];
+}
+
+/**
+ * Returns duplicate orders of which a user has already cancelled or corrected one. They stay separate orders, because
+ * voiding the duplicate would subtract it a second time.
+ */
+function copiesUndoneByHand(entries: readonly LedgerEntry[]): Set<LedgerEntry> {
+  const undone = new Set<LedgerEntry>();
+  for (const own of groupBy(entries, ({ customerId, key }) => `${key}\0${customerId}`).values()) {
+    const placedTwice = own.filter((entry) => placesOrder(entry) && entry.events[0]?.type === 'order-placed');
+    const isVoided = own.some(
+      (one) => placesOrder(one) && one.events.some(({ type }) => type === 'order-voided'),
+    );
+    if (placedTwice.length !== 2 || isVoided || !mayBeCopies(placedTwice[0]!, placedTwice[1]!)) continue;
+    const copy = best(placedTwice, ({ first }) => [first.revision])!;
+    const undoes = ({ entrance, kind, first, amount, line }: LedgerEntry) =>
+      entrance === 'append' &&
+      first.revision > copy.first.revision &&
+      (kind === 'cancellation' || line.type === 'order-voided' || line.type === 'order-corrected') &&
+      placedTwice.some((placing) => placing.amount?.amountMinor === Math.abs(amount?.amountMinor ?? 0));
+    if (own.some(undoes)) for (const placing of placedTwice) undone.add(placing);
+  }
+  return undone;
+}

@@ -1,0 +1,116 @@
+/**
+ * Names that identify a sale, whoever its buyer is. When a person is removed, the names of their sales are suppressed,
+ * so that later reports cannot bring the sales back. Hashes of the names are stored, so their forms must not change.
+ */
+import { isAdHoc, isCharge, type LedgerEntry, referenceName } from './ledger-entry.js';
+import { placesOrder } from './match-orders.js';
+import { internalIdIn, isUnique, timesOf } from './payment-references.js';
+import type { Report } from './report.js';
+import { entriesOf } from './report-draft.js';
+import { type SearchKeys, spellingsOf } from './search-keys.js';
+
+/** Names have times in whole minutes, because CSV exports round to the minute. */
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+
+/** Returns the name of a source's order or of a provider's payment. Other entries have none. */
+export function saleNameOf(entry: LedgerEntry): string | undefined {
+  return (isCharge(entry) ? paymentNamesOf(entry) : orderNamesOf(entry))[0];
+}
+
+/** Names an order by the shop's internal id. The webhook for a deleted order has only that id. */
+export function internalIdNameOf(
+  { source, shop = '' }: Pick<Report, 'source' | 'shop'>,
+  reference: string,
+): string {
+  return JSON.stringify(['order-id', reference, source, shop]);
+}
+
+/** Returns the name of the order or payment that a report is about. */
+export function reportedSaleOf(report: Report): string | undefined {
+  return saleNameOf(mainEntryOf(report));
+}
+
+/** Returns the names to suppress when the entry's holder is removed. */
+export function namesToSuppress(entry: LedgerEntry): string[] {
+  const names = [...orderNamesOf(entry), ...paymentNamesOf(entry)];
+  return placesOrder(entry) ? [...names, ...mentionNamesOf(entry, 0), ...numberNamesOf(entry)] : names;
+}
+
+/**
+ * Returns the names to check before storing a report. If one is suppressed, the report is dropped. For a charge, they
+ * include the order that it pays.
+ */
+export function namesToCheck(report: Report): string[] {
+  const main = mainEntryOf(report);
+  if (isCharge(main))
+    return [...paymentNamesOf(main), ...mentionNamesOf(main, 0), ...mentionNamesOf(main, 1)];
+  const id = internalIdIn(main.line.metadata);
+  return [...orderNamesOf(main), ...(id === undefined ? [] : [internalIdNameOf(main, id)])];
+}
+
+/**
+ * Returns names for the order numbers that a payment mentions. Another shop may use the same number, so a suppressed
+ * one does not drop the payment. It only keeps the payment from bringing a removed payer back.
+ */
+export function namesOfPaidOrders(report: Report): string[] {
+  const main = mainEntryOf(report);
+  return isCharge(main) ? numberNamesOf(main) : [];
+}
+
+/** Returns the keys under which the indexes `order` and `payment` have the holders of a named sale. */
+export function searchKeysOfSale(name: string): SearchKeys {
+  const [kind, id] = JSON.parse(name) as [string, string];
+  return kind === 'order'
+    ? { orders: spellingsOf(id), payments: [] }
+    : { orders: [], payments: id.split(' ').slice(0, 1) };
+}
+
+/** Whether two names may be of one order. Their times may differ by a day, because a file may use the shop's time zone. */
+export function mayBeSameOrder(one: string | undefined, other: string): boolean {
+  const [parts, otherParts] = [one ?? '[]', other].map((name) => JSON.parse(name) as unknown[]) as [
+    unknown[],
+    unknown[],
+  ];
+  const distanceMs = Math.abs(Number(parts.pop()) - Number(otherParts.pop())) * MINUTE_MS;
+  return distanceMs <= DAY_MS && String(parts) === String(otherParts);
+}
+
+export function isSaleName(text: string): boolean {
+  try {
+    const [kind, id] = JSON.parse(text);
+    return (kind === 'order' || kind === 'payment') && typeof id === 'string' && id !== '';
+  } catch {
+    return false;
+  }
+}
+
+function mainEntryOf(report: Report): LedgerEntry {
+  return entriesOf(report, { customerId: '', nowMs: 0 })[0]!;
+}
+
+/** A source may number each customer's orders from one, so the time is part of the name. */
+function orderNamesOf(entry: LedgerEntry): string[] {
+  const { source, shop = '', key, atMs, entrance, line } = entry;
+  if (!placesOrder(entry) || isAdHoc(entry) || entrance === 'tracking') return [];
+  return timesOf(atMs, line.metadata).map((timeMs) =>
+    JSON.stringify(['order', key, source, shop, Math.floor(timeMs / MINUTE_MS)]),
+  );
+}
+
+function paymentNamesOf(entry: LedgerEntry): string[] {
+  return entry.references
+    .filter(isUnique)
+    .map((reference) => JSON.stringify(['payment', referenceName(entry, reference)]));
+}
+
+function numberNamesOf({ numbers }: LedgerEntry): string[] {
+  return numbers.map((number) => JSON.stringify(['number', number]));
+}
+
+/** Returns names made of order number, amount and day, which an order and its charge have in common. */
+function mentionNamesOf({ numbers, amount, atMs }: LedgerEntry, daysEarlier: number): string[] {
+  if (amount === undefined || atMs === undefined) return [];
+  const day = Math.floor(atMs / DAY_MS) - daysEarlier;
+  return numbers.map((number) => JSON.stringify(['paid', number, amount.currency, amount.amountMinor, day]));
+}

@@ -1,0 +1,102 @@
+import type { CallContext } from '../core/customer-store.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-versions.js';
+import type { Model } from '../core/model/model.js';
+import type { Identifier } from '../core/people.js';
+import { paymentKeys } from '../core/shop/sales/payment-references.js';
+import type { Report } from '../core/shop/sales/report.js';
+import { type SearchKeys, searchKeysOf } from '../core/shop/sales/search-keys.js';
+import type { Catalog } from '../ports/engine.js';
+import type { FeatureCalls } from './reserved-streams.js';
+
+/** @limit write Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
+const HOLDERS_PER_KEY_MAX = 32;
+
+interface SearchParts {
+  readonly calls: Pick<FeatureCalls, 'find'>;
+  readonly model: Model;
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+}
+
+export interface HolderSearch {
+  readonly customerIds: readonly string[];
+  readonly lacksIndex: boolean;
+  readonly hasMore: boolean;
+}
+
+export const NO_SEARCH: HolderSearch = { customerIds: [], lacksIndex: false, hasMore: false };
+
+/** Finds the customers who may have a part of the report's sale. @throws UNAVAILABLE while an index is being built */
+export function searchHolders(
+  parts: SearchParts,
+  report: Report,
+  context: CallContext,
+): Promise<HolderSearch> {
+  return searchSale(parts, searchKeysOf(report), context);
+}
+
+/** As `searchHolders`, by the keys of the indexes `order` and `payment`. */
+export function searchSale(
+  parts: SearchParts,
+  { orders, payments }: SearchKeys,
+  context: CallContext,
+): Promise<HolderSearch> {
+  return search(
+    parts,
+    [
+      ...orders.map((equals) => ({ index: 'order', equals })),
+      ...payments.map((equals) => ({ index: 'payment', equals })),
+    ],
+    context,
+  );
+}
+
+/** Finds the customers who have a provider's payment. @throws as `searchHolders` */
+export function searchPayers(
+  parts: SearchParts,
+  paymentId: string,
+  context: CallContext,
+): Promise<HolderSearch> {
+  const wanted = paymentKeys([paymentId], [], undefined).map((equals) => ({ index: 'payment', equals }));
+  return search(parts, wanted, context);
+}
+
+async function search(
+  parts: SearchParts,
+  wanted: readonly { index: string; equals: string }[],
+  context: CallContext,
+): Promise<HolderSearch> {
+  const pages = await Promise.all(
+    wanted
+      .filter(({ index }) => hasBuiltInIndex(parts, index))
+      .map(({ index, equals }) =>
+        parts.calls.find(
+          { index, keys: { equals }, limit: HOLDERS_PER_KEY_MAX, pageToken: '', isDescending: false },
+          context,
+        ),
+      ),
+  );
+  return {
+    customerIds: pages.flatMap(({ customers }) => customers.map(({ customerId }) => customerId)),
+    lacksIndex: pages.length < wanted.length,
+    hasMore: pages.some(({ nextPageToken }) => nextPageToken !== ''),
+  };
+}
+
+/** Finds the customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
+export function searchProfiles(
+  parts: SearchParts,
+  { kind, value }: Identifier,
+  context: CallContext,
+): Promise<HolderSearch> {
+  return search(parts, [{ index: kind, equals: value }], context);
+}
+
+/** A model's own index of that name may have any keys. */
+function hasBuiltInIndex({ model, catalog }: SearchParts, name: string): boolean {
+  return model.indexes.some(
+    (index) =>
+      index.name === name &&
+      index.version >= BUILT_IN_STATE_VERSIONS_FROM &&
+      isInUse(index, catalog.featureLevel),
+  );
+}

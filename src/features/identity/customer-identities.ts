@@ -1,0 +1,178 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { RemovalGuards } from '../../core/guarded-write.js';
+import type { Model } from '../../core/model/model.js';
+import type { CustomerKind } from '../../core/people.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Presence } from '../reading/reading.js';
+import type { Readings } from '../reading/readings.js';
+import { ANY, type ReservedStreams, type Revised } from '../reserved-streams.js';
+import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
+import { IDENTITY_LIMITS } from './limits.js';
+
+/** A customer with its `$identity` state. */
+export interface CustomerIdentity extends IdentityState {
+  readonly customerId: string;
+  /** Undefined if the customer has no such stream. */
+  readonly revision: number | undefined;
+}
+
+/** Reads customers' identities, and follows their links. */
+export class CustomerIdentities {
+  private readonly streams: ReservedStreams;
+  readonly #readings: Readings;
+  private readonly model: Model;
+  private readonly clock: Clock;
+
+  constructor(streams: ReservedStreams, readings: Readings, model: Model, clock: Clock) {
+    this.#readings = readings;
+    this.streams = streams;
+    this.model = model;
+    this.clock = clock;
+  }
+
+  async read(customerId: string, context: CallContext): Promise<CustomerIdentity> {
+    return identityOf(customerId, await this.streams.get(customerId, identity, context));
+  }
+
+  /** As `read`. The same call to the owner may show that the customer never had an event. */
+  async inspect(
+    customerId: string,
+    context: CallContext,
+  ): Promise<{ customer: CustomerIdentity; isBlank: boolean | undefined }> {
+    const states = await this.streams.statesOf(customerId, [identity], context);
+    return { customer: identityOf(customerId, await states.get(identity)), isBlank: states.isBlank };
+  }
+
+  /** Returns the person of `start`, nearest customers first. */
+  walk(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
+    return this.follow(start, () => true, context);
+  }
+
+  /** Like `walk`, but it follows no links to anonymous customers, because those lead to nobody else. */
+  walkKnown(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
+    return this.follow(start, ({ isAnonymous }) => !isAnonymous, context);
+  }
+
+  /** Whether the customer has events or was identified. */
+  async presence({ customerId, isIdentified }: CustomerIdentity, context: CallContext): Promise<Presence> {
+    if (isIdentified) return 'found';
+    const [ofIdentity, ...others] = await this.#readings.glance(context, (reading) =>
+      Promise.all([identity, ...this.model.aggregates].map(({ type }) => reading.presence(customerId, type))),
+    );
+    if (others.includes('found')) return 'found';
+    return ofIdentity === 'removed' || others.includes('removed') ? 'removed' : 'not_found';
+  }
+
+  /**
+   * Appends `began`, which creates the customer's identity or completes its details. Returns the customer as it is
+   * afterwards, or undefined if the guard has refused the write.
+   * @param beginning without `sinceMs`, the customer's first event gives it
+   */
+  async begin(
+    customer: CustomerIdentity,
+    beginning: Omit<Beginning, 'sinceMs'> & { sinceMs?: number | undefined },
+    guards: RemovalGuards,
+    context: CallContext,
+  ): Promise<CustomerIdentity | undefined> {
+    const { customerId } = customer;
+    const sinceMs = customer.sinceMs || beginning.sinceMs || (await this.firstSeenMs(customerId, context));
+    const events = [{ type: 'began', data: { ...beginning, sinceMs } }] as const;
+    const change = { events, expected: ANY, notRemovedAfter: guards.of(customerId) };
+    try {
+      await this.streams.append(customerId, identity, change, context);
+    } catch (thrown) {
+      if (guards.record(customerId, thrown)) return undefined;
+      throw thrown;
+    }
+    return await this.read(customerId, context);
+  }
+
+  private async follow(
+    start: CustomerIdentity,
+    isWanted: (half: LinkHalf) => boolean,
+    context: CallContext,
+  ): Promise<CustomerIdentity[]> {
+    const customers = new Map([[start.customerId, start]]);
+    for (let level = [start]; level.length > 0; ) {
+      const halves = level.flatMap(({ links }) => links.filter(isWanted));
+      const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !customers.has(id)));
+      if (customers.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
+      const candidates = await Promise.all([...ids].map((id) => this.read(id, context)));
+      level = candidates.filter((candidate) =>
+        candidate.links.some(({ customerId }) => areLinked(candidate, customers.get(customerId))),
+      );
+      for (const customer of level) customers.set(customer.customerId, customer);
+    }
+    return [...customers.values()];
+  }
+
+  statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<Presence> {
+    return this.#readings.glance(context, (reading) => reading.presence(customerId, aggregateType));
+  }
+
+  async firstSeenMs(customerId: string, context: CallContext): Promise<number> {
+    const first = { customerId, aggregateType: 'customer', direction: 'forwards', limit: 1 } as const;
+    const nowMs = this.clock.nowMs();
+    const batches = this.streams.calls.read(
+      { ...first, consistency: 'linearizable', sessionToken: '' },
+      context,
+    );
+    for await (const { events } of batches)
+      for (const { occurredAtMs, recordedAtMs } of events)
+        return Math.max(
+          1,
+          occurredAtMs > UNDATED_AT_MS ? Math.min(occurredAtMs, recordedAtMs) : recordedAtMs,
+        );
+    return Math.max(1, nowMs);
+  }
+}
+
+function identityOf(customerId: string, found: Revised<IdentityState> | undefined): CustomerIdentity {
+  const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
+    found?.state ?? identity.initial;
+  return {
+    customerId,
+    revision: found?.revision,
+    kind: found === undefined ? presumedKind(customerId) : kind,
+    sinceMs,
+    removedAtMs,
+    isIdentified,
+    identifiers,
+    links,
+    apart,
+    refusals,
+  };
+}
+
+/** Imports without `--identify` name guests by their email addresses. */
+export function presumedKind(customerId: string): CustomerKind {
+  return customerId.includes('@') ? 'guest' : 'account';
+}
+
+export function wasRemoved(customerId: string): RingfoldError {
+  return new RingfoldError(
+    'CUSTOMER_REMOVED',
+    `customer ${JSON.stringify(customerId)} was removed, so it cannot be linked`,
+  );
+}
+
+function tooLarge({ customerId }: CustomerIdentity): RingfoldError {
+  const message =
+    `customer ${JSON.stringify(customerId)} is linked to more than ${IDENTITY_LIMITS.walkedCustomersMax} customers: ` +
+    'unlink some of them';
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+export function halfOf({ links }: CustomerIdentity, otherId: string): LinkHalf | undefined {
+  return links.find(({ customerId }) => customerId === otherId);
+}
+
+export function areLinked(one: CustomerIdentity, other: CustomerIdentity | undefined): boolean {
+  return (
+    other !== undefined &&
+    halfOf(one, other.customerId) !== undefined &&
+    halfOf(other, one.customerId) !== undefined
+  );
+}

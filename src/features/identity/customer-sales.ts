@@ -1,0 +1,114 @@
+/** The sales that customers hold. A removal suppresses them, and names the others who have a part in them. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { type Identifier, REMOVED_RECORD } from '../../core/people.js';
+import { ledgerOf } from '../../core/shop/sales/ledger.js';
+import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
+import type { SaleEvent } from '../../core/shop/sales/report.js';
+import {
+  mayBeSameOrder,
+  namesToSuppress,
+  saleNameOf,
+  searchKeysOfSale,
+} from '../../core/shop/sales/suppression-names.js';
+import { shortSha256 } from '../../lib/binary/sha256.js';
+import { type HolderSearch, searchSale } from '../find-customers-by-index.js';
+import { LINEARIZABLE } from '../reserved-streams.js';
+import { saleEventOf } from '../sale-event.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { normalized } from './identifiers.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import type { IdentityServices } from './services.js';
+
+/** Returns the ledger entries of a customer's latest sales, even if a sale has since moved to another customer. */
+export async function entriesHeldBy(
+  { streams, model }: IdentityServices,
+  customerId: string,
+  context: CallContext,
+): Promise<LedgerEntry[]> {
+  if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
+  const stream = { customerId, aggregateType: CUSTOMER, ...LINEARIZABLE };
+  const latest = { ...stream, direction: 'backwards', limit: Number.POSITIVE_INFINITY } as const;
+  const sales: SaleEvent[] = [];
+  for await (const { events } of streams.calls.read(latest, context)) {
+    for (const event of events) {
+      const sale = saleEventOf(event);
+      if (sale !== undefined) sales.push(withoutItems(sale));
+    }
+    if (sales.length >= IDENTITY_LIMITS.removedSaleEventsMax) break;
+  }
+  return [...ledgerOf(sales.reverse(), shortSha256).index.all];
+}
+
+/** Returns the customers that can hold sales. */
+export async function withCustomerEvents(
+  { identities, model }: IdentityServices,
+  person: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<CustomerIdentity[]> {
+  if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return [];
+  const statuses = await Promise.all(
+    person.map(({ customerId }) => identities.statusOf(customerId, CUSTOMER, context)),
+  );
+  return person.filter((_, at) => statuses[at] === 'found');
+}
+
+export async function salesToSuppress(
+  services: IdentityServices,
+  customerId: string,
+  context: CallContext,
+): Promise<Identifier[]> {
+  const held = (await entriesHeldBy(services, customerId, context)).filter(({ move }) => move !== 'out');
+  return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
+}
+
+/**
+ * Returns the customers who currently hold the order.
+ * @throws UNAVAILABLE while an index is unavailable
+ */
+export async function holdersOfOrder(
+  services: IdentityServices,
+  order: string,
+  context: CallContext,
+): Promise<HolderSearch> {
+  const search = await candidatesForSale(services, order, context);
+  const customerIds: string[] = [];
+  for (const customerId of new Set(search.customerIds)) {
+    const held = (await entriesHeldBy(services, customerId, context)).filter(({ move }) => move !== 'out');
+    if (held.some((entry) => mayBeSameOrder(saleNameOf(entry), order))) customerIds.push(customerId);
+  }
+  return { ...search, customerIds };
+}
+
+/** Returns the customers who have had an order with the sale's number, or a payment with its id. */
+export function candidatesForSale(
+  { streams: { calls }, model, catalog }: IdentityServices,
+  sale: string,
+  context: CallContext,
+): Promise<HolderSearch> {
+  return searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context);
+}
+
+/** Suppresses a sale that no customer holds, so that it is not stored later. Idempotent. */
+export async function suppressSale(
+  { hiddenIds, claims, catalog, clock }: IdentityServices,
+  sale: string,
+  context: CallContext,
+): Promise<void> {
+  if (catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
+  await hiddenIds.loadOrCreate(context);
+  const name = recordIdentifier(sale);
+  if ((await claims.restrictionOf(name, context)).removedAtMs === 0)
+    await claims.suppress(name, { atMs: clock.nowMs() }, context);
+}
+
+export function recordIdentifier(name: string): Identifier {
+  return normalized({ kind: REMOVED_RECORD, value: name });
+}
+
+/** Items take most of the memory, and no name depends on them. */
+function withoutItems(sale: SaleEvent): SaleEvent {
+  const { items: _, ...data } = Object(sale.data);
+  return { ...sale, data };
+}

@@ -1,0 +1,165 @@
+/** Finds the places where a person may be two people. docs/reference/people.md says what to do about each. */
+import type { CallContext } from '../../core/customer-store.js';
+import type { ListedRefusal } from '../../core/people.js';
+import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
+import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
+import { isByAlias, isStated } from './link-evidence.js';
+import { claimedAddresses } from './own-email-addresses.js';
+import { inOrder, isKnown, linksOf, pathBetween, reachableFrom } from './person-graph.js';
+import { provisionalLinksOf, sideOf } from './provisional-links.js';
+import type { IdentityServices } from './services.js';
+import { numbersOf } from './vendor-number-lookup.js';
+
+/** In each entry, `customerId` and `holderId` may be two people, and unlinking `customerId` from `value` parts them. */
+export async function doubtfulLinks(
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<ListedRefusal[]> {
+  const known = inOrder(person.filter(isKnown));
+  return [
+    ...(await differentAddresses(services, known, context)),
+    ...(await sharedContacts(services, known, context)),
+  ];
+}
+
+function hasPayerId({ identifiers }: CustomerIdentity): boolean {
+  return identifiers.some(({ kind }) => vendorOfKind(kind).numbers === 'payer');
+}
+
+function isAccount(customer: CustomerIdentity): boolean {
+  return (
+    customer.kind === 'account' ||
+    hasPayerId(customer) ||
+    customer.identifiers.some(({ kind }) => isAccountKind(kind))
+  );
+}
+
+/** Whether the customer is linked by a vendor's customer number that only imported sales have stored under it. */
+async function isFoundBySales(
+  services: IdentityServices,
+  { customerId, links }: CustomerIdentity,
+  context: CallContext,
+): Promise<boolean> {
+  if (!links.some(({ by }) => hasUniqueNumbers(vendorOfKind(by)))) return false;
+  const numbers = await numbersOf(services, customerId, context);
+  return numbers.length > 0 && numbers.every(({ origin }) => origin !== 'list');
+}
+
+async function differentAddresses(
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<ListedRefusal[]> {
+  const accounts: CustomerIdentity[] = [];
+  for (const customer of known)
+    if (isAccount(customer) || (await isFoundBySales(services, customer, context))) accounts.push(customer);
+  if (accounts.length < 2) return [];
+  const addresses = new Map<CustomerIdentity, Set<string>>();
+  for (const customer of known)
+    addresses.set(customer, await addressesOf(services, customer, known, context));
+  const addressed = known.filter((customer) => addresses.get(customer)!.size > 0);
+  const agree = (one: CustomerIdentity, other: CustomerIdentity) =>
+    !haveDifferentAddresses(addresses.get(one)!, addresses.get(other)!);
+  const groups: CustomerIdentity[][] = [];
+  for (const account of addressed.filter((customer) => accounts.includes(customer)))
+    if (!groups.flat().includes(account))
+      groups.push(reachableFrom(account, addressed, agree, () => addressed));
+  return groups.flatMap((group, at) => {
+    const rival = groups.slice(0, at).find((earlier) => !isVouchedFor(group, earlier));
+    if (rival === undefined) return [];
+    const path = pathBetween(linksOf(known), group[0]!.customerId, rival[0]!.customerId);
+    const byId = new Map(group.map((customer) => [customer.customerId, customer]));
+    const exit = path.findIndex((id) => !byId.has(id));
+    return entryOf('different-addresses', byId.get(path[exit - 1]!)!, path[exit]!, rival[0]!);
+  });
+}
+
+/** Earlier releases gave a Stripe customer the addresses of its receipts too, so only its profile shows which are its own. */
+async function addressesOf(
+  { ownAddresses }: IdentityServices,
+  customer: CustomerIdentity,
+  known: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<Set<string>> {
+  const stated = await ownAddresses.statedBy(customer.customerId, context);
+  if (hasPayerId(customer)) return new Set(stated);
+  const own = [...stated, ...claimedAddresses(customer)];
+  if (own.length > 0) return new Set(own);
+  // An account that presents an address which has a holder gets only a link.
+  const holders = sideOf(customer, known).filter((other) => halfOf(customer, other.customerId)?.by === EMAIL);
+  return new Set(holders.flatMap(claimedAddresses));
+}
+
+/** Whether a caller has linked the two groups directly. An alias has an entry of its own. */
+function isVouchedFor(one: readonly CustomerIdentity[], other: readonly CustomerIdentity[]): boolean {
+  return one.some((customer) =>
+    other.some((partner) => {
+      const half = areLinked(customer, partner) ? halfOf(customer, partner.customerId) : undefined;
+      return half !== undefined && (isStated(half) || isByAlias(half));
+    }),
+  );
+}
+
+/** Lists the doubtful links by a shared contact. One account with one guest is the normal case, and is not listed. */
+async function sharedContacts(
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<ListedRefusal[]> {
+  const pairs = provisionalLinksOf(known);
+  if (pairs.length === 0) return [];
+  const sides: CustomerIdentity[][] = [];
+  for (const customer of known) if (!sides.flat().includes(customer)) sides.push(sideOf(customer, known));
+  const accounts: CustomerIdentity[] = [];
+  const guests: CustomerIdentity[] = [];
+  for (const side of sides) {
+    const account = side.find(isAccount);
+    if (account !== undefined) accounts.push(account);
+    // An import without `--identify` leaves a shop's account without an identifier.
+    else if (await hasImportedNumber(services, side[0]!, context)) accounts.push(side[0]!);
+    else if ((await services.identities.presence({ ...side[0]!, isIdentified: false }, context)) === 'found')
+      guests.push(side[0]!);
+  }
+  const rivals = accounts.length < 2 ? guests : accounts;
+  if (rivals.length < 2) return [];
+  return pairs.flatMap((pair) => {
+    const isRival = (end: CustomerIdentity) =>
+      sideOf(end, known).some((customer) => rivals.includes(customer));
+    const [near, far] = isRival(pair[1]) ? [pair[1], pair[0]] : pair;
+    const own = sideOf(near, known);
+    const rival = rivals.find((customer) => !own.includes(customer))!;
+    return own.includes(pair[0]) && own.includes(pair[1])
+      ? []
+      : entryOf('shared-contact', near, far.customerId, rival);
+  });
+}
+
+async function hasImportedNumber(
+  services: IdentityServices,
+  { customerId }: CustomerIdentity,
+  context: CallContext,
+): Promise<boolean> {
+  return (await numbersOf(services, customerId, context)).some(
+    ({ vendor, origin }) =>
+      origin === 'list' || (vendorOf(vendor).numbers === 'account' && origin === 'sale'),
+  );
+}
+
+function entryOf(
+  reason: ListedRefusal['reason'],
+  customer: CustomerIdentity,
+  partnerId: string,
+  rival: CustomerIdentity,
+): ListedRefusal {
+  return {
+    kind: CUSTOMER_ID,
+    value: partnerId,
+    reason,
+    customerId: customer.customerId,
+    holderId: rival.customerId,
+    atMs: halfOf(customer, partnerId)!.atMs,
+  };
+}

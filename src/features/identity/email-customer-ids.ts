@@ -1,0 +1,126 @@
+import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier } from '../../core/people.js';
+import type { ReservedStreams } from '../reserved-streams.js';
+import { identity } from './aggregates.js';
+import type { ClaimLookup } from './claim-lookup.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { type EnsureIdentityServices, ensureIdentity } from './ensure-identity.js';
+import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
+import type { Links } from './links.js';
+import type { OwnAddresses } from './own-email-addresses.js';
+
+/** The link only records what stored data already implies, so segments treat it as a backfill. */
+export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
+
+interface Services extends EnsureIdentityServices {
+  readonly ownAddresses: OwnAddresses;
+  readonly streams: ReservedStreams;
+  readonly links: Links;
+}
+
+/**
+ * A customer whose id is an email address holds that address without a claim: see docs/reference/people.md. Imports
+ * create such customers. Identifiers are in their normal form, and the keys of `HiddenIds` are loaded.
+ */
+export class EmailCustomerIds {
+  readonly #services: Services;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  /** Returns the customer that an identifier of any kind belongs to. It stores nothing. */
+  async holder(
+    identifier: Identifier,
+    context: CallContext,
+    lookup = this.#services.claims.lookUp(identifier, context),
+  ): Promise<CustomerIdentity | undefined> {
+    return (await lookup.holder()) ?? (await this.#holderById(identifier, context, lookup));
+  }
+
+  /** Few addresses are a customer's id, so a call asks only once if this one is not. */
+  async #holderById(
+    address: Identifier,
+    context: CallContext,
+    lookup: ClaimLookup,
+  ): Promise<CustomerIdentity | undefined> {
+    const holder = lookup.lacksHolderById ? undefined : await this.holderById(address, context);
+    lookup.lacksHolderById = holder === undefined;
+    return holder;
+  }
+
+  /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
+  async holderById(address: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
+    const { identities, claims } = this.#services;
+    const { kind, value } = address;
+    if (kind !== EMAIL || !isAddressId(value) || !(await this.#profileAgrees(value, context)))
+      return undefined;
+    const [customer, ...restrictions] = await Promise.all([
+      identities.read(value, context),
+      claims.restrictionOf(address, context),
+      claims.restrictionOf({ kind: CUSTOMER_ID, value }, context),
+    ]);
+    if (restrictions.some(({ isBlocked, removedAtMs }) => isBlocked || removedAtMs > customer.removedAtMs))
+      return undefined;
+    return (await this.#hasReleasedAddress(customer, context)) ? undefined : customer;
+  }
+
+  /**
+   * Stores what an address as id implies: the customer with the address as its id gets the claim, or a link to the
+   * claim's holder. Returns the ids of the two customers if it has linked them.
+   * @throws CUSTOMER_REMOVED
+   */
+  async settle(
+    { kind, value }: Identifier,
+    context: CallContext,
+    lookup = this.#services.claims.lookUp({ kind, value }, context),
+  ): Promise<string[]> {
+    const { identities, claims, links } = this.#services;
+    const address = { kind, value };
+    const claimant = await lookup.holder();
+    if (claimant?.customerId === value) return [];
+    if (claimant && halfOf(claimant, value) && areLinked(claimant, await identities.read(value, context)))
+      return [];
+    const named = await this.#holderById(address, context, lookup);
+    if (named === undefined) return [];
+    const restriction = await claims.restrictionOf(address, context);
+    if (restriction.isBlocked || restriction.removedAtMs > named.removedAtMs) return [];
+    lookup.invalidate();
+    await ensureIdentity(this.#services, named, context);
+    const { customerId } =
+      claimant ?? (await claims.take(address, restriction, { customerId: value }, context));
+    if (customerId === value) return [];
+    return (await links.join(customerId, value, SAME_ADDRESS, context)) === 'linked'
+      ? [customerId, value]
+      : [];
+  }
+
+  /** As `Claims.release`. Only a claim leaves a record of its release, so a holder without one gets it first. */
+  async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
+    const { claims } = this.#services;
+    const claimantId = await claims.release(identifier, context);
+    await this.settle(identifier, context);
+    const namedId = await claims.release(identifier, context);
+    return claimantId ?? namedId;
+  }
+
+  /** Activity does not count, because a browser's key can store it under any id. */
+  async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
+    const email = (await this.#services.ownAddresses.inProfile(customerId, context))?.address;
+    return email === '' || email === customerId;
+  }
+
+  /** A release erases the value, so any released address may have been the customer's id. */
+  async #hasReleasedAddress(
+    { customerId, revision }: CustomerIdentity,
+    context: CallContext,
+  ): Promise<boolean> {
+    if (revision === undefined) return false;
+    const claimIds = new Set<string>();
+    for await (const { type, data } of this.#services.streams.events(customerId, identity, context)) {
+      if (type === 'identifier-added' && data.kind === EMAIL) claimIds.add(data.claimId);
+      if (type === 'identifier-released' && claimIds.has(data.claimId)) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,192 @@
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { AppendRequest, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import { isJunkEmail } from '../../core/email-address.js';
+import { RingfoldError } from '../../core/errors.js';
+import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
+import { metadataOf } from '../../core/model/stored-json.js';
+import { hasStandIn } from '../../core/provisional-link-evidence.js';
+import { customer as customerAggregate } from '../../core/shop/customer.js';
+import { customerEvents } from '../../core/shop/customer-events.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
+import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { type Change, NO_CHANGE, type Updates } from '../optimistic-updates.js';
+import { type CustomerParts, currentCustomer } from '../read-built-in-customer.js';
+import type { ReservedStreams } from '../reserved-streams.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { EMAIL, isAddressId } from './identifiers.js';
+
+interface Services extends CustomerParts {
+  readonly streams: ReservedStreams;
+  readonly updates: Updates;
+}
+
+/** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
+export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
+
+/** Lets an address be a customer's first event. */
+export type FirstWrite = Pick<AppendRequest, 'notRemovedAfter' | 'isImported'>;
+
+/** An address in an event of a profile. */
+interface ProfileAddress {
+  readonly address: string;
+  readonly revision: number;
+  /** It only completes a profile without an address, and may be a sale's contact. */
+  readonly isStandIn: boolean;
+}
+
+/** Returns the addresses that the customer has as its id or as identifiers. */
+export function claimedAddresses({
+  customerId,
+  identifiers,
+}: Pick<CustomerIdentity, 'customerId' | 'identifiers'>): string[] {
+  const claimed = identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => value);
+  return isAddressId(customerId) && !claimed.includes(customerId) ? [...claimed, customerId] : claimed;
+}
+
+/** The email addresses that customers have themselves, as opposed to the contacts on their sales. All are in normal form. */
+export class OwnAddresses {
+  readonly #services: Services;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  /** Whether one of the customers has an own address. It reads no history. */
+  async existFor(customers: readonly CustomerIdentity[], context: CallContext): Promise<boolean> {
+    if (customers.some((customer) => presentedAddresses(customer).length > 0)) return true;
+    const profiles = await Promise.all(
+      customers.map(({ customerId }) => this.inProfile(customerId, context)),
+    );
+    return profiles.some(
+      (profile) => profile !== undefined && !profile.isStandIn && !isJunkEmail(profile.address),
+    );
+  }
+
+  /** Returns every own address that one of the customers has or had. */
+  async everOf(customers: readonly CustomerIdentity[], context: CallContext): Promise<Set<string>> {
+    const stated = await Promise.all(customers.map(({ customerId }) => this.statedBy(customerId, context)));
+    // An import can name a customer by a sale's contact, while its profile has the account's own address.
+    const presented = customers.flatMap((customer, at) =>
+      presentedAddresses(stated[at]!.length === 0 ? customer : { ...customer, customerId: '' }),
+    );
+    return new Set([...stated.flat(), ...presented]);
+  }
+
+  /** Returns the own addresses that the customer's profile has had. */
+  async statedBy(customerId: string, context: CallContext): Promise<string[]> {
+    const history = await this.#historyOf(customerId, context);
+    return [...new Set(history.filter(({ isStandIn }) => !isStandIn).map(({ address }) => address))];
+  }
+
+  /** The address is empty if the profile has none. Undefined if the customer has no readable state. */
+  async inProfile(
+    customerId: string,
+    context: CallContext,
+  ): Promise<Omit<ProfileAddress, 'revision'> | undefined> {
+    try {
+      const state = await currentCustomer(this.#services, customerId, context);
+      if (state === undefined) return undefined;
+      // A model file may have replaced the aggregate, so the state can be anything.
+      const { profile, email } = Object(state);
+      const address = normalEmail(String((profile?.email ?? email) || ''));
+      return { address, isStandIn: hasStandIn(state) };
+    } catch (thrown) {
+      if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
+      throw thrown;
+    }
+  }
+
+  /**
+   * Adds an address to a profile that has none, or one of `replaced`. It has no date, so any statement takes precedence.
+   * An import without `--identify` finds the customer by it, and a mailing list needs it. Returns whether it was added.
+   */
+  async complete(
+    customerId: string,
+    email: string,
+    context: CallContext,
+    { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
+  ): Promise<boolean> {
+    const { updates } = this.#services;
+    const events = this.standInEvents(email);
+    if (events.length === 0) return false;
+    const wanted = {
+      aggregateTypes: [CUSTOMER],
+      read: (reading: CallContext) => currentCustomer(this.#services, customerId, reading),
+    };
+    const decide = (state: Partial<CustomerState> | undefined): Change => {
+      const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
+      const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
+      if ((state === undefined && firstWrite === undefined) || !lacksAddress) return NO_CHANGE;
+      return { ...firstWrite, streams: [{ aggregateType: CUSTOMER, events }] };
+    };
+    try {
+      // The expected revision also keeps the address out of a stream that is removed meanwhile.
+      return (await updates.update(customerId, wanted, decide, context)).written !== undefined;
+    } catch (thrown) {
+      // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
+      if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;
+      return false;
+    }
+  }
+
+  /** Returns the event that `complete` appends, or none if the model or the address does not allow it. */
+  standInEvents(email: string): ProposedEvent[] {
+    const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
+    if (!isUsable || !hasBuiltInFields(this.#services.model.aggregate(CUSTOMER))) return [];
+    const data = utf8Bytes(JSON.stringify({ email }));
+    return [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
+  }
+
+  /**
+   * Erases these contacts from the profile of the side's first customer, and stores the side's own address instead, if
+   * it has one.
+   */
+  async retract(
+    side: readonly CustomerIdentity[],
+    contacts: ReadonlySet<string>,
+    context: CallContext,
+  ): Promise<void> {
+    const { customerId } = side[0]!;
+    const standIns = (await this.#historyOf(customerId, context)).filter(
+      ({ address, isStandIn }) => isStandIn && contacts.has(address),
+    );
+    if (standIns.length === 0) return;
+    const [own] = await this.everOf(side, context);
+    if (own !== undefined) await this.complete(customerId, own, context, { replaced: contacts });
+    for (const { revision } of standIns)
+      await this.#services.streams.redact(
+        customerId,
+        customerAggregate,
+        revision,
+        EMAIL,
+        context,
+        RETRACTED_ADDRESS,
+      );
+  }
+
+  async #historyOf(customerId: string, context: CallContext): Promise<ProfileAddress[]> {
+    const { model, streams } = this.#services;
+    const history: ProfileAddress[] = [];
+    if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return history;
+    for await (const event of streams.events(customerId, customerAggregate, context)) {
+      const { type, data, revision, occurredAtMs } = event;
+      const email = type === 'registered' || type === 'email-changed' ? Object(data).email : undefined;
+      if (typeof email !== 'string' || isJunkEmail(normalEmail(email))) continue;
+      const isStandIn =
+        type === 'email-changed' && occurredAtMs === UNDATED_AT_MS && !(LIST_FIELD in metadataOf(event));
+      history.push({ address: normalEmail(email), revision, isStandIn });
+    }
+    return history;
+  }
+}
+
+/** An address that another account holds is still the customer's own. */
+function presentedAddresses(customer: CustomerIdentity): string[] {
+  const refused = customer.refusals.filter(
+    ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',
+  );
+  return [...claimedAddresses(customer), ...refused.map(({ value }) => value)];
+}

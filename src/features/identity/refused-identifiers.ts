@@ -1,0 +1,60 @@
+import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier, Refusal, RefusalReason } from '../../core/people.js';
+import { untilDecided } from '../../core/retry-budget.js';
+import { unchanged } from '../reserved-streams.js';
+import { identity } from './aggregates.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { isSameIdentifier } from './identifiers.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import { redactMentions } from './redact-mentions.js';
+import type { IdentityServices } from './services.js';
+import type { TakeBack } from './undo-unguarded-writes.js';
+
+/** The identifiers that one attempt of `identify` has refused. */
+export class Refusals {
+  readonly all: Refusal[] = [];
+  readonly #services: IdentityServices;
+  readonly #takeBack: TakeBack<ReadonlySet<string>>;
+  readonly #context: CallContext;
+
+  /** @param takeBack gets a step that redacts stored refusals, because one may name a person who is being removed */
+  constructor(services: IdentityServices, takeBack: TakeBack<ReadonlySet<string>>, context: CallContext) {
+    this.#services = services;
+    this.#takeBack = takeBack;
+    this.#context = context;
+  }
+
+  add({ kind, value }: Identifier, reason: RefusalReason): void {
+    this.all.push({ kind, value, reason });
+  }
+
+  /** Refusals are kept in the customer's own stream, so that they are removed with it. */
+  async store(subject: CustomerIdentity): Promise<void> {
+    const { identities, streams } = this.#services;
+    const context = this.#context;
+    const unlisted = (customer: CustomerIdentity) =>
+      this.all.filter((refusal) => needsListing(refusal, customer));
+    if (unlisted(subject).length === 0) return;
+    this.#takeBack.add((names) => redactMentions(this.#services, subject.customerId, names, context));
+    await untilDecided('the customer', context, async () => {
+      const customer = await identities.read(subject.customerId, context);
+      const events = unlisted(customer).map((data) => ({ type: 'refused' as const, data }));
+      if (events.length === 0 || customer.revision === undefined) return true;
+      return await streams.append(
+        customer.customerId,
+        identity,
+        { events, expected: unchanged(customer) },
+        context,
+      );
+    });
+  }
+}
+
+/** An unlink was somebody's decision, and needs no review. A limit is listed once, not for each of a bot's ids. */
+function needsListing(refusal: Refusal, { refusals: listed }: CustomerIdentity): boolean {
+  const { reason } = refusal;
+  if (reason === 'unlinked' || listed.length >= IDENTITY_LIMITS.refusalsMax) return false;
+  return !listed.some(
+    (one) => one.reason === reason && (reason.startsWith('too-many') || isSameIdentifier(one, refusal)),
+  );
+}

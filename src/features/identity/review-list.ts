@@ -1,0 +1,174 @@
+import { LRUCache } from 'lru-cache';
+import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
+import type { ListedRefusal, Refusal } from '../../core/people.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { identity, type LinkHalf, restriction } from './aggregates.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { doubtfulLinks } from './doubtful-links.js';
+import { CUSTOMER_ID, nameOf } from './identifiers.js';
+import { isByAlias } from './link-evidence.js';
+import { haveRivalAccounts, isKnown, linksOf, pathBetween } from './person-graph.js';
+import { withPresumedLinks } from './presumed-links.js';
+import type { IdentityServices } from './services.js';
+import { identifierOf, numberedCustomers } from './vendor-number-lookup.js';
+
+const CACHED_PERSONS_MAX = 100;
+const NUMBERS_PER_MESSAGE = 1000;
+
+/** Lists the block list, and the refusals and doubts that nobody has settled since. It scans the cluster, as a subscription does. */
+export async function* listRefusals(
+  services: IdentityServices,
+  context: CallContext,
+): AsyncIterable<ListedRefusal[]> {
+  if (await services.hiddenIds.load(context)) yield* listedInIdentities(services, context);
+  yield* sharedNumbers(services, context);
+}
+
+async function* listedInIdentities(
+  services: IdentityServices,
+  context: CallContext,
+): AsyncIterable<ListedRefusal[]> {
+  const filter = {
+    aggregateTypes: [identity.type, restriction.type],
+    eventTypes: ['refused', 'blocked', 'linked'],
+  };
+  const steps = services.streams.calls.subscribe(
+    { start: { kind: 'beginning' }, partitions: [], ...filter },
+    context,
+  );
+  const blocked = new Set<string>();
+  const reviewedIds = new Set<string>();
+  // Thousands of refusals may name one holder.
+  const persons = new LRUCache<string, CustomerIdentity[]>({ max: CACHED_PERSONS_MAX });
+  const personOf = async (customer: CustomerIdentity) => {
+    const person =
+      persons.get(customer.customerId) ?? (await services.identities.walkKnown(customer, context));
+    persons.set(customer.customerId, person);
+    return person;
+  };
+  for await (const { events, caughtUp } of steps) {
+    const listed: ListedRefusal[] = [];
+    for (const { event } of events) {
+      // An identifier that was blocked, unblocked and blocked again has two events.
+      if (event.type === 'blocked' && blocked.has(event.customerId)) continue;
+      if (event.type === 'blocked') blocked.add(event.customerId);
+      const isLink = event.type === 'linked';
+      const refusal = await (isLink
+        ? unresolvedAlias(services, event, context)
+        : unresolvedRefusal(services, event, personOf, context));
+      if (refusal !== undefined) listed.push(refusal);
+      if (!isLink || reviewedIds.has(event.customerId) || parseJsonBytes<LinkHalf>(event.data).isAnonymous)
+        continue;
+      const start = await services.identities.read(event.customerId, context);
+      if (!isKnown(start)) continue;
+      const { customers } = await withPresumedLinks(
+        services,
+        await services.identities.walkKnown(start, context),
+        context,
+      );
+      for (const { customerId } of customers) reviewedIds.add(customerId);
+      listed.push(...(await doubtfulLinks(services, customers, context)));
+    }
+    yield listed;
+    if (caughtUp) return;
+  }
+}
+
+/** Lists the vendors' numbers that lead to several persons. */
+async function* sharedNumbers(
+  services: IdentityServices,
+  context: CallContext,
+): AsyncIterable<ListedRefusal[]> {
+  const { claims, identities } = services;
+  let first: { name: string; person: readonly CustomerIdentity[] } | undefined;
+  let count = 0;
+  for await (const entry of numberedCustomers(services, undefined, context)) {
+    // A client gives up on a stream that stays silent.
+    if (++count % NUMBERS_PER_MESSAGE === 0) yield [];
+    const identifier = identifierOf(entry);
+    if (identifier === undefined) continue;
+    const { customerId } = entry;
+    if (first?.name !== nameOf(identifier)) {
+      const holder =
+        (await claims.holder(identifier, context)) ?? (await identities.read(customerId, context));
+      first = { name: nameOf(identifier), person: await identities.walkKnown(holder, context) };
+    }
+    if (first.person.some((customer) => customer.customerId === customerId)) continue;
+    const holderId = first.person[0]!.customerId;
+    first = { ...first, person: [...first.person, await identities.read(customerId, context)] };
+    const atMs = await identities.firstSeenMs(customerId, context);
+    yield [{ ...identifier, reason: 'shared-number', customerId, holderId, atMs }];
+  }
+}
+
+async function unresolvedRefusal(
+  { claims }: IdentityServices,
+  event: RecordedEvent,
+  personOf: (customer: CustomerIdentity) => Promise<CustomerIdentity[]>,
+  context: CallContext,
+) {
+  const { kind, value, reason = 'blocked' }: Refusal = parseJsonBytes(event.data);
+  const customerId = event.type === 'blocked' ? '' : event.customerId;
+  const refusal: ListedRefusal = { kind, value, reason, customerId, holderId: '', atMs: event.recordedAtMs };
+  if (reason === 'blocked')
+    return (await claims.restrictionOf(refusal, context)).isBlocked ? refusal : undefined;
+  const holder = await claims.holder(refusal, context);
+  if (holder === undefined) return reason.startsWith('shared') ? undefined : refusal;
+  const person = await personOf(holder);
+  if (person.some((customer) => customer.customerId === customerId)) return undefined;
+  // Show the customer that the device is linked to, because the device's own id means nothing to a reviewer.
+  const other = holder.kind === 'anonymous' ? person[1] : holder;
+  return other === undefined && reason === 'shared-device'
+    ? undefined
+    : { ...refusal, holderId: other?.customerId ?? '' };
+}
+
+/** An alias needs a review while it joins two accounts that no other kind of link joins. */
+async function unresolvedAlias(
+  { identities }: IdentityServices,
+  event: RecordedEvent,
+  context: CallContext,
+): Promise<ListedRefusal | undefined> {
+  const { customerId } = event;
+  const half: LinkHalf = parseJsonBytes(event.data);
+  const { customerId: otherId, atMs } = half;
+  // Only one half is listed. The lesser id gets its half last, so it has no event of a failed attempt.
+  if (!isByAlias(half) || half.isAnonymous || customerId > otherId) return undefined;
+  const own = await identities.read(customerId, context);
+  if (own.kind === 'anonymous' || halfOf(own, otherId)?.atMs !== atMs) return undefined;
+  const person = await identities.walkKnown(own, context);
+  if (
+    !areLinked(
+      own,
+      person.find((customer) => customer.customerId === otherId),
+    )
+  )
+    return undefined;
+  const links = linksOf(person);
+  if (
+    pathBetween(
+      links.filter((link) => !isByAlias(link)),
+      customerId,
+      otherId,
+    ).length > 0
+  )
+    return undefined;
+  const beyond = person.filter(
+    (customer) => pathBetween(links, customerId, customer.customerId)[1] === otherId,
+  );
+  if (
+    !haveRivalAccounts(
+      beyond,
+      person.filter((customer) => !beyond.includes(customer)),
+    )
+  )
+    return undefined;
+  return {
+    kind: CUSTOMER_ID,
+    value: otherId,
+    reason: 'aliased-accounts',
+    customerId,
+    holderId: otherId,
+    atMs,
+  };
+}

@@ -1,0 +1,48 @@
+import type { Catalog } from '../../ports/engine.js';
+import type { Random } from '../../ports/random.js';
+import { Updates } from '../optimistic-updates.js';
+import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
+import { type ReadCopies, ReservedStreams } from '../reserved-streams.js';
+import { CustomerIdentities } from './customer-identities.js';
+import { EmailCustomerIds } from './email-customer-ids.js';
+import { HiddenIds } from './hidden-customer-ids.js';
+import { Claims } from './identifier-claims.js';
+import { Links } from './links.js';
+import { OwnAddresses } from './own-email-addresses.js';
+
+export interface IdentityEnvironment extends ReadingsEnvironment {
+  /** Absent: the keys of the digests can be read only from their owner. */
+  readonly readCopies?: ReadCopies;
+  readonly random: Random;
+}
+
+/** What the calls about people share on one node. */
+export type IdentityServices = ReturnType<typeof identityServices>;
+
+export function identityServices(environment: IdentityEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+  const { readCopies, model, clock, random } = environment;
+  const readings = new Readings(environment, catalog);
+  const { calls } = readings;
+  const updates = new Updates(readings);
+  const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
+  const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
+  const identities = new CustomerIdentities(streams, readings, model, clock);
+  const claims = new Claims(streams, hiddenIds, identities, random);
+  const links = new Links(streams, identities, clock, random);
+  const ownAddresses = new OwnAddresses({ calls, model, streams, updates });
+  return {
+    model,
+    catalog,
+    clock,
+    random,
+    readings,
+    updates,
+    streams,
+    hiddenIds,
+    identities,
+    claims,
+    links,
+    ownAddresses,
+    addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
+  };
+}

@@ -1,0 +1,101 @@
+/** How tracking, reports and webhooks write for a sender: docs/internals/decisions/0064-one-guarded-write.md. */
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
+import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
+import type { NodePeople } from './node-people.js';
+import { TakeBack } from './undo-unguarded-writes.js';
+
+/**
+ * Identifies the sender, and runs `work` for its customer. If a removal comes between the two, it starts over, so `work`
+ * must be repeatable. Returns 'suppressed' if the sender is a removed person, and then nothing of `work` stays.
+ */
+export function forCustomer<Result extends object | string>(
+  people: NodePeople,
+  sender: IdentifyRequest,
+  context: CallContext,
+  work: (recipient: Recipient, identified: IdentifyResult) => Promise<Result>,
+): Promise<Result | 'suppressed'> {
+  return forCustomers(people, context, async (round) => {
+    const admitted = await round.admit(sender, context);
+    if (admitted === 'suppressed') return admitted;
+    return await round.write(sender, admitted.recipient, context, (recipient) =>
+      work(recipient, admitted.identified),
+    );
+  });
+}
+
+/** As `forCustomer`, for a caller that orders the steps of many senders itself. `attempt` returns undefined to start over. */
+export function forCustomers<Result>(
+  people: NodePeople,
+  context: CallContext,
+  attempt: (round: GuardedRound) => Promise<Result | undefined>,
+): Promise<Result> {
+  return writeGuarded(hasGuards(people.services.catalog), context, (guards) =>
+    attempt(new GuardedRound(people, guards)),
+  );
+}
+
+/** The two steps of one attempt. */
+export class GuardedRound {
+  readonly #people: NodePeople;
+  readonly #guards: RemovalGuards;
+
+  constructor(people: NodePeople, guards: RemovalGuards) {
+    this.#people = people;
+    this.#guards = guards;
+  }
+
+  /** Identifies a sender. Its recipient may be kept for later calls, because any later removal fails that guard. */
+  async admit(
+    sender: IdentifyRequest,
+    context: CallContext,
+  ): Promise<{ recipient: Recipient; identified: IdentifyResult } | 'suppressed'> {
+    const { identified, aloneAt } = await this.#people.admit(sender, context);
+    const { status, customerId } = identified;
+    if (status === 'suppressed') return status;
+    return { recipient: { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt }, identified };
+  }
+
+  /** Returns undefined if the guard has refused a write. The next round must then admit the sender again. */
+  async write<Result extends object | string>(
+    sender: IdentifyRequest,
+    recipient: Recipient,
+    context: CallContext,
+    work: (recipient: Recipient) => Promise<Result>,
+  ): Promise<Result | 'suppressed' | undefined> {
+    if (recipient.notRemovedAfter === undefined)
+      return await this.#writeUnguarded(sender, recipient, context, work);
+    try {
+      return await work(recipient);
+    } catch (thrown) {
+      if (this.#guards.record(recipient.customerId, thrown)) return undefined;
+      throw thrown;
+    }
+  }
+
+  /** A write that comes after a removal begins a stream. The sender is suppressed by then, because a removal suppresses first. */
+  async #writeUnguarded<Result>(
+    sender: IdentifyRequest,
+    recipient: Recipient,
+    context: CallContext,
+    work: (recipient: Recipient) => Promise<Result>,
+  ): Promise<Result | 'suppressed'> {
+    const { calls } = this.#people.services.streams;
+    const takeBack = new TakeBack<true>();
+    const onStreamBegun = (customerId: string, aggregateType: string) =>
+      takeBack.add(async () => calls.remove({ customerId, aggregateType }, context));
+    const writing = work({ ...recipient, onStreamBegun });
+    return (await takeBack.after(writing, () => this.#isSuppressed(sender, context))) ?? 'suppressed';
+  }
+
+  async #isSuppressed(sender: IdentifyRequest, context: CallContext): Promise<boolean> {
+    try {
+      return (await this.#people.identify({ ...sender, isDryRun: true }, context)).status === 'suppressed';
+    } catch (thrown) {
+      // The sender's id may have been blocked since.
+      if (RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,143 @@
+/** Decides whether a change of membership is a backfill. docs/internals/decisions/0047-segments.md has the reasons. */
+import type { RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { BackfillCause } from '../../core/model/segment-events.js';
+import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';
+import type { Backfill, Trigger } from '../../core/segment-trigger.js';
+import type { Definition } from './definitions.js';
+import { evaluate } from './evaluate.js';
+import type { PersonFacts } from './person-facts.js';
+import { leavesOf, type Predicate } from './predicate.js';
+
+export interface Change {
+  readonly segment: Definition;
+  readonly predicate: Predicate;
+  readonly isIn: boolean;
+  /** When the person last entered or left the segment. */
+  readonly lastChangeMs: number;
+  /** Set if the stored membership may be the answer of another condition or model. */
+  readonly build: Backfill | undefined;
+}
+
+/** The latest events of each stream that are searched for imported ones. */
+const RECENT_EVENTS_MAX = 1000;
+/** How long before its trigger an evaluation looks for an import that still waits in another partition. */
+const OVERTAKEN_MS_MAX = 3_600_000;
+
+/**
+ * Undefined if the person, or the passing of time, has caused the change. An evaluation sees newer events than its
+ * trigger, so the trigger alone cannot say. The condition is evaluated at earlier moments instead.
+ */
+export async function causeOf(
+  change: Change,
+  trigger: Trigger,
+  facts: PersonFacts,
+): Promise<BackfillCause | undefined> {
+  const { segment, predicate, isIn, lastChangeMs, build } = change;
+  const leaving = trigger.leavings?.find((one) => one.segment === segment.name && one.atMs > lastChangeMs);
+  if (!isIn && leaving !== undefined) return leaving.cause;
+
+  const wasDone = async (persons: readonly PersonFacts[]) => (await heldAt(predicate, ...persons)) !== !isIn;
+  const wasDoneAt = (timeMs: number) => wasDone([facts.at(timeMs)]);
+  if (build && (await wasDone(facts.personsAt(build.untilMs)))) return build.cause;
+  if (trigger.backfill && (await wasDoneAt(trigger.backfill.untilMs))) return trigger.backfill.cause;
+
+  const sinceMs = Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs);
+  if (facts.customers.length > 1 && (await hasOvertakenImport(change, sinceMs, facts))) return 'import';
+
+  const recent = await recentEvents(predicate, facts, sinceMs);
+  if (!recent.some(({ isImported }) => isImported)) return undefined;
+  // Imported and other events may alternate. A bisection finds the run of events in which the answer changed.
+  const runEnds = recent.filter(
+    (event, at) => at === recent.length - 1 || !event.isImported !== !recent[at + 1]!.isImported,
+  );
+  // A segment that is being built has missed links too, so the customers may have been several persons at that time.
+  const lastLink = build && recent.findLast(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
+  const personsAt = (timeMs: number) =>
+    lastLink && timeMs < lastLink.recordedAtMs ? facts.personsAt(timeMs) : [facts.at(timeMs)];
+  let [low, high] = [0, runEnds.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (await wasDone(personsAt(runEnds[middle]!.recordedAtMs))) high = middle;
+    else low = middle + 1;
+  }
+  return runEnds[low]?.isImported ? 'import' : undefined;
+}
+
+/**
+ * Linked customers lie in several partitions, so an event of one can be evaluated before an earlier import of another.
+ * Returns true only if the answer is known to have changed during that import. A wrong mark would suppress a mail.
+ */
+async function hasOvertakenImport(change: Change, sinceMs: number, facts: PersonFacts): Promise<boolean> {
+  const { segment, predicate, isIn, lastChangeMs } = change;
+  // An unfinished unlink is recorded only in the other customer's stream, so its time is unknown here.
+  const ids = new Set(facts.customers.map(({ customerId }) => customerId));
+  if (facts.customers.some(({ links }) => links.some(({ customerId }) => !ids.has(customerId)))) return false;
+  // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
+  const linkedMs = await lastLinkEventMs(facts);
+  const fromMs = Math.max(sinceMs - OVERTAKEN_MS_MAX, lastChangeMs, segment.definedAtMs, linkedMs);
+  if (fromMs >= sinceMs) return false;
+  const earlier = (await recentEvents(predicate, facts, fromMs)).filter(
+    (event) => event.recordedAtMs < sinceMs,
+  );
+  const last = earlier.findLastIndex(({ isImported }) => isImported);
+  if (last === -1) return false;
+  const first = earlier.slice(0, last).findLastIndex(({ isImported }) => !isImported) + 1;
+  for (const timeMs of [sinceMs - 1, earlier.at(-1)!.recordedAtMs, earlier[last]!.recordedAtMs])
+    if ((await heldAt(predicate, facts.at(timeMs))) !== isIn) return false;
+  return (await heldAt(predicate, facts.at(earlier[first]!.recordedAtMs - 1))) === !isIn;
+}
+
+/** When the person's links last changed other than by an import. 0: never. */
+async function lastLinkEventMs(facts: PersonFacts): Promise<number> {
+  let lastMs = 0;
+  for (const { customerId } of facts.customers)
+    for await (const events of facts.recordedAfter(customerId, IDENTITY_AGGREGATE, lastMs)) {
+      const latest = events.find(({ type, isImported }) => !isImported && LINK_EVENTS.includes(type));
+      if (latest === undefined) continue;
+      lastMs = Math.max(lastMs, latest.recordedAtMs);
+      break;
+    }
+  return lastMs;
+}
+
+/**
+ * Whether the condition held for any of these persons. Undefined if that cannot be known, for example because of
+ * retention.
+ */
+async function heldAt(predicate: Predicate, ...persons: PersonFacts[]): Promise<boolean | undefined> {
+  try {
+    for (const facts of persons)
+      if ((await facts.firstStream()) !== undefined && (await evaluate(predicate, facts)).holds) return true;
+    return false;
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).retryable) throw thrown;
+    return undefined;
+  }
+}
+
+/**
+ * Returns the recent events that can affect the condition, oldest first. They include links, and the person's first
+ * stream, because merely existing can satisfy a condition.
+ */
+async function recentEvents(
+  predicate: Predicate,
+  facts: PersonFacts,
+  sinceMs: number,
+): Promise<RecordedEvent[]> {
+  const types = new Set(leavesOf(predicate).map(({ aggregate }) => aggregate.type));
+  const first = await facts.firstStream();
+  if (first !== undefined) types.add(first.aggregateType);
+  if (facts.customers.length > 1) types.add(IDENTITY_AGGREGATE);
+  const isRecent = ({ recordedAtMs, aggregateType, type }: RecordedEvent) =>
+    recordedAtMs >= sinceMs && (aggregateType !== IDENTITY_AGGREGATE || type === 'linked');
+  const all: RecordedEvent[][] = [];
+  for (const { customerId } of facts.customers)
+    for (const type of types) {
+      const recent: RecordedEvent[] = [];
+      for await (const events of facts.recordedAfter(customerId, type, sinceMs - 1))
+        if (recent.push(...events.filter(isRecent)) >= RECENT_EVENTS_MAX) break;
+      all.push(recent);
+    }
+  return all.flat().sort((one, other) => one.recordedAtMs - other.recordedAtMs);
+}

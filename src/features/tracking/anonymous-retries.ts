@@ -1,0 +1,42 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { ACTIVITY } from '../../core/model/check-event.js';
+import { hexText } from '../../lib/binary/bytes.js';
+import { ANONYMOUS, isJunk, normalized } from '../identity/identifiers.js';
+import { LINEARIZABLE } from '../reserved-streams.js';
+import { TRACKING_LIMITS } from './limits.js';
+import type { WriterParts } from './message-writer.js';
+
+/** The corrected times of two attempts differ by their time in transit. */
+const TRANSIT_MS_MAX = 60_000;
+
+/**
+ * Returns the append ids of a device's latest anonymous messages, in hexadecimal. The browser's library adds the `userId`
+ * to a message that it sends again after a login, so the retry names another customer than the first attempt.
+ *
+ * @param sinceMs the time of the oldest message in question
+ * @param isWanted selects the ids to return
+ */
+export async function anonymousAppendIds(
+  { people, store }: WriterParts,
+  anonymousId: string,
+  sinceMs: number,
+  isWanted: (appendId: string) => boolean,
+  context: CallContext,
+): Promise<ReadonlySet<string>> {
+  const { hiddenIds, claims } = people.services;
+  const ids = new Set<string>();
+  const device = normalized({ kind: ANONYMOUS, value: anonymousId });
+  if (isJunk(device) || !(await hiddenIds.load(context))) return ids;
+  const customerId = (await claims.lookUp(device, context).claim())?.state.customerId;
+  if (customerId === undefined) return ids;
+  const stream = { customerId, aggregateType: ACTIVITY, ...LINEARIZABLE };
+  const last = await store.get(stream, context);
+  if (last.status !== 'found' || last.recordedAtMs < sinceMs - TRANSIT_MS_MAX) return ids;
+  const request = { ...stream, direction: 'backwards', limit: TRACKING_LIMITS.deviceEventsMax } as const;
+  for await (const { events } of store.read(request, context))
+    for (const id of events.map(({ appendId }) => hexText(appendId)).filter(isWanted)) ids.add(id);
+  if (ids.size === 0) return ids;
+  // Verify that the customer really holds the device. This runs only for retries, which are rare.
+  const holder = await people.identify({ identifiers: [device], isPassive: true, isDryRun: true }, context);
+  return holder.customerId === customerId ? ids : new Set();
+}

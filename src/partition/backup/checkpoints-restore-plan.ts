@@ -1,0 +1,204 @@
+/** Decides what a restore makes of the views and consumers that the parts of a backup list. */
+import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
+import { joinFilters } from '../../core/consumer-filter.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import { intersectionOf, type KeyRange } from '../../core/key-range.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import type { Model } from '../../core/model/model.js';
+import type { BackedUpCheckpoint, CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
+import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
+import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+import { checkpointIdOf, consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
+import { definitionOf } from '../views/derive-step.js';
+
+/** One part of a backup, and the list that its section begins with. */
+export interface ListedPart extends KeyRange {
+  readonly takenAtMs: number;
+  /** The moment, as an origin index. */
+  readonly originIndex: number;
+  readonly keepers: readonly BackedUpCheckpoint[];
+}
+
+export interface CheckpointsPlanOptions {
+  /** The parts of the backup that is restored. */
+  readonly parts: readonly ListedPart[];
+  /**
+   * If the restore leaves out later events: the parts of the last backup before them, or none. Views come from there, since
+   * they cannot be turned back.
+   */
+  readonly earlierParts?: readonly ListedPart[] | undefined;
+  /** The views of the target's model. */
+  readonly views: readonly CheckpointDefinition[];
+}
+
+/** What becomes of a view whose rows are in the backup. */
+export type ViewFate = 'restored' | 'redefined' | 'rebuilt' | 'missing' | 'fromEarlier' | 'notTurnedBack';
+
+/** A consumer that started so shortly before a part's moment may not have reached that partition yet. */
+const STARTING_MS_MAX = 300_000;
+
+export class CheckpointsPlan {
+  private readonly options: CheckpointsPlanOptions;
+  private readonly targetViews: ReadonlyMap<string, CheckpointDefinition>;
+  /** The views that the target gets. */
+  private readonly views: readonly CheckpointDefinition[];
+  /** For each consumer, the parts that have it. */
+  private readonly consumerParts: ReadonlyMap<string, readonly ListedPart[]>;
+
+  constructor(options: CheckpointsPlanOptions) {
+    const { parts, views } = options;
+    const listed = parts.flatMap(({ keepers }) => keepers.filter(isView));
+    this.options = options;
+    this.targetViews = new Map(views.map((view) => [view.id, view]));
+    // Keep a view that the target's model has in no version, as a node does that starts without its model file.
+    const names = new Set(views.map(withoutVersion));
+    this.views = [...groupBy(listed, ({ id }) => id)].flatMap(
+      ([id, [own]]) => this.targetViews.get(id) ?? (names.has(withoutVersion(own!)) ? [] : own!),
+    );
+    const named = parts.flatMap((part) => [...consumersIn(part).keys()].map((name) => ({ name, part })));
+    this.consumerParts = new Map(
+      [...groupBy(named, ({ name }) => name)].map(([name, all]) => [name, all.map(({ part }) => part)]),
+    );
+  }
+
+  get consumers(): string[] {
+    return [...this.consumerParts.keys()].sort();
+  }
+
+  /** The consumers that only some parts have, because they were being started or forgotten during the backup. */
+  get partialConsumers(): string[] {
+    return this.consumers.filter((name) => this.consumerParts.get(name)!.length < this.options.parts.length);
+  }
+
+  /** By the views' ids. */
+  get viewFates(): Map<string, ViewFate> {
+    const held = this.options.parts.flatMap(({ keepers }) =>
+      keepers.filter((one) => isView(one) && one.hasRows),
+    );
+    return new Map([...groupBy(held, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
+  }
+
+  /** Whether the rows that a part has of a view or consumer are restored. */
+  takesRows(checkpoint: BackedUpCheckpoint, part: ListedPart): boolean {
+    const { parts, earlierParts = parts } = this.options;
+    if (!isView(checkpoint)) return parts.includes(part);
+    return earlierParts.includes(part) && this.views.some((view) => fits(checkpoint, view));
+  }
+
+  /** The views and consumers of a target partition. */
+  checkpointsOf(range: KeyRange): BackedUpCheckpoint[] {
+    const { parts, earlierParts = parts } = this.options;
+    const within = (all: readonly ListedPart[]) => all.filter((part) => intersectionOf(part, range));
+    const [viewSources, consumerSources] = [within(earlierParts), within(parts)];
+    return [
+      ...this.views.map((view) => this.viewOf(view, viewSources, range)),
+      ...this.consumers.flatMap((name) => this.recordsOf(name, consumerSources, range)),
+    ];
+  }
+
+  private fateOf(held: readonly BackedUpCheckpoint[]): ViewFate {
+    const { id } = held[0]!;
+    const view = this.views.find((one) => one.id === id);
+    if (view === undefined || !held.every((checkpoint) => fits(checkpoint, view))) return 'rebuilt';
+    const { earlierParts } = this.options;
+    if (earlierParts !== undefined) {
+      const isThere = earlierParts.some(({ keepers }) =>
+        keepers.some((checkpoint) => fits(checkpoint, view)),
+      );
+      return isThere ? 'fromEarlier' : 'notTurnedBack';
+    }
+    if (!this.targetViews.has(id)) return 'missing';
+    const isBuiltIn = Number(id.slice(id.lastIndexOf('/') + 1)) >= BUILT_IN_STATE_VERSIONS_FROM;
+    const isSame = isBuiltIn || held.every(({ fingerprint }) => fingerprint === view.fingerprint);
+    return isSame ? 'restored' : 'redefined';
+  }
+
+  /** The range of a part without rows is counted from the beginning. */
+  private viewOf(
+    view: CheckpointDefinition,
+    sources: readonly ListedPart[],
+    range: KeyRange,
+  ): BackedUpCheckpoint {
+    const isEarlier = this.options.earlierParts !== undefined;
+    const inherited: InheritedCursor[] = [];
+    let { fingerprint } = view;
+    let hasRows = false;
+    for (const part of sources) {
+      const checkpoint = part.keepers.find((one) => fits(one, view));
+      if (checkpoint === undefined) continue;
+      hasRows = true;
+      // Keep the backup's fingerprint, so that `ringfold status` reports a changed definition, as it does after a
+      // restart.
+      if (checkpoint.fingerprint !== view.fingerprint) ({ fingerprint } = checkpoint);
+      for (const one of checkpoint.cursor.inherited ?? [])
+        inherited.push(isEarlier ? { ...one, fromIndex: Math.min(one.fromIndex, part.originIndex) } : one);
+    }
+    return { ...view, fingerprint, hasRows, cursor: cursorOf(inherited, range) };
+  }
+
+  private recordsOf(name: string, sources: readonly ListedPart[], range: KeyRange): BackedUpCheckpoint[] {
+    const own = sources.flatMap((part) => consumersIn(part).get(name) ?? []);
+    const known = own.length > 0 ? own : consumersIn(this.consumerParts.get(name)![0]!).get(name)!;
+    const settings = known.map(settingsOf);
+    const recordedFromMs = Math.min(...settings.map((one) => one.recordedFromMs));
+    const beganNow = settings.every(({ beganAtIndex }) => beganAtIndex !== undefined);
+    let hasPastAhead = settings.some(({ beganAtIndex }) => beganAtIndex !== 0);
+    const inherited = sources.flatMap((part): readonly InheritedCursor[] => {
+      const [record] = consumersIn(part).get(name) ?? [];
+      if (record !== undefined) return record.cursor.inherited ?? [];
+      // This partition had already forgotten the consumer. Its next process would start from `now`, so skip the part's
+      // events.
+      if (beganNow && recordedFromMs < part.takenAtMs - STARTING_MS_MAX)
+        return [{ range: { start: part.start, end: part.end }, fromIndex: PASSED_ALL, sentEvents: 0 }];
+      hasPastAhead = true;
+      return [];
+    });
+    const beganAtIndex = beganNow ? Number(hasPastAhead) : undefined;
+    const fingerprint = fingerprintOf(joinFilters(settings), { recordedFromMs, beganAtIndex });
+    const common = { isByCustomer: true, fingerprint, cursor: cursorOf(inherited, range), hasRows: true };
+    return [...new Set(known.map(({ aggregateType }) => aggregateType))].map((aggregateType) => ({
+      id: checkpointIdOf(name, aggregateType),
+      aggregateType,
+      ...common,
+    }));
+  }
+}
+
+/** The indexes and projections that a node keeps, as a list of checkpoints without rows. */
+export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
+  const keepers = [...indexes, ...projections]
+    .filter((view) => isInUse(view, FEATURE_LEVEL))
+    .map((view) => ({ ...definitionOf(view), cursor: { fromIndex: 0, sentEvents: 0 }, hasRows: false }));
+  return encodeCheckpointsChunk({ kind: 'list', keepers });
+}
+
+function withoutVersion({ id }: CheckpointDefinition): string {
+  return id.slice(0, id.lastIndexOf('/'));
+}
+
+function isView(checkpoint: CheckpointDefinition): boolean {
+  return consumerOf(checkpoint) === undefined;
+}
+
+/** Whether a part has rows that the target's view can continue from. */
+function fits(checkpoint: BackedUpCheckpoint, view: CheckpointDefinition): boolean {
+  const { id, aggregateType, isByCustomer } = view;
+  return (
+    checkpoint.hasRows &&
+    checkpoint.id === id &&
+    checkpoint.aggregateType === aggregateType &&
+    checkpoint.isByCustomer === isByCustomer
+  );
+}
+
+function consumersIn({ keepers }: ListedPart): Map<string, BackedUpCheckpoint[]> {
+  return groupBy(
+    keepers.filter((checkpoint) => !isView(checkpoint)),
+    (checkpoint) => consumerOf(checkpoint)!,
+  );
+}
+
+function cursorOf(inherited: readonly InheritedCursor[], range: KeyRange): Cursor {
+  return narrowedCursor({ fromIndex: 0, sentEvents: 0, inherited }, range);
+}

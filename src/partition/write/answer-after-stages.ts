@@ -1,0 +1,78 @@
+/** The answer to a write that has passed stages, the first time and at each retry. See ADR 23. */
+
+import type { WriteRequest, WriteResult } from '../../core/customer-store.js';
+import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
+import { type AppendRecord, valueVersionOf } from '../../core/stream/records.js';
+import { utf8Bytes } from '../../lib/binary/bytes.js';
+import type { Digest } from '../../ports/digest.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { CustomerAddress } from '../rows/keys.js';
+import { reused } from './apply-append.js';
+import type { AppendedStream } from './outcome.js';
+import { requestDigest } from './prepare-append.js';
+import type { IncomingWrite } from './write-for-stages.js';
+
+/** One for each stream of a request; undefined where all its events were dropped. */
+type KeptStreams = readonly (AppendedStream | undefined)[];
+
+/** An entry has only the streams that kept events. Its digest records which ones these were, since no row does. */
+export function stagedDigest(hidden: WriteRequest, areKept: readonly boolean[], digest: Digest): Uint8Array {
+  const ofRequest = requestDigest(hidden, digest);
+  if (areKept.every(Boolean)) return ofRequest;
+  return digest(Buffer.concat([ofRequest, utf8Bytes(areKept.map(Number).join(''))]));
+}
+
+/**
+ * Finds the first answer to an append id from its rows, without `filter` and `enrich`.
+ * @returns undefined if the id is new or the rows are not enough. Then the log decides.
+ * @throws APPEND_ID_REUSED
+ */
+export function firstAnswer(
+  incoming: IncomingWrite,
+  address: CustomerAddress,
+  rows: CustomerRows,
+  digest: Digest,
+): { streams: KeptStreams; index: number; valueVersion: number } | undefined {
+  const { request, hidden } = incoming;
+  const { appendId, streams } = request;
+  const recordOf = (id: Uint8Array) => rows.latestAppend(rows.appendKey(address, id));
+  const first = appendId.length === 0 ? undefined : recordOf(appendId);
+  if (first === undefined) return undefined;
+  const further = streams.map(({ aggregateType }) => recordOf(rows.furtherAppendId(appendId, aggregateType)));
+  const isStored = (other: Uint8Array) => Buffer.compare(first.requestDigest, other) === 0;
+  const answer = (records: readonly (AppendRecord | undefined)[]) => ({
+    streams: records.map((record) => record && appendedStream(record)),
+    index: first.index,
+    valueVersion: valueVersionOf(first),
+  });
+  // The row of the id itself is that of the first stream that kept events, if any did.
+  const candidates = [...streams.map((_, at) => further.with(at, first)), further];
+  for (const form of incoming.hiddenForms()) {
+    const found = candidates.find((records) => isStored(stagedDigest(form, records.map(Boolean), digest)));
+    if (found !== undefined) return answer(found);
+  }
+  // Restored rows have no digest. Rows from before the model had its stages have the digest of the request as it was
+  // sent.
+  const isSame =
+    first.requestDigest.length === 0 || [request, hidden].some((one) => isStored(requestDigest(one, digest)));
+  if (!isSame) throw reused(first);
+  return candidates[0]!.every(Boolean) ? answer(candidates[0]!) : undefined;
+}
+
+function appendedStream({ firstRevision, lastRevision, beganStream }: AppendRecord): AppendedStream {
+  return { firstRevision, lastRevision, beganStream: beganStream ?? firstRevision === 0 };
+}
+
+/**
+ * A stream without events gets an empty range of revisions. It ends at the expected revision, so that a caller who knows
+ * nothing of stages can expect `lastRevision` next.
+ */
+export function answeredStreams({ streams }: WriteRequest, kept: KeptStreams): WriteResult['streams'] {
+  return streams.map(({ expected, events }, at) => {
+    const lastRevision =
+      expected.kind === 'exact' && expected.revision < IMPOSSIBLE_REVISION ? expected.revision : 0;
+    const stream = kept[at] ?? { firstRevision: lastRevision + 1, lastRevision, beganStream: false };
+    const filteredEvents = events.length - (stream.lastRevision - stream.firstRevision + 1);
+    return filteredEvents > 0 ? { ...stream, filteredEvents } : stream;
+  });
+}

@@ -1,0 +1,270 @@
+import type { Gate } from '../../core/access/authentication-gate.js';
+import type { CallContext, ExpectedRevision, GetResult } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
+import { type NewEvent, type Rules, rulesOf } from '../../core/model/rules.js';
+import { metadataOf } from '../../core/model/stored-json.js';
+import { PROFILE_AGGREGATE } from '../../core/reserved-names.js';
+import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
+import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
+import { type CustomerRecord, headOf } from '../../core/stream/records.js';
+import type { RequestTrace } from '../../lib/async/request-trace.js';
+import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { guardFailure } from '../erasure/check-removal-guard.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import type { CustomerReads } from '../read/customer-reads.js';
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/prefetch-rows.js';
+import { movedOn } from '../split/moved-customer-error.js';
+import { advance, firstRefusal, type NewCommit, newCommit } from './apply-append.js';
+import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
+
+/** The customer's other writes wait, so only a restored history or another leader can overtake an attempt. */
+const ATTEMPTS_MAX = 4;
+
+/**
+ * An entry with this expectation stores nothing. It succeeds only as a repeat, because the log checks for repeats
+ * first.
+ */
+const ONLY_AS_REPEAT: ExpectedRevision = { kind: 'exact', revision: IMPOSSIBLE_REVISION };
+const NO_STREAM: ExpectedRevision = { kind: 'no_stream' };
+
+export interface RuleEnvironment {
+  model: Model;
+  gate: Pick<Gate, 'callerOf'>;
+}
+
+/** For each stream of an entry: its state, why the model has none, or undefined if no rule needs it. */
+type States = readonly (GetResult | RingfoldError | undefined)[];
+
+/** Proposes the entries that the model's rules allow. See docs/internals/decisions/0056-rules-on-the-owner.md. */
+export class RuleCheckedWrites {
+  readonly #environment: RuleEnvironment;
+  readonly #copy: PartitionCopy;
+  readonly #reads: CustomerReads;
+  readonly #runs: EntryRuns;
+  readonly #rules: ReadonlyMap<string, Rules | undefined>;
+
+  constructor(environment: RuleEnvironment, copy: PartitionCopy, reads: CustomerReads, runs: EntryRuns) {
+    this.#environment = environment;
+    this.#copy = copy;
+    this.#reads = reads;
+    this.#runs = runs;
+    this.#rules = new Map(environment.model.aggregates.map((one) => [one.type, rulesOf(one)]));
+  }
+
+  concerns(entry: AppendEntry): boolean {
+    for (const stream of entry.streams) if (this.#rulesFor(stream)) return !isRestatement(entry);
+    return false;
+  }
+
+  /** Like `EntryRuns.add`, but the entry must first pass the model's rules. */
+  add<Request, Result>(
+    entry: AppendEntry,
+    call: WriteCall<Request, Result>,
+    answer: Answerer<Request, Result>,
+    check: (() => Promise<void>) | undefined,
+  ): void {
+    this.#runs.takeTurn(entry.customerId, async () => {
+      try {
+        await this.#runs.whenAnswered(entry.customerId);
+        if (check !== undefined) await check();
+        call.resolve(await this.#store(entry, call, answer));
+      } catch (thrown) {
+        call.reject(isRuleError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown);
+      }
+    });
+  }
+
+  /**
+   * Runs the rules on new entries for one stream, and proposes nothing. Each entry is judged on the stored state and the
+   * earlier entries that were allowed.
+   * @returns the refusal, if any, for each entry that has a rule
+   */
+  async preview(
+    entries: readonly AppendEntry[],
+    hash: number,
+    { principal, trace }: CallContext,
+  ): Promise<Map<AppendEntry, RingfoldError | undefined>> {
+    const errors = new Map<AppendEntry, RingfoldError | undefined>();
+    const first = entries.find((entry) => this.concerns(entry));
+    if (first === undefined) return errors;
+    const [read] = await this.#statesOf(first, hash, trace);
+    const copy = this.#copy;
+    const address = customerAddress('', first.customerId, hash);
+    let [customer, tombstone] = await withRows(copy, () =>
+      copy.guard(() => [copy.customers.published(address), copy.customers.tombstone(address)] as const),
+    );
+    const aggregate = this.#environment.model.aggregate(first.streams[0]!.aggregateType);
+    let failure = read instanceof RingfoldError ? read : undefined;
+    let state =
+      read instanceof RingfoldError || read?.status !== 'found'
+        ? aggregate.initial
+        : parseJsonBytes(read.state);
+    const allowedIds = new Set<string>();
+    for (const entry of entries) {
+      const [stream] = entry.streams;
+      // Filters may have dropped all events, and a second use of an id stores nothing.
+      if (stream === undefined || allowedIds.has(latin1Text(entry.appendId))) continue;
+      const commit = newCommit(entry, stream, 0, NO_BYTES, customer, tombstone);
+      const events = eventsOf(entry, commit);
+      const rules = this.#rulesFor(stream);
+      if (rules !== undefined) {
+        const error = failure
+          ? rules.withoutState(failure, events)
+          : failureOf(() => rules.check(state, events));
+        errors.set(entry, error && this.#shownTo(principal, error));
+        if (error !== undefined) continue;
+      }
+      allowedIds.add(latin1Text(entry.appendId));
+      customer = advance(customer, tombstone, [commit]);
+      failure ??= failureOf(() => {
+        for (const event of events) state = aggregate.fold(state, event.read());
+      });
+    }
+    return errors;
+  }
+
+  #rulesFor({ aggregateType, events }: StreamAppend): Rules | undefined {
+    const rules = this.#rules.get(aggregateType);
+    if (rules !== undefined) for (const { type } of events) if (rules.has(type)) return rules;
+    return undefined;
+  }
+
+  async #store<Request, Result>(
+    entry: AppendEntry,
+    call: WriteCall<Request, Result>,
+    answer: Answerer<Request, Result>,
+  ): Promise<Result> {
+    const copy = this.#copy;
+    const address = customerAddress('', entry.customerId, call.hash);
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      const { tenure } = copy.log;
+      const states = await this.#statesOf(entry, call.hash, call.context.trace);
+      const decided = await withRows(copy, () => copy.guard(() => this.#decide(entry, address, states)));
+      // Another leader may have redacted an event, which changes the state and keeps the revision.
+      if (decided === undefined || copy.log.tenure !== tenure) continue;
+      try {
+        return await this.#runs.addInTurn(decided, call, answer);
+      } catch (thrown) {
+        // If the caller's own expectation has failed, the next attempt reports that.
+        if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+      }
+    }
+    throw new RingfoldError('UNAVAILABLE', 'the stream kept changing while its rules ran; try again');
+  }
+
+  /** The reads are linearizable, because the log never confirms a refusal. @throws NOT_OWNER, UNAVAILABLE */
+  async #statesOf(
+    { customerId, streams }: AppendEntry,
+    hash: number,
+    trace: RequestTrace | undefined,
+  ): Promise<States> {
+    const states: States[number][] = [];
+    for (const stream of streams) {
+      const rules = this.#rulesFor(stream);
+      const { aggregateType } = stream;
+      const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
+      try {
+        states.push(rules && (await this.#reads.get(request, hash, { trace })));
+      } catch (thrown) {
+        const error = rules!.withoutState(thrown, stream.events);
+        // A repeat needs no state.
+        if (error.code !== 'RULE_FAILED' && error.code !== 'MODEL_OUTDATED') throw thrown;
+        states.push(error);
+      }
+    }
+    return states;
+  }
+
+  /** Returns the entry to propose, or undefined if a state is outdated. Refusals rank as they do in the log. */
+  #decide(entry: AppendEntry, address: CustomerAddress, states: States): AppendEntry | undefined {
+    const { customers, keys } = this.#copy;
+    this.#copy.checkServing();
+    if (!keys.has(address.hash)) throw movedOn();
+    const removal = guardFailure(entry, address, customers);
+    if (removal !== undefined) throw removal;
+    if (customers.latestAppend(customers.appendKey(address, entry.appendId)) !== undefined)
+      return { ...entry, streams: entry.streams.map((one) => ({ ...one, expected: ONLY_AS_REPEAT })) };
+    const customer = customers.published(address);
+    const conflict = firstRefusal(entry, customer, address);
+    if (conflict !== undefined) throw conflict;
+    const streams = [...entry.streams];
+    for (let at = 0; at < streams.length; at++) {
+      const read = states[at];
+      if (read === undefined) continue;
+      if (read instanceof RingfoldError) throw read;
+      const { aggregateType, events } = streams[at]!;
+      const found = read.status === 'found' ? read : undefined;
+      if (found?.revision !== headOf(customer, aggregateType)?.lastRevision) return undefined;
+      const { initial } = this.#environment.model.aggregate(aggregateType);
+      const state = found ? parseJsonBytes(found.state) : initial;
+      this.#rules.get(aggregateType)!.check(state, this.#newEvents(entry, streams[at]!, address, customer));
+      const expected: ExpectedRevision = found ? { kind: 'exact', revision: found.revision } : NO_STREAM;
+      streams[at] = { aggregateType, expected, events };
+    }
+    return { ...entry, streams };
+  }
+
+  /** The events with the revisions and times that the log will give them. */
+  #newEvents(
+    entry: AppendEntry,
+    stream: StreamAppend,
+    address: CustomerAddress,
+    customer: CustomerRecord | undefined,
+  ): NewEvent[] {
+    const isBeginning = headOf(customer, stream.aggregateType) === undefined;
+    const tombstone = isBeginning ? this.#copy.customers.tombstone(address) : undefined;
+    return eventsOf(entry, newCommit(entry, stream, 0, NO_BYTES, customer, tombstone));
+  }
+
+  /**
+   * Hides a rule's reason from a caller who may not read the state. The owner does this, so it covers every port and
+   * older forwarding nodes.
+   */
+  #shownTo(principal: string, error: RingfoldError): RingfoldError {
+    try {
+      const caller = this.#environment.gate.callerOf(principal);
+      if (caller === undefined || caller.seesAllOf(String(error.details.aggregate))) return error;
+    } catch {
+      // Write keys and consumers are not accounts, and may read nothing.
+    }
+    return withoutRuleReason(error);
+  }
+}
+
+function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCommit): NewEvent[] {
+  return commit.events.map((event, at) => ({
+    type: event.type,
+    read: () => ({
+      type: event.type,
+      version: event.version,
+      data: parseJsonBytes(event.data),
+      metadata: metadataOf(event),
+      customerId,
+      revision: firstRevision + at,
+      occurredAtMs: event.occurredAtMs,
+      isTimeGiven: event.isTimeGiven,
+      recordedAtMs: commit.recordedAtMs,
+    }),
+  }));
+}
+
+function failureOf(work: () => void): RingfoldError | undefined {
+  try {
+    work();
+    return undefined;
+  } catch (thrown) {
+    return RingfoldError.from(thrown);
+  }
+}
+
+/**
+ * A restatement repeats a stored fact, and a person's state would be wrong without it (core/shop/profile/restate.ts).
+ * Only Ringfold writes to `$profile`, and its other such writes name their source.
+ */
+function isRestatement({ streams }: AppendEntry): boolean {
+  if (streams[1]?.aggregateType !== PROFILE_AGGREGATE) return false;
+  return streams[0]!.events.map(metadataOf).every((one) => one.restated === true && !('source' in one));
+}

@@ -1,0 +1,357 @@
+/**
+ * The import's writer for sales. It follows `planSale` as a node does, but plans a whole batch before anything is sent.
+ * Each append is added to its planned stream at once, so later lines are decided as if it were stored.
+ */
+import { RingfoldError } from '../../../../core/errors.js';
+import { decide } from '../../../../core/shop/sales/decide.js';
+import {
+  asOneAppend,
+  type LineDecision,
+  type Refusal,
+  refusalText,
+  type Target,
+} from '../../../../core/shop/sales/decision.js';
+import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
+import {
+  type MoveStep,
+  nextStep,
+  planSale,
+  type StepOutcome,
+} from '../../../../core/shop/sales/plan-sale.js';
+import {
+  entryKindOf,
+  isMoney,
+  type Line,
+  type NewSaleEvent,
+  NOTE_EVENT,
+} from '../../../../core/shop/sales/report.js';
+import { summaryOf } from '../../../../core/shop/sales/sale-summary.js';
+import { repairMetadataOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
+import { reportedSaleOf } from '../../../../core/shop/sales/suppression-names.js';
+import { isKnownSource } from '../../../../core/shop/vendors.js';
+import { isSame } from '../../../../lib/json/json-equality.js';
+import type { NumberedAppend } from '../../imported-append.js';
+import type { OnOverlap } from '../../option-values.js';
+import type { Decision, WritePolicy } from '../comparison.js';
+import type { SupportedEvents } from '../supported-events.js';
+import type { ChangedSales } from './changed-sales.js';
+import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
+import { itemsLeftOut, itemsOf } from './order-items.js';
+import type { Candidate, Holders } from './other-holders.js';
+import { areMasked, type PlannedLedger, type Versions } from './planned-ledger.js';
+import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
+import {
+  ITEMS_LEFT_OUT,
+  NOT_COMPARED,
+  PAID_BY_OTHER_ID,
+  remarksOn,
+  WARNING_REMARKS,
+} from './sales-remarks.js';
+
+/** The settings and state that all batches of one import share. */
+export interface SalesContext {
+  readonly policy: WritePolicy;
+  readonly changes: ChangedSales;
+  readonly probe: SupportedEvents;
+  /**
+   * The new holder of each moved entry, by entry id and old holder. Batches run concurrently, and must not move one
+   * charge to two customers.
+   */
+  readonly buyers: Map<string, string>;
+  readonly isMasked: boolean;
+  readonly hasRetention: boolean;
+}
+
+/** The lines of one record that are in the current batch. */
+export interface RecordPart extends Holders {
+  readonly record: SaleRecord;
+  readonly appends: readonly NumberedAppend[];
+}
+
+/** A line of the file that is passed to the ledger for a decision. */
+interface Submission {
+  readonly append: NumberedAppend;
+  readonly line: Line;
+  readonly versions: Versions | undefined;
+}
+
+/** Asks the ledger about the records of one batch, and turns its decisions into appends. */
+export class SalesBatch {
+  readonly decisions = new Map<NumberedAppend, Decision>();
+  /** The sales that are stored for someone else, each with the customer whom its record names. */
+  readonly namedSales: { readonly customerId: string; readonly sale: string }[] = [];
+  readonly #context: SalesContext;
+  readonly #streams: ReadonlyMap<string, PlannedLedger>;
+  readonly #nowMs = Date.now();
+  /**
+   * Possible duplicates are decided at the end of the batch, so that none takes a payment that a later line provably
+   * matches.
+   */
+  readonly #postponed: (() => void)[] = [];
+
+  /** @param streams the planned stream of each customer that the batch may write to, by customer id */
+  constructor(context: SalesContext, streams: ReadonlyMap<string, PlannedLedger>) {
+    this.#context = context;
+    this.#streams = streams;
+  }
+
+  add({ record, appends, candidates, buyer }: RecordPart): void {
+    const first = appends[0]!;
+    const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
+      customerId,
+      isLinked,
+      buyer,
+      ledger: this.#streamOf(customerId).ledger,
+    });
+    const own = holderOf({ customerId: first.customerId, isLinked: true, buyer });
+    const plan = planSale(record.report, own, candidates.map(holderOf), this.#nowMs);
+    if (plan.isOutdated) {
+      for (const append of appends) this.decisions.set(append, 'repeated');
+      return;
+    }
+    const moves = this.#context.isMasked ? [] : plan.moves.filter((move) => this.#reserve(move));
+    const refusal = moves.map(({ moveOut }) => asOneAppend(this.#decide(moveOut)).refusal).find(Boolean);
+    if (refusal !== undefined) record.blockedBy = this.#errorOf(refusal);
+    // A line stays where an earlier import has stored it, unless it moves.
+    const stays = (append: NumberedAppend) =>
+      !plan.warnings.includes('other-customer') &&
+      moves.length === 0 &&
+      isHeld(this.#streamOf(own.customerId), append);
+    const elsewhere = plan.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
+    this.#submit(
+      record,
+      appends.filter((append) => !elsewhere.includes(append)),
+      own.customerId,
+    );
+    this.#submit(record, elsewhere, plan.customerId);
+    const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
+    let step = nextStep(moves, 'report', isRefused ? 'failed' : 'stored');
+    while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
+    const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
+    if (sale !== undefined) this.namedSales.push({ customerId: own.customerId, sale });
+    for (const code of ['maybe-other-customer', 'correction-stays'] as const)
+      if (plan.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
+    if (plan.warnings.includes('other-customer'))
+      for (const append of appends)
+        record.remark(PAID_BY_OTHER_ID, { ...append, customerId: plan.customerId }, append.events);
+  }
+
+  /** Ends the batch by deciding on the postponed lines, which may duplicate a stored payment or refund. */
+  end(): void {
+    for (const submit of this.#postponed) submit();
+  }
+
+  #submit(
+    record: SaleRecord,
+    appends: readonly NumberedAppend[],
+    customerId: string,
+    onOverlap?: OnOverlap,
+  ): void {
+    const submissions = appends.flatMap((append) => this.#submissionOf(record, append, customerId) ?? []);
+    const [main] = submissions;
+    if (main === undefined) return;
+    const { policy, changes } = this.#context;
+    const isSubmitted = ({ type }: Line) => appends.some(({ events }) => events[0]!.type === type);
+    const { ledger } = this.#streamOf(customerId);
+    const denials = record
+      .denials(main.line, main.append)
+      .filter((line) =>
+        changes.allowsDenial(ledger.find(customerId, record.report, line), record, main.append),
+      );
+    const others = [...record.embedded.filter((line) => !isSubmitted(line)), ...denials];
+    const report = { ...record.report, lines: [...submissions.map(({ line }) => line), ...others] };
+    const { lines, repairs } = this.#decide(
+      { customerId, report },
+      main.append.isNamed ? (onOverlap ?? 'fail') : 'ignore',
+    );
+    // Store the line's append id even if the line changes nothing. If the customer is removed, only that id lets a
+    // later import recognise the record and keep it out.
+    const repeated =
+      main.versions === undefined &&
+      lines[0]!.events.length === 0 &&
+      ledger.find(customerId, report, main.line);
+    if (repeated && main.line.type === record.report.lines[0]!.type && this.#context.probe.has(NOTE_EVENT))
+      lines[0]!.events = [
+        { type: NOTE_EVENT, data: { orderId: repeated.orderId }, metadata: repairMetadataOf(repeated) },
+      ];
+    const mayBeDuplicate = ({ refusal, warnings }: LineDecision) =>
+      refusal?.reason === 'overlap' || warnings.has('may-count-twice');
+    const waiting: NumberedAppend[] = [];
+    for (const [at, submission] of submissions.entries()) {
+      const waits = onOverlap === undefined && mayBeDuplicate(lines[at]!);
+      if (waits) waiting.push(submission.append);
+      if (waits) lines[at]!.warnings.delete('may-count-twice');
+      if (!waits || lines[at]!.refusal === undefined) this.#take(record, submission, lines[at]!, customerId);
+    }
+    if (waiting.length > 0)
+      this.#postponed.push(() => this.#submit(record, waiting, customerId, policy.onOverlap ?? 'fail'));
+    if (report.asOfMs !== undefined)
+      record.embedded = submissions
+        .filter((_, at) => at > 0 && lines[at]!.events.length === 0 && !lines[at]!.refusal)
+        .map(({ line }) => line);
+    const rest = asOneAppend({ lines: lines.slice(submissions.length), repairs });
+    for (const code of rest.warnings) record.remark(WARNING_REMARKS[code], main.append);
+    if (rest.refusal?.reason === 'unsupported') record.remark(WARNING_REMARKS['not-stored'], main.append);
+    const cause = submissions.findLast((_, at) => lines[at]!.refusal === undefined)?.append;
+    if (cause !== undefined) this.#addExtra(cause, customerId, rest.events);
+  }
+
+  /**
+   * Prepares a line for the ledger. If the line can be decided without it, this records the decision and returns
+   * undefined.
+   */
+  #submissionOf(record: SaleRecord, append: NumberedAppend, customerId: string): Submission | undefined {
+    const stream = this.#streamOf(customerId);
+    const settle = (decision: Decision) => void this.decisions.set(append, decision);
+    const given = lineOf(append);
+    if (record.blockedBy !== undefined && isMoney(entryKindOf(given.type)!)) return settle(record.blockedBy);
+    const versions = stream.versionsOf(append);
+    if (versions !== undefined && areMasked(versions)) {
+      record.remark(NOT_COMPARED, append);
+      return settle('repeated');
+    }
+    const line =
+      versions === undefined ? given : { ...given, id: storedReportOf(versions.events[0]!).lines[0]!.id };
+    const entry = stream.ledger.find(customerId, record.report, line);
+    if (entry === undefined && versions !== undefined)
+      return settle([underStoredId({ ...append, customerId }, versions)]);
+    if (entry === undefined)
+      return isReadable(line) ? { append, line, versions } : settle([stream.plan({ ...append, customerId })]);
+    const known = { append, record, line, entry, versions, summary: summaryOf(entry, stream.ledger) };
+    const action = this.#context.changes.actionFor(known, () => this.#context.probe.has('order-corrected'));
+    if (action === 'defer' || (action === 'accept' && !isReadable(line)))
+      return settle([this.#deferred(known)]);
+    if (action !== 'accept' && action !== 'repeat') return settle(action);
+    if (known.summary.items === undefined && itemsOf(append) !== undefined) {
+      const support = this.#context.probe.supportOf('order-itemized');
+      if (support !== 'yes') record.remark(ITEMS_LEFT_OUT[support], append);
+    }
+    return { append, versions, line: action === 'repeat' ? { ...line, role: 'repeat' } : line };
+  }
+
+  #deferred({ append, record, entry, summary, versions }: KnownLine): NumberedAppend {
+    const [last, now] = [Object(entry.line.data), Object(append.events[0]!.data)];
+    const hasSameSums = last.itemCount === now.itemCount && isSame(last.total, now.total);
+    // A model may have transformed the stored data. The node still recognises a line that is sent unchanged.
+    const mayBeUnchanged =
+      !isKnownSource(record.report.source) && versions?.events.length === 1 && hasSameSums;
+    const hasOtherItems = now.items !== undefined && !isSame(summary.items, now.items);
+    const keepsItems =
+      mayBeUnchanged || (hasOtherItems && (hasSameSums || this.#context.probe.has('order-itemized')));
+    const sent = { ...(keepsItems ? append : itemsLeftOut(append)), customerId: entry.customerId };
+    return versions === undefined ? sent : underStoredId(sent, versions);
+  }
+
+  #take(
+    record: SaleRecord,
+    { append, versions }: Submission,
+    decision: LineDecision,
+    customerId: string,
+  ): void {
+    const { events, refusal } = decision;
+    const stream = this.#streamOf(customerId);
+    const { source, asOfMs } = record.report;
+    // Undated lines of a custom file simply add up, so they can be stored as they are when a sale is too large to
+    // match.
+    if (refusal?.reason === 'too-many' && !isKnownSource(source) && asOfMs === undefined) {
+      this.#add(append, versions === undefined ? [stream.plan({ ...append, customerId })] : []);
+      return;
+    }
+    if (refusal !== undefined) {
+      const error = this.#errorOf(refusal);
+      if (refusal.reason === 'overlap') record.blockedBy = error;
+      this.decisions.set(append, error);
+      return;
+    }
+    for (const [remark, money] of remarksOn(decision, append)) record.remark(remark, append, money);
+    const { onChange } = this.#context.policy;
+    const planned = events.length === 0 ? [] : [appendFor(append, customerId, versions, events, onChange)];
+    this.#add(
+      append,
+      planned.map((one) => stream.plan(asGiven(one, append))),
+    );
+  }
+
+  /** Plans the append for one half of a move. It is sent with `cause`, the line of the file that has led to the move. */
+  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: MoveStep): StepOutcome {
+    const { customerId, report } = step;
+    const { events, refusal } = asOneAppend(this.#decide(step));
+    if (refusal !== undefined) {
+      record.remark(WARNING_REMARKS['not-stored'], cause);
+      return 'skipped';
+    }
+    const stream = this.#streamOf(customerId);
+    const line = { ...cause, appendId: report.lines[0]!.id, contentAppendId: undefined };
+    if (report.entrance !== 'file') this.#addExtra(cause, customerId, events);
+    else if (events.length > 0)
+      this.#add(cause, [stream.plan(appendFor(line, customerId, stream.versionsOf(line), events, 'fail'))]);
+    if (step.direction === 'in') {
+      if (report.source === record.report.source && record.report.asOfMs !== undefined)
+        record.remark(WARNING_REMARKS.moved, { ...cause, customerId });
+      else record.remark(PAID_BY_OTHER_ID, { ...line, customerId }, report.lines);
+    }
+    return 'stored';
+  }
+
+  /** Reserves an entry for its new holder. Returns false if this import already moves it to another customer. */
+  #reserve({ moveIn, moveOut }: Move): boolean {
+    const { buyers } = this.#context;
+    const name = moveOut.report.lines[0]!.id + moveOut.customerId;
+    if (!buyers.has(name)) buyers.set(name, moveIn.customerId);
+    return buyers.get(name) === moveIn.customerId;
+  }
+
+  #addExtra(cause: NumberedAppend, customerId: string, events: readonly NewSaleEvent[]): void {
+    const stream = this.#streamOf(customerId);
+    if (events.length > 0)
+      this.#add(cause, [stream.plan(extraAppend(cause, customerId, stream.nextRevision, events))]);
+  }
+
+  #add(append: NumberedAppend, planned: readonly NumberedAppend[]): void {
+    const earlier = this.decisions.get(append);
+    const all = Array.isArray(earlier) ? [...earlier, ...planned] : planned;
+    this.decisions.set(append, all.length === 0 ? 'repeated' : all);
+  }
+
+  #decide({ customerId, report }: Step, onOverlap: Target['onOverlap'] = 'ignore') {
+    const { probe, isMasked, hasRetention } = this.#context;
+    const { ledger, lacksStart } = this.#streamOf(customerId);
+    const isPartial = isMasked || (hasRetention && lacksStart);
+    return decide(ledger, report, {
+      customerId,
+      nowMs: this.#nowMs,
+      supports: (type) => probe.has(type),
+      onOverlap,
+      isPartial,
+    });
+  }
+
+  #errorOf(refusal: Refusal): RingfoldError {
+    if (refusal.reason !== 'unsupported')
+      return new RingfoldError(
+        refusal.reason === 'too-many' ? 'REQUEST_TOO_LARGE' : 'APPEND_ID_REUSED',
+        refusalText(refusal),
+      );
+    const { type } = refusal.event;
+    const remedy =
+      this.#context.probe.supportOf(type) === 'level'
+        ? 'run `ringfold upgrade`, then import the file again to correct that'
+        : `the node's model has no event ${type} to correct that`;
+    return new RingfoldError('APPEND_ID_REUSED', `the store has counted another amount for it; ${remedy}`);
+  }
+
+  #streamOf(customerId: string): PlannedLedger {
+    return this.#streams.get(customerId)!;
+  }
+}
+
+function isHeld(stream: PlannedLedger, append: NumberedAppend): boolean {
+  return stream.ledger.index.withId(append.appendId).some(({ move }) => move !== 'out');
+}
+
+/**
+ * Gives an append the id of its stored version. If its content differs, the node refuses it, and `--on-change` applies.
+ */
+function underStoredId(append: NumberedAppend, { appendId }: Versions): NumberedAppend {
+  return appendId === append.contentAppendId ? append : { ...append, appendId };
+}

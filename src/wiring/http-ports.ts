@@ -1,0 +1,158 @@
+/** Puts a node's two HTTP ports together: one for the data plane, one for operators. */
+
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import type { Calls } from '../api/calls.js';
+import type { Config } from '../config.js';
+import type { Member } from '../core/cluster/cluster-record.js';
+import type { CallContext } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { formatHostPort, parseHostPort, portAfter } from '../lib/network/host-port.js';
+import type { Clock } from '../ports/clock.js';
+import type { IdentityProvider } from '../ports/identity-provider.js';
+import type { ControlPlane, Diagnosis } from '../server/http/environment.js';
+import { type HttpServer, type HttpServerOptions, startHttpServer } from '../server/http/http-server.js';
+import { SOFTWARE_VERSION } from './software-version.js';
+
+/** `offset` counts from the client port. */
+const PORTS = {
+  data: { option: 'httpListen', flag: '--http-listen', offset: 5, hostOf: 'listen' },
+  control: { option: 'controlHttpListen', flag: '--control-http-listen', offset: 6, hostOf: 'controlListen' },
+} as const;
+/** This deadline is short, because a running member answers at once. */
+const MEMBER_DEADLINE_MS = 2000;
+
+export type HttpServices = Pick<
+  HttpServerOptions,
+  | 'gate'
+  | 'calls'
+  | 'model'
+  | 'ports'
+  | 'tls'
+  | 'clock'
+  | 'logger'
+  | 'budget'
+  | 'engine'
+  | 'slowRequests'
+  | 'sessions'
+> &
+  Omit<ControlPlane, 'diagnose'>;
+
+/** A port is absent if it is turned off, or its default is taken. */
+export interface HttpPorts {
+  readonly data?: HttpServer;
+  readonly control?: HttpServer;
+}
+
+/** The addresses without which the node must not start. */
+export function requiredHttpAddresses({ httpListen, controlHttpListen, trackingListen }: Config): string[] {
+  return [httpListen, controlHttpListen, trackingListen].filter(
+    (address) => address !== '' && address !== 'off',
+  );
+}
+
+/**
+ * Returns the ports of all members on this node's host. Nodes of the first release used only five ports, so a neighbour
+ * may occupy this node's default HTTP ports.
+ */
+export function portsOfNeighbours(members: readonly Member[], nodeId: string): number[] {
+  const addressesOf = ({ addresses }: Member) =>
+    Object.values(addresses).flatMap((address) => parseHostPort(address) ?? []);
+  const own = members.filter((member) => member.nodeId === nodeId).flatMap(addressesOf);
+  return members
+    .filter(({ status }) => status !== 'removed')
+    .flatMap(addressesOf)
+    .filter(({ host }) => own.some((address) => address.host === host))
+    .map(({ port }) => port);
+}
+
+/**
+ * Call this after the node's other ports are bound, because those may be configured on the default HTTP ports.
+ * @param reservedPorts never used as a default, even if they are free at the moment
+ * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION for an address that was given
+ */
+export async function startHttpPorts(
+  config: Config,
+  { admission, metrics, ...services }: HttpServices,
+  reservedPorts: readonly number[] = [],
+): Promise<HttpPorts> {
+  const packageRoot = dirname(createRequire(import.meta.url).resolve('ringfold/package.json'));
+  const common = {
+    ...services,
+    hosts: [
+      config.advertise,
+      ...config.httpHost,
+      ...config.consoleUrl.map((url) => new URL(url).hostname),
+    ].filter((host) => host !== ''),
+    softwareVersion: SOFTWARE_VERSION,
+    identityProvider: await identityProviderOf(config),
+    consoleDirectory: join(packageRoot, 'dist', 'console'),
+  };
+  const control = await startPort(config, 'control', reservedPorts, {
+    ...common,
+    control: { admission, metrics, diagnose: (context) => diagnose(services.calls, services.clock, context) },
+  });
+  try {
+    const data = await startPort(config, 'data', reservedPorts, {
+      ...common,
+      origins: config.httpCorsOrigin,
+      ports: { ...services.ports, controlHttp: control?.port },
+    });
+    return { data, control };
+  } catch (error) {
+    await control?.close(0);
+    throw error;
+  }
+}
+
+/** A node without a provider never loads the library. */
+async function identityProviderOf(config: Config): Promise<IdentityProvider | undefined> {
+  if (config.oidcIssuer === '') return undefined;
+  const { OpenIdProvider } = await import('../adapters/openid/openid-provider.js');
+  return new OpenIdProvider(config);
+}
+
+async function startPort(
+  config: Config,
+  plane: keyof typeof PORTS,
+  reservedPorts: readonly number[],
+  options: Omit<HttpServerOptions, 'listen'>,
+): Promise<HttpServer | undefined> {
+  const { option, flag, offset, hostOf } = PORTS[plane];
+  if (config[option] === 'off') return undefined;
+  if (config[option] !== '') return await startHttpServer({ ...options, listen: config[option] });
+  const { host } = parseHostPort(config[hostOf] || config.listen)!;
+  const { port } = portAfter(parseHostPort(config.listen)!, offset);
+  const listen = formatHostPort({ host, port });
+  const isReserved = reservedPorts.includes(port) || requiredHttpAddresses(config).includes(listen);
+  try {
+    if (port === 0 || !isReserved) return await startHttpServer({ ...options, listen });
+  } catch (error) {
+    if (!(error instanceof RingfoldError)) throw error;
+  }
+  options.logger.warn(
+    { address: listen },
+    `${listen} is not available for HTTP; set ${flag} to another address, or to off`,
+  );
+  return undefined;
+}
+
+/** Uses the rules of `ringfold status`, so that the console and the command never disagree. */
+async function diagnose(calls: Calls, clock: Clock, context: CallContext): Promise<Diagnosis> {
+  const [{ askMembers }, { findingsOf }, { shortIds }] = await Promise.all([
+    import('../cli/status/cluster-status.js'),
+    import('../cli/status/findings.js'),
+    import('../cli/status/short-ids.js'),
+  ]);
+  const [memberList, { partitions }] = await Promise.all([
+    calls.listMembers({}, context),
+    calls.listPartitions({}, context),
+  ]);
+  const cluster = { ...memberList, partitions };
+  const members = await askMembers(cluster.members, async ({ nodeId }) => {
+    const deadlineMs = Math.min(context.deadlineMs, clock.monotonicMs() + MEMBER_DEADLINE_MS);
+    return await calls.describeNode({ nodeId }, { ...context, deadlineMs });
+  });
+  const status = { ...cluster, members };
+  return { ...status, findings: findingsOf(status, shortIds(cluster.members.map(({ nodeId }) => nodeId))) };
+}

@@ -1,0 +1,350 @@
+/**
+ * Starts a node: it opens a backend, builds the node on it, and binds its ports. This wiring chooses the adapters and
+ * the engine. The node itself sees them only through ports.
+ *
+ * Keys and addresses are checked before anything is written, so a start that they fail leaves nothing behind. A node
+ * that stops closes its ports before its store, so accepted calls can finish.
+ */
+
+import { readSecurity, type Security, warnOfPlainPeerPort } from '../adapters/cluster-security.js';
+import { directoryError } from '../adapters/data-directory/directory-error.js';
+import { isDataDirectory, openDataDirectory } from '../adapters/data-directory/open-data-directory.js';
+import { openMemoryStorage } from '../adapters/memory/memory-store.js';
+import { PrometheusMetrics } from '../adapters/prometheus-metrics.js';
+import { ReadLogFile } from '../adapters/read-log-file.js';
+import { sha256Digest } from '../adapters/sha256-digest.js';
+import { ownAddress } from '../adapters/swim/own-address.js';
+import { systemClock } from '../adapters/system-clock.js';
+import { systemRandom } from '../adapters/system-random.js';
+import type { Config } from '../config.js';
+import { UNLOCKED_GATE } from '../core/access/authentication-gate.js';
+import type { CustomerStore } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import type { Model } from '../core/model/index.js';
+import {
+  advertisableHost,
+  formatHostPort,
+  isLoopback,
+  parseHostPort,
+  portAfter,
+} from '../lib/network/host-port.js';
+import type { Logger } from '../ports/logger.js';
+import { NODE_METRIC_DEFINITIONS } from '../ports/node-metrics.js';
+import { type GrpcServer, startControlServer, startGrpcServer } from '../server/grpc/grpc-server.js';
+import type { HttpServer } from '../server/http/http-server.js';
+import { refuseTaken } from '../server/listen.js';
+import { MemoryBudget } from '../server/memory-budget.js';
+import { type MetricsServer, startMetricsServer } from '../server/metrics-server.js';
+import { CallMeters } from '../service/call-meters.js';
+import type { NodeParts, RingfoldNode } from '../service/node.js';
+import {
+  advertisedAddress,
+  type Backend,
+  type BackendOptions,
+  postgresBackend,
+  raftBackend,
+} from './backends.js';
+import {
+  type HttpPorts,
+  type HttpServices,
+  portsOfNeighbours,
+  requiredHttpAddresses,
+  startHttpPorts,
+} from './http-ports.js';
+import type { RunningNode } from './running-node.js';
+import { SOFTWARE_VERSION } from './software-version.js';
+
+/** How long calls in progress may take once the node is asked to stop. */
+const STOP_GRACE_MS = 5000;
+/** How long other nodes get to take over before that. They need some tens of milliseconds. */
+const HAND_OVER_MS = 500;
+
+/**
+ * Starts a node with a model that is already loaded. It throws like `startNode`.
+ * @param openMemory opens the storage of an ephemeral node
+ */
+export async function runNode(
+  config: Config,
+  model: Model,
+  logger: Logger,
+  openMemory = openMemoryStorage,
+): Promise<RunningNode> {
+  const addresses = addressesOf(config);
+  // These checks come before anything is written, so that a refused start leaves nothing behind.
+  const isOnPostgres = config.postgres !== '';
+  const { control, peer, gossip, metrics } = addresses;
+  const security = await readSecurity(config, isOnPostgres ? undefined : { gossip, peer });
+  warnOfPlainPeerPort(security, peer, logger);
+  if (isOnPostgres) checkReachable(config, addresses);
+  else await ownAddress(gossip, config.advertise || undefined);
+  if (isOnPostgres || (!config.ephemeral && !isDataDirectory(config.dataDir))) {
+    const ports = [config.listen, control, peer, metrics, ...requiredHttpAddresses(config)];
+    await refuseTaken(ports, isOnPostgres ? [] : [gossip]);
+  }
+  const readLog =
+    config.readLog === '' ? undefined : await ReadLogFile.open(config.readLog, systemClock, logger);
+  security.tls?.start(logger);
+  try {
+    return await openAndServe({ config, addresses, security, model, logger, readLog }, openMemory);
+  } catch (error) {
+    security.tls?.stop();
+    await readLog?.close();
+    throw error;
+  }
+}
+
+async function openAndServe(known: ServeOptions, openMemory: typeof openMemoryStorage): Promise<RunningNode> {
+  const { config } = known;
+  if (config.postgres !== '') return await serve(known, await postgresBackend(known));
+  const opened = config.ephemeral
+    ? await openMemory()
+    : await openDataDirectory(config.dataDir, config.storeCacheBytes);
+  try {
+    return await serve(known, raftBackend(known, opened));
+  } catch (error) {
+    await opened.storage.close().finally(() => opened.release());
+    throw config.ephemeral ? error : directoryError(config.dataDir, error);
+  }
+}
+
+/** The settings that are resolved before the store is opened. */
+interface ServeOptions extends BackendOptions {
+  readonly addresses: ListenAddresses;
+  readonly model: Model;
+  readonly readLog: ReadLogFile | undefined;
+}
+
+async function serve(options: ServeOptions, backend: Backend): Promise<RunningNode> {
+  const { config, security, model, logger, readLog } = options;
+  let hasStopped: () => void = () => undefined;
+  let hasFailed: (error: RingfoldError) => void = () => undefined;
+  const stopped = new Promise<void>((resolve, reject) => {
+    hasStopped = resolve;
+    hasFailed = reject;
+  });
+  // The embedding program need not await it, and an unhandled rejection would end the process.
+  stopped.catch(() => undefined);
+  let servers: Servers | undefined;
+  let removal: RingfoldError | undefined;
+  let stop: (() => Promise<void>) | undefined;
+  const onFatal = async (error: RingfoldError): Promise<void> => {
+    if (servers !== undefined) setServing(servers, false);
+    await backend.recordFailure?.(error);
+    hasFailed(error);
+    if (error.code !== 'NODE_REMOVED') return;
+    // A removed node is of no further use, even when it is embedded.
+    removal = error;
+    await stop?.();
+  };
+  const parts: NodeParts = {
+    clock: systemClock,
+    random: systemRandom,
+    digest: sha256Digest,
+    logger,
+    model,
+    publicPorts: publicPortsOf(config, security),
+    tls: security.tls,
+    softwareVersion: SOFTWARE_VERSION,
+  };
+  const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
+  const { node } = opened;
+  const running = await startServers(node, options);
+  servers = running;
+  try {
+    await node.start({
+      client: advertisedAddress(config, running.data.address),
+      control: advertisedAddress(config, running.control.address),
+    });
+    const ports = { client: running.data.port, control: running.control.port };
+    const reservedPorts = portsOfNeighbours(node.record?.members ?? [], node.nodeId);
+    running.http = await startHttpPorts(config, { ...running.services, model, ports }, reservedPorts);
+    if (removal !== undefined) throw removal;
+    void node.joined.then(() => setServing(running, true));
+  } catch (error) {
+    await shutDown(node, running, backend);
+    throw error;
+  }
+  let stopping: Promise<void> | undefined;
+  const stopServing = async () => {
+    setServing(running, false);
+    security.tls?.stop();
+    await node.handOver(HAND_OVER_MS);
+    await shutDown(node, running, backend).finally(() => readLog?.close());
+  };
+  stop = () => {
+    stopping ??= stopServing().then(hasStopped);
+    return stopping;
+  };
+  return {
+    address: running.data.address,
+    controlAddress: running.control.address,
+    metricsAddress: running.metrics.address,
+    httpUrl: running.http.data?.url,
+    controlHttpUrl: running.http.control?.url,
+    trackingUrl: running.tracking?.url,
+    ...opened.addresses(),
+    nodeId: node.nodeId,
+    get clusterId() {
+      return node.clusterId;
+    },
+    dataDirectory: backend.dataDirectory,
+    database: node.engine.admin.database?.location,
+    get partitionCount() {
+      return opened.partitionCount() || config.partitions;
+    },
+    aggregateTypes: model.aggregates.map(({ type }) => type),
+    store: running.store,
+    admin: node.admin,
+    get quarantined() {
+      return node.quarantined;
+    },
+    get isUpgradeWaiting() {
+      return node.isUpgradeWaiting;
+    },
+    stopped,
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+interface Servers {
+  store: CustomerStore;
+  data: GrpcServer;
+  control: GrpcServer;
+  metrics: MetricsServer;
+  /** Empty until the node has started. */
+  http: HttpPorts;
+  tracking: HttpServer | undefined;
+  services: Omit<HttpServices, 'model' | 'ports'>;
+}
+
+/** Sets the answer to gRPC health checks. */
+function setServing({ data, control }: Servers, isServing: boolean): void {
+  data.setServing(isServing);
+  control.setServing(isServing);
+}
+
+async function startServers(
+  node: RingfoldNode,
+  { config, addresses, security: { tls }, model, logger, readLog }: ServeOptions,
+): Promise<Servers> {
+  const started: { close(graceMs: number): Promise<void> }[] = [];
+  const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: true });
+  const meters = new CallMeters(metrics, systemClock);
+  node.meter(metrics);
+  const { gate, engine, watches, slowRequests } = node;
+  const dispatcher = node.dispatcher({ access: { gate, model, readLog }, meters });
+  const trusted = node.dispatcher({ access: undefined, meters });
+  const common = { gate, logger, clock: systemClock, tls, budget: new MemoryBudget(systemClock, logger) };
+  const operators = config.unlock ? { gate: UNLOCKED_GATE, dispatcher: trusted } : { dispatcher };
+  if (config.unlock) logger.warn({}, '--unlock: anybody on this machine can use the control port');
+  try {
+    const data = await startGrpcServer({
+      ...common,
+      dispatcher,
+      watches,
+      slowRequests,
+      catalog: engine.catalog,
+      listen: config.listen,
+    });
+    started.push(data);
+    const control = await startControlServer({ ...common, ...operators, listen: addresses.control });
+    started.push(control);
+    let tracking: HttpServer | undefined;
+    if (config.trackingListen !== '' && config.trackingListen !== 'off') {
+      const { startTrackingServer } = await import('../server/tracking/tracking-server.js');
+      const { people, sales, writeKeys: keys } = node;
+      const parts = {
+        store: trusted.calls,
+        people,
+        sales,
+        keys,
+        catalog: engine.catalog,
+        digest: sha256Digest,
+      };
+      tracking = await startTrackingServer({
+        ...common,
+        ...parts,
+        metrics,
+        slowRequests,
+        deliveryParts: node.deliveryParts,
+        secretSources: { environment: process.env, directory: config.webhookSecrets },
+        listen: config.trackingListen,
+      });
+      started.push(tracking);
+    }
+    const pages = await startMetricsServer({
+      listen: addresses.metrics,
+      metrics,
+      gate,
+      readiness: () => node.readiness,
+      logger,
+    });
+    const services = {
+      ...common,
+      calls: dispatcher.calls,
+      engine,
+      metrics,
+      slowRequests,
+      admission: control.admission,
+      sessions: node.sessions,
+    };
+    return { store: trusted.calls, data, control, metrics: pages, http: {}, tracking, services };
+  } catch (error) {
+    await Promise.all(started.map((server) => server.close(0)));
+    await node.close();
+    throw error;
+  }
+}
+
+interface ListenAddresses {
+  control: string;
+  peer: string;
+  gossip: string;
+  metrics: string;
+}
+
+/** Ports that are not configured follow the client port. */
+function addressesOf(config: Config): ListenAddresses {
+  const client = parseHostPort(config.listen)!;
+  const after = (given: string, offset: number) => given || formatHostPort(portAfter(client, offset));
+  return {
+    control: after(config.controlListen, 1),
+    peer: after(config.peerListen, 2),
+    gossip: after(config.gossipListen, 3),
+    metrics: after(config.metricsListen, 4),
+  };
+}
+
+/** Other nodes and clients find this node by the addresses that it writes into the database. */
+function checkReachable({ listen, advertise }: Config, { peer }: ListenAddresses): void {
+  const hidden = [listen, peer].find(
+    (address) => advertisableHost(parseHostPort(address)!.host) === undefined,
+  );
+  if (advertise !== '' || hidden === undefined) return;
+  throw new RingfoldError(
+    'INVALID_CONFIGURATION',
+    `--advertise is missing: other machines cannot use ${hidden}. Set it to a name or IP address by which they reach this one`,
+  );
+}
+
+function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPorts'] {
+  // The operators' HTTP port serves data too.
+  const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
+  const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
+  if (hosts.every(isLoopback)) return undefined;
+  return { hasTls: tls !== undefined, needsCertificates: tls?.isMutual === true };
+}
+
+/** Closes the ports first, so that accepted calls finish before the store closes. */
+async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
+  const { data, control, metrics, http, tracking } = servers;
+  try {
+    await Promise.all(
+      [data, control, http.data, http.control, tracking].map((server) => server?.close(STOP_GRACE_MS)),
+    );
+    await metrics.close();
+  } finally {
+    await node.close().finally(() => backend.release?.());
+  }
+}
