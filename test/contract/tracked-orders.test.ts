@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
@@ -37,7 +38,7 @@ const money = (amountMinor: number, currency = 'EUR') => ({ amountMinor, currenc
 async function openShop(aggregate: Aggregate = customer) {
   const node = await openNode({ database: newDatabase(), model: createModel([aggregate, activity]) });
   onTestFinished(() => node.close());
-  const request = { name: 'shop', isBrowser: false, key: newWriteKey(false), rate: 0 };
+  const request = { name: 'shop', isBrowser: false, key: newWriteKey(false, randomBytes), rate: 0 };
   await node.store.createWriteKey(request, anyCall);
   const key = (await node.writeKeys.find(request.key))!;
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
@@ -21,8 +22,8 @@ import { trackerOn } from '../support/tracker.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type Database, newDatabase, openNode } from './engine.js';
 
-const SERVER = newWriteKey(false);
-const BROWSER = newWriteKey(true);
+const SERVER = newWriteKey(false, randomBytes);
+const BROWSER = newWriteKey(true, randomBytes);
 const HOUR_MS = 3_600_000;
 const READ = { direction: 'forwards', limit: 1000, consistency: 'linearizable', sessionToken: '' } as const;
 
@@ -125,10 +126,12 @@ describe('write keys', () => {
     const create = (name: string, key: string) =>
       node.store.createWriteKey({ name, isBrowser: false, key, rate: 0 }, anyCall);
     await create('shop', SERVER);
-    await expect(create('shop', newWriteKey(false))).rejects.toThrow("the write key 'shop' exists");
+    await expect(create('shop', newWriteKey(false, randomBytes))).rejects.toThrow(
+      "the write key 'shop' exists",
+    );
     await expect(create('other', 'rf_server_1234')).rejects.toThrow('32 random bytes');
-    await expect(create('a b', newWriteKey(false))).rejects.toThrow("a write key's name");
-    await Promise.all(['a', 'b', 'c'].map((name) => create(name, newWriteKey(false))));
+    await expect(create('a b', newWriteKey(false, randomBytes))).rejects.toThrow("a write key's name");
+    await Promise.all(['a', 'b', 'c'].map((name) => create(name, newWriteKey(false, randomBytes))));
     expect(await node.store.listWriteKeys({}, anyCall)).toHaveLength(5);
   });
 });

@@ -49,7 +49,7 @@ describe('the import rules', () => {
   });
 
   it.each([
-    ['lib/binary/bytes.ts', "import { x } from '../core/errors.js'", 'lib may import from nothing only'],
+    ['lib/assert.ts', "import { x } from '../core/errors.js'", 'lib may import from nothing only'],
     ['core/hash.ts', "import { createHash } from 'node:crypto'", 'core knows nothing of Node.js'],
     ['core/hash.ts', "import pino from 'pino'", 'core may use zod of npm only'],
     ['core/model/fold.ts', "export * from '../../codec/rows.js'", 'core may import from lib only'],
@@ -79,6 +79,7 @@ describe('the import rules', () => {
     ],
     ['main.ts', "import { fakeClient } from '../test/support/fake-client.js'", 'nothing from outside src'],
     ['cli/program.ts', "import { main } from '../main.js'", 'only a composition root imports another'],
+    ['service/node.ts', "import '../wiring/backends.js'", 'only a composition root imports another'],
     ['extra/thing.ts', "import { x } from '../core/errors.js'", 'belongs to no layer'],
     ['core/hash.ts', "import { x } from './errors'", 'relative imports end in .js'],
     ['core/stream/time.ts', 'const now = Date.now();', 'uses Date: core is pure'],

@@ -68,17 +68,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
 const CONSENSUS = 'engines/raft/consensus/';
 
 /** They wire everything, so they may see everything in src, one another too. */
-export const COMPOSITION_ROOTS: readonly string[] = [
-  'main.ts',
-  'embedded.ts',
-  'run-node.ts',
-  'running-node.ts',
-  'watched-node.ts',
-  'backends.ts',
-  'http-ports.ts',
-  'recovery.ts',
-  'software-version.ts',
-];
+export const COMPOSITION_ROOTS: readonly string[] = ['main.ts', 'embedded.ts', 'wiring'];
 
 /** A backup holds rows, so the code that reads and writes backups knows their formats. */
 const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$))/;

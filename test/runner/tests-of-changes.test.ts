@@ -10,6 +10,7 @@ it.each([
   ['src/client/index.ts', ['test/client/']],
   ['src/adapters/postgres/pool.ts', ['test/adapters/', 'test/engines/postgres/']],
   ['src/main.ts', ['test/cli/']],
+  ['src/wiring/run-node.ts', ['test/cli/']],
   ['docs/guides/sql.md', ['test/docs/']],
   ['deploy/helm/values.yaml', ['test/deploy/']],
   ['test/sim/checkers/quorums.ts', ['test/sim/']],

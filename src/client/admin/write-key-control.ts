@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import type { Method } from '../../codec/method.js';
 import { newWriteKey } from '../../core/access/write-key-text.js';
@@ -32,7 +33,7 @@ export function writeKeyControl(call: Call): WriteKeyControl {
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
         // An older node ignores `webhook`. Without a text, it refuses the key instead of creating one for tracking.
-        if (webhook === undefined) key = newWriteKey(isBrowser);
+        if (webhook === undefined) key = newWriteKey(isBrowser, randomBytes);
         else checkWebhook(webhook);
         return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook };
       };

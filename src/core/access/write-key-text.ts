@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { TOKEN_PREFIX } from './token-text.js';
 
 const RANDOM_BYTES = 32;
@@ -9,7 +8,11 @@ export function writeKeyPrefix(isBrowser: boolean): string {
   return isBrowser ? 'browser_' : `${TOKEN_PREFIX}server_`;
 }
 
-export function newWriteKey(isBrowser: boolean): string {
+/** @param randomBytes a cryptographic source, such as that of `node:crypto` */
+export function newWriteKey(
+  isBrowser: boolean,
+  randomBytes: (size: number) => { toString(encoding: 'base64url'): string },
+): string {
   return writeKeyPrefix(isBrowser) + randomBytes(RANDOM_BYTES).toString('base64url');
 }
 

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import type { Calls } from '../../api/calls.js';
 import { newWriteKey } from '../../core/access/write-key-text.js';
 import type { WriteKey } from '../../core/write-keys.js';
@@ -31,7 +32,7 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       body: NewKey,
       answer: Key,
       async run(_, { body: { name, isBrowser = false, rate = 0, webhook }, context }) {
-        const key = webhook ? '' : newWriteKey(isBrowser);
+        const key = webhook ? '' : newWriteKey(isBrowser, randomBytes);
         return keyJson({
           ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook }, context)),
           key,

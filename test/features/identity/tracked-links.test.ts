@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
@@ -24,7 +25,7 @@ async function openShop(model: Model = createModel([customer, activity])) {
   const { node } = opened;
   const tracker = trackerOn(node);
   const sender = async (name: string, isBrowser: boolean) => {
-    const key = newWriteKey(isBrowser);
+    const key = newWriteKey(isBrowser, randomBytes);
     await node.store.createWriteKey({ name, isBrowser, key, rate: 0 }, anyCall);
     return async (...batch: object[]) =>
       expect(await tracker.track((await node.writeKeys.find(key))!, undefined, { batch })).toEqual(new Map());
@@ -153,7 +154,7 @@ describe("a guest's address in the context", () => {
     const { node, people, fail, server, person } = await openShop(builtInModel);
     await server(page('ana'));
     fail('find', 'UNAVAILABLE');
-    const key = newWriteKey(false);
+    const key = newWriteKey(false, randomBytes);
     await node.store.createWriteKey({ name: 'till', isBrowser: false, key, rate: 0 }, anyCall);
     await trackerOn(node, { people }).track((await node.writeKeys.find(key))!, 'track', PLAIN);
     expect((await person('ana')).state.orders.placed).toBe(1);

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { createModel } from '../../../src/core/model/model.js';
@@ -20,7 +21,7 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
       settings: { partitions: 10, ...CALM },
     });
     const lost = cluster.holdersOf(cluster.partitionOf(hiddenId)).slice(0, 2);
-    const [key, revoked] = [newWriteKey(false), newWriteKey(false)];
+    const [key, revoked] = [newWriteKey(false, randomBytes), newWriteKey(false, randomBytes)];
     const { store, people } = cluster.byId(lost[0]!).node;
     await store.createWriteKey({ name: 'shop', isBrowser: false, key, rate: 0 }, anyCall);
     await store.createWriteKey({ name: 'old', isBrowser: false, key: revoked, rate: 0 }, anyCall);

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { RingfoldError } from '../../../src/core/errors.js';
@@ -22,7 +23,12 @@ const order = (action: string, properties: object) => ({
   properties,
 });
 const PLACED = order('Completed', { order_id: 'A', total: 30 });
-const aKey = (name: string, isBrowser = false) => ({ name, isBrowser, key: newWriteKey(isBrowser), rate: 0 });
+const aKey = (name: string, isBrowser = false) => ({
+  name,
+  isBrowser,
+  key: newWriteKey(isBrowser, randomBytes),
+  rate: 0,
+});
 
 /** The tracker uses `store` and `people`, whose calls a test may replace. */
 async function openTracker(isBrowser = false) {
@@ -290,7 +296,9 @@ describe('a write key', () => {
   it('that is unknown shares its read with others', async () => {
     const { node } = await openFeatureNode();
     const get = vi.spyOn(node.ownCalls, 'get');
-    await Promise.all([true, false].map((isBrowser) => node.writeKeys.find(newWriteKey(isBrowser))));
+    await Promise.all(
+      [true, false].map((isBrowser) => node.writeKeys.find(newWriteKey(isBrowser, randomBytes))),
+    );
     expect(get).toHaveBeenCalledOnce();
   });
 
