@@ -16,7 +16,10 @@ const FILE_BYTES_MAX = 1024 * 1024;
 export const TLS_FLAGS: readonly string[] = ['--ca', '--cert', '--key'];
 const VARIABLES = { ca: 'RINGFOLD_CA', cert: 'RINGFOLD_CERT', key: 'RINGFOLD_KEY' } as const;
 
-/** For every command that talks to a node. The `--tls-…` options of `ringfold start` configure the node's own ports. */
+/**
+ * Returns the TLS options of every command that talks to a node. The `--tls-…` options of `ringfold start` configure
+ * the node's own ports.
+ */
 export function tlsOptions(): Option[] {
   return [
     new Option('--ca <file>', `use TLS; trust these certificate authorities (env: ${VARIABLES.ca})`),
@@ -34,7 +37,7 @@ export function tlsFilesOf(
 }
 
 /**
- * Returns undefined for a plain connection. Until `ended`, new connections use renewed files.
+ * Reads the TLS files, or returns undefined for a plain connection. Until `ended`, new connections use renewed files.
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE
  */
 export async function followTlsFiles(

@@ -21,7 +21,10 @@ export function addControlOption(command: Command): Command {
   );
 }
 
-/** Follows a typed `--address`, because the default control port may belong to another cluster. */
+/**
+ * Returns the control port's address. If only `--address` was typed, it takes the port after that one, because the
+ * default control port may belong to another cluster.
+ */
 async function controlAddress(
   { terminal, settings, notes }: Session,
   { control }: ControlOptions,

@@ -86,7 +86,10 @@ export function hintOf(
   return command === undefined ? 'see `ringfold --help`' : `see \`ringfold help ${command}\``;
 }
 
-/** After a restore, starting again from the beginning would repeat what the subscriber has done. */
+/**
+ * Avoids the usual hint, `--from-beginning`. After a restore, starting again from the beginning would repeat what the
+ * subscriber has done.
+ */
 function checkpointHint({ reason, checkpoint }: RingfoldError['details']): string {
   if (checkpoint !== undefined) return printable(`write this into the checkpoint file: ${checkpoint}`);
   return reason === 'otherCluster' ? 'to continue from now, delete the checkpoint' : '';

@@ -20,7 +20,8 @@ export async function exportReport(
     );
   const { report, doubtful } = await session.withClient(async (client) => {
     const person = await findPerson(session, client, who, IDENTITY_AGGREGATE).catch(async (thrown) => {
-      // The node hides that aggregate from an account that may not read it. The report's refusal names the right.
+      // The node hides the identity aggregate from an account that may not read it. Request the report anyway, because
+      // its refusal names the missing right.
       if (RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE')
         await client.persons.accessReport(who, session.callOptions);
       throw thrown;

@@ -8,7 +8,10 @@ import type { Session } from '../tools/terminal/session.js';
 import { commandPrefix } from './output/command-prefix.js';
 import { shellWord } from './output/shell-command.js';
 
-/** Advice must not hold up the answer for long. */
+/**
+ * The deadline for the lookups that only add advice when nobody was found. It is short, so that they cause little
+ * delay.
+ */
 const ADVICE_DEADLINE_MS = 3000;
 const NAMED_CUSTOMERS_MAX = 5;
 
@@ -83,7 +86,10 @@ async function nobodyText(session: Session, client: Client, who: string): Promis
   }
 }
 
-/** `append` stores an address in the profile, and does not make it an identifier. */
+/**
+ * Names the profiles that have the address. They can exist because `append` stores an address in the profile, and does
+ * not make it an identifier.
+ */
 function profilesText(ringfold: string, ids: readonly string[], identifier: string): string {
   const [id, ...others] = ids;
   if (id === undefined) return 'No profile has it either.';

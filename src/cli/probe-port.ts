@@ -3,7 +3,7 @@ import type { ConnectOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { formatHostPort, type HostPort, parseHostPort } from '../lib/network/host-port.js';
 
-/** A server that stays silent for this long may just be far away. The real call will find out. */
+/** How long the probe waits. A silent server may just be far away, so the command then goes on to the real call. */
 const ANSWER_MS_MAX = 1000;
 /** The first bytes of every gRPC connection. */
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';

@@ -92,7 +92,7 @@ export interface RunningNode {
 
 /** A node that follows its model files. */
 export interface WatchedNode {
-  /** Each restart replaces it. */
+  /** The current node. Each restart replaces it. */
   readonly node: RunningNode;
   /** Restarts the node after each change, until `stopped`. Throws the error that ends the node. */
   reloads(stopped: AbortSignal): AsyncIterable<ModelReload>;

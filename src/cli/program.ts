@@ -20,7 +20,10 @@ type AddCommands = (program: Command, parts: ProgramParts) => void;
 
 type CommandModule = readonly [names: readonly string[], load: () => Promise<AddCommands>];
 
-/** The groups of the help, by heading. Loading all commands takes longer than most of them run. */
+/**
+ * The groups of the help, by heading. Commands are loaded on demand, because loading all of them takes longer than most
+ * of them run.
+ */
 const GROUPS: Readonly<Record<string, readonly CommandModule[]>> = {
   'Start:': [
     [['demo'], async () => (await import('./commands/demo.js')).addDemoCommand],

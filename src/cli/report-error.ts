@@ -43,7 +43,7 @@ export function reportError(thrown: unknown, terminal: Terminal, style: ErrorSty
 
 /** Reports that stdout could not be written, and returns the exit code. */
 export function reportOutputFailure(terminal: Terminal, style: ErrorStyle): number {
-  // The node has served regardless.
+  // A node keeps serving without its output, so `start` has not failed.
   if (style.command === 'start') return EXIT.ok;
   const reason: unknown = terminal.outputFailed.reason;
   // The reader has exited, as in `ringfold tail | head -1`. That is not an error.

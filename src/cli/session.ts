@@ -22,7 +22,7 @@ function openSession(command: Command, terminal: Terminal, connect: Connect, end
   const connectOptions = async (address: string) => {
     tlsOptions ??= followTlsFiles(settings.tlsFiles, notes, ended);
     const tls = await tlsOptions;
-    // There is no flag for it: other users of the machine can read a command line.
+    // The token has no flag, because other users of the machine can read a command line.
     const token = terminal.environment.RINGFOLD_TOKEN;
     return { address, ...(tls !== undefined && { tls }), ...(token !== undefined && { token }) };
   };

@@ -14,7 +14,7 @@ import { printable } from '../lib/text/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { identifierIn, looksLikeIdentifier } from './find-person.js';
 
-/** A person may have thousands of sales. */
+/** The search for related customers gets a long deadline, because a person may have thousands of sales. */
 const RELATED_DEADLINE_MS = 60_000;
 
 /**
@@ -70,7 +70,7 @@ async function checkAddressOwner(
   const { kind, value } = identifierIn(who);
   if (kind !== 'email' || !looksLikeIdentifier(who)) return;
   const rivalry = await addressRivalry(searchOf(session, client), person.customers, value).catch((thrown) => {
-    // The search for other customers reports what the account or the model does not allow.
+    // Ignore a permanent error, such as a missing right. The search for related customers, which follows, reports it.
     if (RingfoldError.from(thrown).retryable) throw thrown;
   });
   if (rivalry === undefined || rivalry.otherAddresses.length === 0) return;
@@ -84,7 +84,7 @@ async function checkAddressOwner(
   throw new RingfoldError('REVISION_CONFLICT', message);
 }
 
-/** An opaque id says nothing to the operator, so it gets its address. */
+/** Appends the customer's email address to its id, because an opaque id means nothing to the operator. */
 async function withAddress(client: Client, { callOptions }: Session, customerId: string): Promise<string> {
   const person = await client.person(customerId, callOptions).catch(() => undefined);
   const identifiers = person?.customers.find((one) => one.customerId === customerId)?.identifiers ?? [];

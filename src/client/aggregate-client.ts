@@ -42,8 +42,8 @@ export function aggregateClient<Defined extends Aggregate>(
 }
 
 /**
- * Typed data has the newest shape, so it names its version where the node would assume an older one. Anything else
- * stays as it is, for the call to check.
+ * Sets the newest version on events for which the node would assume an older one, because typed data has the newest
+ * shape. Other input is passed on unchanged, for the call to check.
  */
 function withVersions({ defaultVersions, eventVersions }: Aggregate, events: unknown): NewEvent | NewEvent[] {
   const versioned = (event: NewEvent) =>

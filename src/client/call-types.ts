@@ -7,8 +7,8 @@ export interface CallOptions {
   /** Cancels the call, which then fails with CANCELLED. */
   signal?: AbortSignal | undefined;
   /**
-   * The time limit for the call, including retries. Default: the client's `deadlineMs`. 2^31 ms (24 days) or more means
-   * no limit.
+   * The time limit for the call, including retries. Default: the client's `deadlineMs`. More than 24 days means no
+   * limit.
    */
   deadlineMs?: number | undefined;
 }
@@ -57,7 +57,7 @@ export interface ConnectOptions {
   token?: string | undefined;
 }
 
-/** `{}` for the defaults. */
+/** The limits of the near cache. Pass `{}` for the defaults. */
 export interface NearCacheOptions {
   /**
    * A cached state is returned only if it reflects every append that was acknowledged, to any client, this long ago. A
@@ -250,7 +250,7 @@ export interface Explanation<Value = unknown> {
 export interface SubscribeOptions extends CallOptions {
   /** Default `now`. */
   from?: 'beginning' | 'now' | { checkpoint: string } | undefined;
-  /** Default: all. A subscription keeps their customers when they are split. */
+  /** The partitions to follow. Default: all. After a split, the subscription still covers the same customers. */
   partitions?: readonly number[] | undefined;
   aggregates?: readonly string[] | undefined;
   eventTypes?: readonly string[] | undefined;
@@ -353,7 +353,7 @@ export interface RedactResult {
 }
 
 export interface AwaitErasureOptions extends Pick<CallOptions, 'signal'> {
-  /** After this time the receipt comes although it is not complete. Default: two minutes. */
+  /** How long to wait for the erasure. After that, an incomplete receipt is returned. Default: two minutes. */
   waitMs?: number | undefined;
 }
 
@@ -364,12 +364,12 @@ export interface ErasureReceipt {
   clusterId: string;
   /** When the nodes were last asked. */
   checkedAt: Date;
-  /** On PostgreSQL, only the owners of the customers. */
+  /** The result for each node. On PostgreSQL, only the owners of the customers are listed. */
   nodes: {
     nodeId: string;
     address: string;
     cleared: boolean;
-    /** Its replicas of the customers' partitions that are clear. */
+    /** The number of this node's replicas of the customers' partitions that are clear. */
     copies: number;
     /** Why it is not cleared. */
     reason?: string;
@@ -418,7 +418,7 @@ export type AppendCheck =
 
 /** How the model's rules have judged an append. */
 export interface RuleCheck {
-  /** Undefined if they allow it. */
+  /** Why the rules refuse the append. Undefined if they allow it. */
   readonly error: RingfoldError | undefined;
   /** False if some earlier items of the stream went into another request, as happens with many or large ones. */
   readonly sawEarlierItems: boolean;

@@ -21,7 +21,7 @@ function textOf(value: unknown): string {
   try {
     return String(value);
   } catch {
-    // Such as an object without a prototype.
+    // `String` throws for some values, such as an object without a prototype.
     return `a value of type ${typeof value} that has no text`;
   }
 }

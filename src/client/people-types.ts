@@ -24,17 +24,22 @@ export interface Identifiers {
 }
 
 export interface IdentifyOptions extends CallOptions {
-  /** `customerId` is no account, because it was made from an email address or a phone number. */
+  /** Marks `customerId` as a guest's: it was made from an email address or a phone number, and names no login. */
   guest?: boolean;
   /** When the data that you are about to store occurred. Default: now. */
   occurredAt?: Date | string;
-  /** The data is no order, payment or registration, so it does not let a removed person begin anew. */
+  /**
+   * Set this if the data is not an order, payment or registration. Such data does not let a removed person begin anew.
+   */
   passive?: boolean;
   /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one. */
   dryRun?: boolean;
   /** The data is history from another system. A person who enters a segment by its links does so as a backfill. */
   imported?: boolean;
-  /** An email address that is only written on a sale, such as a receipt's. It stands in while the account has no own. */
+  /**
+   * An email address that is only written on a sale, such as a receipt's. It is used as long as the user has no address
+   * of their own.
+   */
   contact?: string | undefined;
   /** For `ringfold import`: a sale that has named this customer, although another one holds it. */
   namedSale?: string;
@@ -66,7 +71,7 @@ export interface Linked {
   personId: string;
   /** The orders that both sides have. The person's state counts them once. */
   sharedOrders: readonly string[];
-  /** Why the person may now be two people. Absent if nothing says so. */
+  /** Why the person may now be two people. Absent if there is no sign of that. */
   warnings?: readonly string[];
 }
 
@@ -106,7 +111,7 @@ export interface PersonAggregate {
 export interface PersonOrders {
   /** Newest first. */
   latest: Order[];
-  /** It covers all orders, as `netSales` does. */
+  /** The number of all the person's orders, not only those in `latest`. `netSales` covers all of them too. */
   count: number;
   netSales: readonly { currency: string; amountMinor: number }[];
   /** Retention has dropped events, so orders or parts of their sums may be missing. */
@@ -121,11 +126,11 @@ export interface Person<State = unknown> {
   /** Known customers first, each group by age. */
   customers: PersonCustomer<State>[];
   links: PersonLink[];
-  /** Guards that concurrent links have passed. Normally empty. */
+  /** The guards that this person violates, which concurrent links can cause. Normally empty. */
   conflicts: readonly string[];
   /** With `related`: other customers who have paid or held one of its sales, or have one of its vendors' numbers. */
   relatedIds?: readonly string[];
-  /** By name. This field and the next two are present only if `include` names them. */
+  /** The included aggregates, by name. This field and the next two are present only if `include` names them. */
   aggregates?: Record<string, PersonAggregate>;
   segments?: readonly string[];
   orders?: PersonOrders;

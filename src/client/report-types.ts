@@ -56,7 +56,7 @@ export interface ReportedProfile {
   email?: Optional<string>;
   /** Null deletes it. */
   phone?: string | null | undefined;
-  /** The parts that the source has. Null deletes it. */
+  /** The parts of the address that the source knows. Null deletes the address. */
   address?: Partial<Address> | null | undefined;
   registeredAt?: Optional<Date | string>;
   /** Null deletes a trait. */
@@ -67,11 +67,11 @@ export interface ReportedProfile {
   >;
 }
 
-/** It needs `customerId`, `email` or both, as `identify` does. */
+/** Where a report comes from, and whom it is about. It needs `customerId`, `email` or both, as `identify` does. */
 interface ReportOrigin {
   /** The system that reports, in lower case, such as `shopify`. */
   source: string;
-  /** Different shops never share an order. It is the `--source` of an import. */
+  /** The shop's name, as in the `--source` of an import. Different shops never share an order. */
   shop?: Optional<string>;
   customerId?: Optional<string>;
   email?: Optional<string>;

@@ -13,14 +13,14 @@ export type {
 
 export interface Segment {
   name: string;
-  /** From 1. Each new condition raises it. */
+  /** Starts at 1, and grows with each new condition. */
   version: number;
   condition: Condition;
   definedAt: Date;
   /** While it is `building`, the count is too low. It has `failed` if the condition no longer fits the model. */
   status: SegmentStatus;
   builtPercent: number;
-  /** Persons, not customers. */
+  /** The number of members. Linked customers are one person, and so one member. */
   count: number;
   /** The count and the list of members have every change up to this time. */
   asOf: Date;
@@ -33,7 +33,7 @@ export interface Segment {
 export interface SegmentMember {
   personId: string;
   customerIds: readonly string[];
-  /** From the profile. A masked account gets none of these three. */
+  /** The name in the profile. A masked account gets no `name`, `email` or `traits`. */
   name?: string;
   /** If the segment rests on a consent, this is the address of the customer who gave it. */
   email?: string;
@@ -66,7 +66,7 @@ export interface SegmentPreview {
   readonly sampled: number;
   /** The matching persons in the sample. */
   readonly matching: number;
-  /** All customers. It is an estimate unless the sample has them all. */
+  /** The number of all customers. It is an estimate unless the sample has them all. */
   readonly customers: number;
   readonly estimate: number;
   /** False if there are over 2,000 customers, or if the node could not evaluate them all in half of the deadline. */
@@ -84,7 +84,7 @@ export interface SegmentControl {
   get(name: string, options?: CallOptions): Promise<Segment>;
   /** The segments that the account may use, by name. */
   list(options?: CallOptions): Promise<Segment[]>;
-  /** Returns false if there was no such segment. Nobody leaves it by an event. */
+  /** Deletes a segment, without emitting an event for its members. Returns false if there was no such segment. */
   delete(name: string, options?: CallOptions): Promise<boolean>;
   /**
    * One item for each person, checked again when its page is fetched. It waits until the segment is built.

@@ -145,7 +145,10 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
    * repeat, and returns one outcome per history. Pass a customer's histories in order, and at most 3 MiB per call.
    */
   restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]>;
-  /** Says what `appendMany` would do, and stores nothing. It serves `ringfold import`, and its result may change. */
+  /**
+   * Says what `appendMany` would do, and stores nothing. It serves `ringfold import`, and the form of its result may
+   * change between releases.
+   */
   checkAppends(items: readonly AppendItem[], options?: CallOptions): Promise<AppendCheck[]>;
   /** One step of `ringfold restore`. Applications have no use for it, and its arguments may change. */
   restoreBackup(step: RestoreStep, options?: CallOptions): Promise<RestoreAnswer>;
@@ -153,7 +156,10 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   clusterId(options?: CallOptions): Promise<string>;
   /** The cluster's feature level, which `ringfold upgrade` raises. 0 if the node is too old to report it. */
   featureLevel(options?: CallOptions): Promise<number>;
-  /** The caller's account and the aggregates that it may read. A program that keeps a copy checks it with this. */
+  /**
+   * The caller's account and the aggregates that it may read. A program that keeps a copy of the data can check that
+   * copy against them.
+   */
   readableModel(options?: CallOptions & ReadableModelRequest): Promise<ReadableModel>;
   subscribe(
     options: SubscribeWithRedactionsOptions,

@@ -28,7 +28,7 @@ export interface CreateWriteKeyOptions extends CallOptions {
 
 /** The keys of the tracking port (docs/reference/tracking.md). With access control, every method needs `operate`. */
 export interface WriteKeyControl {
-  /** The result's `key` is for the library. A server's key cannot be shown again. */
+  /** Creates a key. Pass the result's `key` to the tracking library. A server's key cannot be shown again. */
   create(name: string, options?: CreateWriteKeyOptions): Promise<WriteKey>;
   /** Returns the keys, sorted by name. */
   list(options?: CallOptions): Promise<readonly WriteKey[]>;

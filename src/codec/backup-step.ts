@@ -7,13 +7,13 @@ import { v1 } from './plain.js';
 const { BackupStepRequest } = ringfold.internal;
 const { BeginBackupResponse } = ringfold.v1;
 
-/** In the order of their numbers, from 1. */
+/** The steps, in the order of their numbers on the wire, which start at 1. */
 const STEPS = ['hold', 'open', 'release', 'keep', 'end'] as const;
 
 export interface BackupStep {
   readonly step: (typeof STEPS)[number];
   readonly momentId: string;
-  /** These two come with `hold`. */
+  /** `partitions` and `digestsOnly` are set only for the step `hold`. */
   readonly partitions?: readonly number[];
   readonly digestsOnly?: boolean;
 }

@@ -51,7 +51,7 @@ export function outlineOfCommit(value: Uint8Array): CommitOutline {
   };
 }
 
-/** The index comes first, where `indexOfCommit` expects it. */
+/** Builds a stored commit from its content and new indexes. The index comes first, where `indexOfCommit` expects it. */
 export function commitWithIndexes(content: Uint8Array, index: number, originIndex: number): Uint8Array {
   const indexes = Writer.create()
     .uint32(INDEX_FIELD << 3)

@@ -23,7 +23,7 @@ export interface OutgoingCall<Kind extends string> {
   readonly kind: Kind;
   /** Encoded as for a unary call: at most `LIMITS.requestBytesMax`. */
   readonly request: Uint8Array;
-  /** 0: none. */
+  /** The time left for the call, or 0 for no deadline. */
   readonly deadlineMs: number;
   /** The node forwards the call if another node owns its customer. */
   readonly passOn: boolean;
@@ -41,7 +41,7 @@ export interface RefusedCall {
 export interface Frame<Call> {
   readonly calls: readonly Call[];
   readonly cancelled: readonly number[];
-  /** Ids of the calls after the first `EXCHANGE_CALLS_MAX`. The rest of those calls is not decoded. */
+  /** Ids of the calls after the first `EXCHANGE_CALLS_MAX`. Only their ids are decoded. */
   readonly excess?: readonly number[];
 }
 

@@ -1,7 +1,9 @@
 /** A page of the journal: `after index · through index · changes`. A change is `index − after index · hash`. */
 import { asBuffer } from '../lib/binary/bytes.js';
 
-/** Page `n` is for this many indexes after `n` times as many. It is part of the format. */
+/**
+ * The log indexes per page: page `n` covers those after `n * PAGE_INDEXES`. This number is part of the stored format.
+ */
 export const PAGE_INDEXES = 64;
 
 const THROUGH_AT = 8;
@@ -34,7 +36,7 @@ export class JournalPage {
     return this.afterIndex - (this.afterIndex % PAGE_INDEXES) + PAGE_INDEXES;
   }
 
-  /** An index has one change at most. */
+  /** Records the hash that the log entry at `index` has changed. Call it at most once for each index. */
   add(index: number, hash: number): void {
     this.#bytes[this.#sizeBytes] = index - this.afterIndex;
     this.#sizeBytes = this.#bytes.writeUInt32BE(hash, this.#sizeBytes + 1);

@@ -34,7 +34,7 @@ export function encodeLogEntry(entry: LogEntry): Uint8Array {
     stampedAtMs,
     actor: actor || undefined,
     notRemovedAfter: 'notRemovedAfter' in entry ? entry.notRemovedAfter : undefined,
-    // Last: V8 takes a microsecond for each new property that comes after a spread.
+    // Keep the spread last: V8 takes a microsecond for each new property that comes after a spread.
     ...contentToMessage(entry),
   }).finish();
 }

@@ -16,7 +16,7 @@ import {
 const messages = ringfold.internal;
 const kinds = messages.MessageKind;
 
-/** The payloads of a message keep at most this multiple of their size in memory. */
+/** Payloads share their frame's buffer only if it is at most this many times their size. Otherwise they are copied. */
 const SHARED_BUFFER_FACTOR_MAX = 4;
 
 /** A payload that travels as bytes. */

@@ -25,13 +25,13 @@ export type PartKind = (typeof PART)[keyof typeof PART];
 export interface LinkHello {
   readonly protocolMin: number;
   readonly protocolMax: number;
-  /** Empty: none yet. */
+  /** Empty if the sender belongs to no cluster yet. */
   readonly clusterId: string;
   readonly nodeId: string;
   /** Empty accepts any node. */
   readonly expectedNodeId: string;
   readonly nonce: Uint8Array;
-  /** Empty: none. */
+  /** Empty if the sender has no key. */
   readonly keyId: Uint8Array;
   readonly carriesFrames: boolean;
 }

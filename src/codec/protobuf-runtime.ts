@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import protobuf from 'protobufjs/minimal.js';
 import { MessageWriter } from './message-writer.js';
 
-/** The length of such a name fits one byte. */
+/** The longest string that `name()` caches. Its length prefix fits one byte. */
 const NAME_BYTES_MAX = 0x7f;
 const NO_BYTES = Buffer.alloc(0);
 /** The constructor with which the language makes a view of a Buffer. */
@@ -21,7 +21,7 @@ const recentNames = new Array<string>(256).fill('');
  */
 class StrictReader extends protobuf.BufferReader {
   private tag = 0;
-  /** The memory of `buf`, once it was needed. Asking a view for it is a call into the engine. */
+  /** Caches `buf.buffer`, because each read of that property is a slow call into V8. */
   private memory: ArrayBufferLike | undefined = undefined;
 
   static override create(bytes: Uint8Array): StrictReader {
@@ -57,7 +57,7 @@ class StrictReader extends protobuf.BufferReader {
     this.pos = end;
     const buffer = this.buf as Buffer;
     const text = buffer.toString('utf8', start, end);
-    // A replacement character may be part of the text, so only then validate the bytes.
+    // Invalid UTF-8 decodes to a replacement character. Valid text may contain one too, so then check the bytes.
     if (text.includes('�') && !isUtf8(buffer.subarray(start, end))) {
       throw new RangeError('a string is not valid UTF-8');
     }

@@ -231,7 +231,7 @@ export function indexOfErasure(value: Uint8Array): number {
 export interface AppliedPosition {
   index: number;
   term: number;
-  /** As in StateMachine. */
+  /** An upper bound for the times in all version 7 append ids stored so far. Undefined if it is unknown. */
   appendIdsUntilMs?: number | undefined;
 }
 

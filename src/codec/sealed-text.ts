@@ -30,7 +30,7 @@ export function seal(name: string): Seal {
     },
     open(text) {
       const sealed = Buffer.from(text, 'base64url');
-      // Buffer skips characters that are not base64url.
+      // Encode again and compare, because `Buffer.from` silently skips characters that are not base64url.
       if (sealed.toString('base64url') !== text) return undefined;
       const lengthBytes = sealed.length - CHECKSUM_BYTES;
       if (lengthBytes < 0) return undefined;

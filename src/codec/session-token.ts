@@ -49,7 +49,7 @@ export function decodeSessionToken(text: string): SessionToken {
     if (rangeEnd > 0) token.range = { start: rangeStart, end: rangeEnd };
     return token;
   } catch (cause) {
-    // The checksum stops accidents, but a caller can compute it for any bytes.
+    // Decoding can fail despite a valid checksum, because a caller can compute one for any bytes.
     throw invalidToken(cause);
   }
 }

@@ -31,7 +31,10 @@ import { seal } from './sealed-text.js';
 const { CursorTable } = ringfold.internal;
 const tableSeal = seal('ringfold cursor table');
 
-/** With the whole cursors and one more of the longest kind, an id has less than 7 KiB. */
+/**
+ * The largest compressed table. It keeps a message id under 7 KiB, even with the whole cursors and one more cursor of
+ * the longest kind.
+ */
 const TABLE_BYTES_MAX = 4200;
 const WHOLE_BYTES_MAX = 512;
 const WHOLE_OVERHEAD_BYTES = 8;
@@ -39,9 +42,9 @@ const MARKED_CURSORS = 8;
 const INFLATED_BYTES_MAX = 128 * 1024;
 
 export interface ShortCheckpoint {
-  /** What comes before the dot. */
+  /** The compressed table of log indexes, which is the part of the text before the dot. */
   readonly table: string;
-  /** They take precedence over the table. */
+  /** The cursors that are kept whole. They take precedence over the table. */
   readonly cursors: ReadonlyMap<number, Uint8Array>;
 }
 
@@ -102,7 +105,8 @@ function tableOf(cursors: ReadonlyMap<number, Cursor>, medianIndex: number): Uin
     if (table.length <= TABLE_BYTES_MAX) return table;
     if (offsets.every((offset) => offset === 0) && inheritedIndexes.every((index) => index <= 0)) break;
   }
-  // The ranges alone are too irregular. A partition without a cursor starts at its beginning.
+  // No rounding makes the table fit, because the ranges are too irregular. Return an empty table: a partition without a
+  // cursor starts at its beginning.
   return deflateRawSync(CursorTable.encode({}).finish());
 }
 
@@ -111,7 +115,7 @@ export function encodeShortCheckpoint(table: string, whole: Checkpoint): string 
 }
 
 /**
- * Takes an ordinary checkpoint too.
+ * Decodes a short checkpoint or an ordinary one.
  * @param ownMap has the start of each range, which never changes
  * @param origins the clusters that this one was restored from
  * @throws INVALID_CHECKPOINT; UNAVAILABLE if the checkpoint is from after a split that the map lacks

@@ -2,7 +2,7 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 
-/** The limits of a plane that is made for few calls. */
+/** Limits for the control plane, which expects few calls. */
 export interface AdmissionLimits {
   /** Calls started per second, including watchers. This many may come at once after a quiet second. */
   callsPerSecondMax: number;
@@ -31,7 +31,9 @@ export const CONTROL_LIMITS: AdmissionLimits = {
 
 /** The credit that one call costs. At one call per second, the bucket earns one credit per millisecond. */
 const CALL_COST = 1_000;
-/** A guess, because it is unknown when a place will be free. */
+/**
+ * The retry delay suggested when too many calls or watchers are open. It is a guess: any of them may end at any time.
+ */
 const PLACE_RETRY_AFTER_MS = 1_000;
 
 /** Lets calls in up to its limits, and refuses the others at once with RESOURCE_EXHAUSTED. */
@@ -66,8 +68,8 @@ export class Admission {
   }
 
   /**
-   * Yields what `open` yields. The place is free as soon as the iteration ends or is cancelled, even if the source is
-   * slow to notice.
+   * Yields what `open` yields. The stream stops counting against `watchersMax` as soon as the iteration ends or is
+   * cancelled, even if the source is slow to notice.
    * @throws RESOURCE_EXHAUSTED, and what `open` throws
    */
   watch<Item>(open: () => AsyncIterable<Item>): AsyncIterable<Item> {

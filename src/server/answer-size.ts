@@ -4,12 +4,12 @@ import { BUILD_BYTES } from './memory-budget.js';
 
 const FIELD_BYTES = 8;
 const ERROR_BYTES = 256;
-/** One key has at most a page of customer ids, or one total. */
+/** The memory reserved for a query of one key, which returns at most a page of customer ids, or one total. */
 const ONE_KEY_BYTES = 64 * 1024;
 /** Enough for a stream's first message with a few large events. */
 export const FIRST_MESSAGE_BYTES = 2 * 1024 * 1024;
 
-/** Estimates what an answer takes once it is encoded, so that one without room is refused before that work is done. */
+/** Estimates an answer's encoded size, so that an answer that exceeds the memory budget is refused before encoding. */
 export function answerSizeBytes(answer: unknown): number {
   if (typeof answer === 'string') return FIELD_BYTES + answer.length;
   if (typeof answer !== 'object' || answer === null) return FIELD_BYTES;
@@ -21,7 +21,7 @@ export function answerSizeBytes(answer: unknown): number {
   return sizeBytes;
 }
 
-/** The memory to wait for before an answer is built over several turns. Undefined for other kinds of call. */
+/** Returns the memory to reserve before a page, scan or report is built. Undefined for other kinds of call. */
 export function buildBytesOf(kind: CallKind, request: unknown): number | undefined {
   if (kind === 'page')
     return (request as KeysRequest).keys.equals === undefined ? BUILD_BYTES : ONE_KEY_BYTES;

@@ -17,7 +17,7 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   INVALID_SESSION_TOKEN: status.INVALID_ARGUMENT,
   UNAUTHENTICATED: status.UNAUTHENTICATED,
   PERMISSION_DENIED: status.PERMISSION_DENIED,
-  // gRPC's guide names it for a failed test-and-set: restart the read-modify-write.
+  // gRPC's guide recommends ABORTED for a failed test-and-set, after which the caller restarts its read-modify-write.
   REVISION_CONFLICT: status.ABORTED,
   APPEND_ID_REUSED: status.ALREADY_EXISTS,
   REVISION_NOT_REACHED: status.OUT_OF_RANGE,

@@ -40,7 +40,7 @@ async function tryToListen({ host, port }: HostPort): Promise<void> {
   await once(probe, 'close');
 }
 
-/** The same for UDP. */
+/** Binds a UDP address and releases it. */
 async function tryToReceive({ host, port }: HostPort): Promise<void> {
   const probe = createSocket(host.includes(':') ? 'udp6' : 'udp4');
   try {

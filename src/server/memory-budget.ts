@@ -1,9 +1,10 @@
 /**
- * Bounds what a node holds for the callers of all its ports: requests that are arriving or in progress, and answers that
- * are being built or not read yet.
+ * Bounds what a node holds for the callers of all its ports: requests that are arriving or in progress, and answers
+ * that are being built or not read yet.
  *
- * A connection gets more only while it holds less than is free, so the more connections compete, the smaller each share
- * becomes, and some room is always left for a newcomer (Choudhury and Hahne, "Dynamic queue length thresholds", 1998).
+ * Beyond a small allowance, a connection gets more only while it holds less than is free, so the more connections
+ * compete, the smaller each share becomes, and some room is always left for a newcomer (Choudhury and Hahne, "Dynamic
+ * queue length thresholds", 1998).
  */
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
@@ -22,16 +23,22 @@ export const CALLER_BYTES_MAX = 96 * 1024 * 1024;
  * `RESOURCE_EXHAUSTED`.
  */
 const SHARED_BYTES_MAX = 64 * 1024 * 1024;
-/** Subscriptions stop here. One that is paused may wait for a read or a search on its connection, which needs room. */
+/**
+ * Replaces `SHARED_BYTES_MAX` for gRPC subscriptions, so that they leave room for other calls. A subscriber may stop
+ * reading until a read or a search on the same connection is answered.
+ */
 const SUBSCRIBED_BYTES_MAX = 48 * 1024 * 1024;
-/** Up to here, a connection that holds little gets one large message. The rest is kept for small ones. */
+/**
+ * While all connections together hold less than this, one that holds less than `LITTLE_BYTES` may take a large message.
+ * The rest of `CALLER_BYTES_MAX` is kept for small messages.
+ */
 const LARGE_BYTES_MAX = 80 * 1024 * 1024;
 const LITTLE_BYTES = 1024 * 1024;
 /** A connection may always hold one message of this size. */
 export const SMALL_BYTES = 16 * 1024;
 /** @limit node Memory held by stalled connections. The connections that hold the most are closed. */
 const STALLED_BYTES_MAX = 40 * 1024 * 1024;
-/** A connection is stalled if, at its current pace, it needs longer than this for what it holds. */
+/** A connection is stalled if, at its current pace, it needs longer than this to transfer its pending bytes. */
 const STALLED_MS = 8_000;
 const REVIEW_INTERVAL_MS = 1_000;
 /**
@@ -57,7 +64,7 @@ export interface Transport {
   readonly address?: string;
 }
 
-/** The same figures for a connection and for the node. */
+/** The memory in use, either by one connection or by all connections of the node. */
 class Usage {
   heldBytes = 0;
   /** Set aside for answers whose size is not known yet. */
@@ -75,7 +82,7 @@ interface Build {
 
 export class MemoryBudget {
   readonly usage = new Usage();
-  /** Beyond `OWN_CALLS` on each connection. */
+  /** The number of open calls on all connections, without the first `OWN_CALLS` of each. */
   openCalls = 0;
   private readonly clock: Clock;
   private readonly logger: Logger;
@@ -105,7 +112,10 @@ export class MemoryBudget {
     this.cancelReview = undefined;
   }
 
-  /** A caller was refused or has to wait. Connections are checked for stalls only while that goes on. */
+  /**
+   * Records that a caller was refused memory or has to wait for it. Connections are checked for stalls only while that
+   * goes on.
+   */
   reportShortage(): void {
     this.wasShort = true;
     if (this.cancelReview !== undefined) return;
@@ -184,7 +194,10 @@ export class ConnectionMemory implements AnswerRoom {
   readonly budget: MemoryBudget;
   private readonly own = new Usage();
   private readonly all: Usage;
-  /** A list, because a `Set` makes a new table whenever it becomes empty, which is after most HTTP requests. */
+  /**
+   * The open calls. This is an array, because a `Set` makes a new table whenever it becomes empty, which is after most
+   * HTTP requests.
+   */
   private readonly calls: CallMemory[] = [];
   private readonly builds = new Set<Build>();
   /** The part of `heldBytes` that only the caller can free, by reading or sending. */
@@ -287,13 +300,18 @@ export class ConnectionMemory implements AnswerRoom {
     return true;
   }
 
-  /** A build that takes this long is waiting, for a leader or for new events, and must not hold up the others. */
+  /**
+   * Frees the memory reserved for answers that are still being built. An answer that is unfinished at the periodic
+   * review probably waits for a leader or for new events, and must not hold up the others.
+   */
   expireReservations(): void {
     this.reservationRound++;
     this.reserve(-this.own.reservedBytes);
   }
 
-  /** Returns what the connection has held since the last call of this method, if it has hardly moved any of it. */
+  /**
+   * If the connection is stalled, returns the bytes that have stayed pending since the last measurement. Otherwise 0.
+   */
   measureStall(): number {
     const before = this.measured;
     const { pendingBytes } = this;
@@ -323,7 +341,7 @@ export class ConnectionMemory implements AnswerRoom {
 /** What one call or stream holds. Closing it frees everything, so no path of failure can leak. */
 export class CallMemory {
   readonly connection: ConnectionMemory;
-  /** Its builds leave room for the connection's other calls. */
+  /** A subscription gets a smaller share of the memory, which leaves room for the connection's other calls. */
   isSubscription = false;
   /** Its index among the connection's calls. */
   place: number;

@@ -14,9 +14,9 @@ export interface MetricsPages {
 
 export interface Readiness {
   readonly isReady: boolean;
-  /** It should get callers even if it is not ready, because only some partitions are down. */
+  /** The node should get callers even if it is not ready, because only some partitions are down. */
   readonly isPartlyReady?: boolean;
-  /** Sentences for people; empty when it is ready. */
+  /** Why the node is not ready, in sentences for people. Empty when it is ready. */
   readonly reasons: readonly string[];
 }
 

@@ -21,7 +21,7 @@ export interface MetricsServer {
 }
 
 /**
- * Each monitoring system keeps one open.
+ * Each monitoring system keeps one connection open.
  * @limit metrics Connections to the metrics port. Further connections are closed.
  */
 export const METRICS_CONNECTIONS_MAX = 64;

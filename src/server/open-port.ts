@@ -23,8 +23,8 @@ interface PortOptions {
 }
 
 /**
- * A port and its connections. grpc-js knows a connection only once it has spoken HTTP/2, and would wait two minutes for
- * a silent one.
+ * A port and its connections. It tracks them itself so that it can close them all: grpc-js knows a connection only once
+ * it has spoken HTTP/2, and would wait two minutes for a silent one.
  */
 export class OpenPort {
   /** Resolves when the port is closed and all connections have ended. */
@@ -69,7 +69,7 @@ export class OpenPort {
     this.number = portOf(servers)!;
     this.closed = Promise.all(servers.map((server) => once(server, 'close'))).then(() => undefined);
     for (const server of servers) {
-      // Accepting the next connection may succeed.
+      // Only log the error, because accepting the next connection may succeed.
       server.on('error', (error) => logger.warn({ error }, 'a connection could not be accepted'));
       server.on('connection', (socket) => {
         // The connection's calls report the error. Without a listener it would end the process.
@@ -83,7 +83,10 @@ export class OpenPort {
     }
   }
 
-  /** Also for a TLS socket on top of one of the port's. Undefined: the connection has closed. */
+  /**
+   * Returns a connection's part of the memory budget, or undefined if it has closed. `socket` may be the TLS socket
+   * that wraps the connection.
+   */
   memoryOf(socket: Socket): ConnectionMemory | undefined {
     return this.memories.get(endsOf(socket));
   }
@@ -94,8 +97,8 @@ export class OpenPort {
   }
 
   /**
-   * Closes the connections that have transferred nothing for `silentMs`. Only earlier calls of this method measure
-   * that.
+   * Closes the connections that have transferred nothing for `silentMs`. Silence is measured between calls of this
+   * method, so call it repeatedly.
    */
   closeSilent(nowMs: number, silentMs: number): void {
     for (const [socket, last] of this.sockets) {
@@ -123,7 +126,7 @@ export class OpenPort {
     });
   }
 
-  /** Logs once when the port becomes full. */
+  /** Whether the port can take another connection. Logs once when the port becomes full. */
   private hasRoom(): boolean {
     const isFull = this.sockets.size >= this.connectionsMax;
     if (isFull && !this.wasFull) {
@@ -142,7 +145,9 @@ function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${remoteAddress} ${remotePort}`;
 }
 
-/** `bytesWritten` includes what still waits in libuv. Only the handle knows how much that is. */
+/**
+ * Returns the bytes received and really sent. `bytesWritten` includes libuv's queue, whose size only the handle knows.
+ */
 function transferredBytes(socket: Socket): number {
   const { _handle: handle } = socket as { _handle?: { bytesWritten: number; writeQueueSize: number } | null };
   return handle == null ? 0 : socket.bytesRead + handle.bytesWritten - handle.writeQueueSize;

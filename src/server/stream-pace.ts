@@ -3,13 +3,16 @@ import { type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
 
 /** An unread message costs three times its size: encoded, as the handler made it, and the next one, read ahead. */
 const COPIES = 3;
-/** After a smaller message a stream is near its end, or follows live events. It may be idle for long. */
+/**
+ * After a message that costs less than this, no memory is reserved for the next one. The stream is then near its end or
+ * follows live events, and may be idle for long.
+ */
 const BULK_BYTES_MIN = 256 * 1024;
 
 /** Keeps a stream within the memory budget: it asks the store for more only when there is room. */
 export class StreamPace {
   private readonly memory: CallMemory;
-  /** What the next message is expected to hold; 0: too little to wait for. */
+  /** The memory to reserve for the next message. With 0, the stream reads on without waiting for memory. */
   private expectedBytes: number;
   private heldBytes = 0;
 
@@ -24,12 +27,13 @@ export class StreamPace {
   }
 
   /**
-   * Returns what to wait for before the message is sent.
+   * Charges a message to the budget. If it returns a promise, wait for that before sending the message.
    * @throws RESOURCE_EXHAUSTED; the caller resumes after the last message that it has
    */
   hold(message: unknown): Promise<void> | undefined {
     const messageBytes = answerSizeBytes(message);
-    // A message that has waited for room gets the wider share, since it may be larger than expected.
+    // A message that has waited for room is checked against the larger budget for small messages, since it may be
+    // larger than expected.
     if (!this.memory.connection.hasRoom(this.expectedBytes === 0 ? messageBytes : SMALL_BYTES)) throw NO_ROOM;
     this.heldBytes = COPIES * messageBytes;
     this.expectedBytes = this.heldBytes < BULK_BYTES_MIN ? 0 : this.heldBytes;
@@ -37,14 +41,16 @@ export class StreamPace {
     return this.memory.turnToEncode(messageBytes);
   }
 
-  /** The transport has taken the message. */
+  /** Frees the message's memory. Call it when the transport has taken the message. */
   release(): void {
     this.memory.addPending(-this.heldBytes);
     this.heldBytes = 0;
   }
 }
 
-/** For a consumer that asks for the next item only when the transport has taken the one before. */
+/**
+ * Yields the items within the memory budget. Ask for the next item only when the transport has taken the one before.
+ */
 export async function* paced<Item>(items: AsyncIterable<Item>, memory: CallMemory): AsyncIterable<Item> {
   const pace = new StreamPace(memory, true);
   const iterator = items[Symbol.asyncIterator]();

@@ -30,7 +30,7 @@ import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
-/** It also has the options for rights, which `rightsIn` reads. */
+/** The options of the `access` commands. The options for rights are not listed here: `rightsIn` reads them by name. */
 interface AccessOptions extends ControlOptions, PeopleOptions {
   role?: Role[];
   masked?: boolean;
@@ -155,7 +155,10 @@ function parseRoles(text: string, before?: string[]): string[] {
   throw new InvalidArgumentError(`The roles are ${ROLE_NAMES}.`);
 }
 
-/** A number alone would be milliseconds, and the token would expire before anybody could use it. */
+/**
+ * Requires a unit, except for 0. A number alone would be milliseconds, and the token would expire before anybody could
+ * use it.
+ */
 function parseDuration(text: string): number {
   const durationMs = parseDurationMs(text);
   if (durationMs === 0 || (durationMs !== undefined && /[a-z]/.test(text))) return durationMs;
@@ -171,13 +174,15 @@ function rightsIn(options: AccessOptions): Omit<Rights, 'masked'> {
   };
 }
 
-/** Undefined leaves the account as it is. */
+/** Whether the options mask or unmask the account. Undefined leaves the account as it is. */
 function maskIn({ masked, unmasked, role }: AccessOptions): boolean | undefined {
   if (unmasked) return false;
   return role?.some((name) => ROLES[name].masked) || masked;
 }
 
-/** An operator may expect a narrow right to replace a wide one. */
+/**
+ * Warns if the account keeps a wider right to append, because an operator may expect the narrow right to replace it.
+ */
 function widerRightWarning(name: string, had: Rights, granted: Rights): string | undefined {
   const wider = widerAppendRight(had, granted);
   if (wider === undefined) return undefined;
@@ -194,7 +199,7 @@ const list: Work = async (session, access) => {
   } else {
     const rows = accounts.map((account) => [
       account.name,
-      // A list of event types would make the table too wide.
+      // Put event types on separate lines, or the table would be too wide.
       rightTexts(account)
         .map((text) => (text.includes(':') ? text.replaceAll(', ', ',\n  ') : text))
         .join('\n'),
@@ -222,7 +227,7 @@ const grant: Work = async (session, access, options, name, checkIds) => {
   const rights = { ...rightsIn(options), masked: maskIn(options) };
   const had = before.find((account) => account.name === name)?.rights;
   const readsMasked = (rights.masked ?? had?.masked) && [...rights.read, ...(had?.read ?? [])].length > 0;
-  // The check comes first, because the first account locks this command out.
+  // Check the customer ids before the grant, because creating the first account locks this command out.
   const warnings = [
     readsMasked ? await checkIds() : undefined,
     had && widerRightWarning(name, had, { ...rights, masked: false }),
@@ -334,7 +339,7 @@ function parseNames(text: string, before: string[] = []): string[] {
 }
 
 function addPeopleOptions(command: Command): Command {
-  // The name of a group from LDAP contains commas.
+  // `--group` is not split at commas, because the name of a group from LDAP contains commas.
   const one = (text: string, before: string[] = []) => [...before, text];
   return command
     .option('--email <addresses>', 'sign-in to the console for these people', parseNames)

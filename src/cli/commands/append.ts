@@ -139,7 +139,7 @@ function refuseBeside(option: string, others: Readonly<Record<string, unknown>>)
   );
 }
 
-/** Names the option that helps. */
+/** Adds advice to an error: `--aggregate` for an unknown event, and `--append-id` for a failure that can be retried. */
 function withAdvice(thrown: unknown, appendId: string): unknown {
   if (!(thrown instanceof RingfoldError)) return thrown;
   const { code, message, details, retryAfterMs, cause } = thrown;

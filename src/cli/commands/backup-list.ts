@@ -49,7 +49,7 @@ async function list(
   else if (backups.length === 0) await notes.line(`${printable(directory)} has no backups`);
   else {
     await out.line(renderTable(COLUMNS, backups.map(rowOf), { colours }));
-    // The backups of a broken chain often have the same problem.
+    // Print each problem once, because the backups of a broken chain often have the same problem.
     for (const problem of new Set(backups.map(({ problem }) => problem)))
       if (problem !== undefined) await notes.line(printable(problem));
   }

@@ -27,7 +27,9 @@ export function addDemoCommand(program: Command, parts: ProgramParts): void {
 const PERSON_COUNT = 2500;
 /** A node's seven ports, and the tracking port. */
 const PORT_COUNT = 8;
-/** The first order waits for an index, which a busy machine builds slowly. */
+/**
+ * The demo's calls get a long deadline, because the first order waits for an index, which a busy machine builds slowly.
+ */
 const DEADLINE_MS = 120_000;
 
 const DETAILS = `
@@ -64,12 +66,13 @@ async function startInMemory({ startNode, areFree }: ProgramParts): Promise<Runn
   const start = (place: HostPort) => {
     const trackingListen = formatHostPort(portAfter(place, PORT_COUNT - 1));
     const flags = { ephemeral: true, listen: formatHostPort(place), trackingListen, logLevel: 'error' };
-    // The environment may name the data directory, database or cluster of a real node.
+    // Ignore the environment, which may name the data directory, database or cluster of a real node.
     return startNode({ ...loadConfig({ flags, environment: {} }), aggregates: PROJECTIONS });
   };
   const usual = parseHostPort(DEFAULT_ADDRESS)!;
   try {
-    // Some systems let a node bind 127.0.0.1 while another listens on all addresses. It would get the other's calls.
+    // Check the ports first. Some systems let the demo bind 127.0.0.1 while a real node listens on all addresses, and
+    // the demo would then get that node's calls.
     if (await areFree(usual, PORT_COUNT)) return await start(usual);
   } catch (thrown) {
     if (RingfoldError.from(thrown).code !== 'ADDRESS_IN_USE') throw thrown;
@@ -77,7 +80,10 @@ async function startInMemory({ startNode, areFree }: ProgramParts): Promise<Runn
   return await start({ ...usual, port: 0 });
 }
 
-/** The user may revoke the write key or grant an account. That ends the visits, but not the demo. */
+/**
+ * Sends simulated visits to the shop. The user may revoke the write key or grant an account. That ends the visits, but
+ * not the demo.
+ */
 async function visit({ notes }: Session, shop: OpenShop, signal: AbortSignal): Promise<void> {
   const reason = await shop.keepVisiting(signal).then(
     () => 'the shop has had all its visits',

@@ -150,7 +150,7 @@ async function writeAll(
   return { events, values, identityEvents, doubtful };
 }
 
-/** An id of undefined stands for all customers. */
+/** Returns the ids of the customers to export. An id of undefined stands for all customers. */
 async function chooseCustomers(
   session: Session,
   client: Client,
@@ -174,7 +174,10 @@ function emptyText({ customer, aggregate }: ExportCommandOptions): string {
     : `${customer} has no events${where}. Ids are case-sensitive.`;
 }
 
-/** Removed append ids do not name their aggregate, so all are kept. They can only block appends that were removed. */
+/**
+ * Narrows a history to the wanted aggregates. The ids of removed appends do not name their aggregate, so all are kept
+ * if any removal is. That is harmless: they block only appends that were removed.
+ */
 function ofAggregates(history: CustomerHistory, wanted: ReadonlySet<string>): CustomerHistory {
   const isWanted = ({ aggregateType }: { aggregateType: string }) => wanted.has(aggregateType);
   const removals = history.removals.filter(isWanted);

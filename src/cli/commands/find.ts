@@ -80,7 +80,7 @@ async function listAll(session: Session, options: CustomersCommandOptions): Prom
   const { limit, pageToken } = options;
   const all = (client: Client, common: CommonOptions) => client.list({ ...common, limit, pageToken });
   const { count, nextPageToken } = await print(session, options, ['customer'], [all]);
-  // Not wrapped, so that it can be copied.
+  // Print the page token without line breaks, so that it can be copied.
   if (nextPageToken !== undefined) await session.notes.line(`to continue, add --page-token=${nextPageToken}`);
   if (count === 0 && !session.settings.json)
     await session.notes.prose(`there are no ${pageToken ? 'more ' : ''}customers`);

@@ -73,7 +73,7 @@ async function run(
 ): Promise<ExitCode> {
   checkConsumerName(name);
   const selection = selectionOf(options);
-  // Other commands need not load the libraries for proxies.
+  // Loaded lazily, because other commands do not need the libraries for proxies.
   const { Receiver } = await import('../../tools/forward/receiver.js');
   const receiver = new Receiver(options.url, session.terminal.environment);
   try {
@@ -89,7 +89,7 @@ async function run(
   }
 }
 
-/** Unlike other commands, this one takes several addresses, because it must outlast a node. */
+/** Unlike other commands, this one takes several addresses, because it must keep running when a node fails. */
 async function connectToNodes(session: Session, connect: Connect) {
   const { address: _, ...options } = await session.connectOptions(session.settings.address);
   return await connect({ ...options, addresses: session.settings.address.split(','), discover: false });

@@ -19,7 +19,7 @@ interface GenerateCommandOptions {
   send?: boolean;
 }
 
-/** Fixed, not "today": the same command gives the same shop on any day. */
+/** The default dates are fixed, so that the same command generates the same shop on any day. */
 const FROM = '2024-01-01';
 const UNTIL = '2026-01-01';
 

@@ -72,7 +72,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
   });
 }
 
-/** A file that is dated in the future would outrank every later report. */
+/** Refuses a time in the future, with which the file would outrank every later report. */
 function parseAsOf(text: string): Date {
   const asOf = parseTime(text);
   if (asOf.getTime() > Date.now())

@@ -39,7 +39,10 @@ export function addRehearseCommand(program: Command, parts: ProgramParts): void 
   );
 }
 
-/** Events per second. This takes about a fifth of the time of a node that has all partitions. */
+/**
+ * The default of `--rate`, in events per second. This rate takes about a fifth of the time of a node that has all
+ * partitions.
+ */
 const RATE = 20_000;
 
 const EXAMPLES = `

@@ -55,7 +55,7 @@ Exit code 3: there was nothing to remove.
 Exit code 5: with --receipt, a node has not confirmed within two minutes, or
 within --deadline.`;
 
-/** A person may have a thousand customers. */
+/** Removing a person gets a long deadline, because a person may have a thousand customers. */
 const PERSON_DEADLINE_MS = 60_000;
 
 async function remove(
@@ -80,7 +80,8 @@ async function remove(
       aggregate,
       expectedRevision: expected,
     });
-    // A receipt for an id that nobody has would read like the erasure of the person that was meant.
+    // The argument looks like `KIND=VALUE` and matched no customer. Print no receipt, which would wrongly suggest that
+    // the person was erased.
     if (removed.removedStreams + removed.removedValues === 0 && looksLikeIdentifier(customerId)) {
       await session.notes.prose('To remove the person that has this identifier, add --person.');
       return { ...removed, receipt: undefined };
@@ -100,7 +101,10 @@ async function remove(
   return result.removedStreams + result.removedValues > 0 ? EXIT.ok : EXIT.notFound;
 }
 
-/** The node refuses the removal if the person is no longer as it was listed. */
+/**
+ * Lists a person's customers, asks for confirmation, and removes them. The node refuses if the person has changed
+ * since.
+ */
 async function removePerson(
   session: Session,
   client: Client,
@@ -110,7 +114,8 @@ async function removePerson(
   const person = await personToRemove((aggregate) => findPerson(session, client, who, aggregate));
   if (person === undefined) {
     const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'remove');
-    // This may be a repeat. Nothing says which customers the person had, so the receipt covers every removal so far.
+    // An earlier run may have removed the person. Its customers are no longer known, so the receipt covers every
+    // removal so far.
     const result = { customerIds: [], removedStreams: 0, removedValues: 0, ...doubtful };
     const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
     return (await reportPerson(session, client, options, { result, ids: [], lines })) ?? EXIT.notFound;
@@ -140,7 +145,10 @@ async function removePerson(
   );
 }
 
-/** After an interrupted removal, a new customer can take the name and hide what that removal has left. */
+/**
+ * Throws if `who` still leads to somebody after the removal. A newer customer with that id or identifier may have
+ * hidden what an earlier, interrupted removal left behind.
+ */
 async function checkNobodyElse(
   session: Session,
   client: Client,
@@ -155,7 +163,7 @@ async function checkNobodyElse(
   throw new RingfoldError('REVISION_CONFLICT', message);
 }
 
-/** Returns an exit code if the receipt is not complete. */
+/** Prints the result of a person's removal. Returns an exit code only if the receipt is not complete. */
 async function reportPerson(
   session: Session,
   client: Client,
@@ -179,7 +187,10 @@ function leftOutLines({ leftOut, searchFailure }: DoubtfulCustomers): string[] {
   ].map(printable);
 }
 
-/** Below feature level 8, only the person's own id is sure to find what a failure has left. */
+/**
+ * Adds advice on repeating a failed removal. It names the person's id, because below feature level 8 only that id is
+ * sure to find what a failure has left.
+ */
 function withNextStep(error: RingfoldError, personId: string): RingfoldError {
   if (!error.retryable) return error;
   const reason = (error.cause instanceof RingfoldError ? error.cause : error).message;

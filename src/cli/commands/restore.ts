@@ -130,7 +130,10 @@ async function restoreOne(
   return EXIT.ok;
 }
 
-/** The customer's stream lists its identifiers, but their claims belong to other streams, which were not restored. */
+/**
+ * Calls `identify`, so that a restored customer's identifiers find it again. The customer's stream lists its
+ * identifiers, but their claims belong to other streams, which were not restored.
+ */
 async function reclaimIdentifiers(
   { callOptions, notes }: Session,
   client: Client,

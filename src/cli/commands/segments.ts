@@ -15,7 +15,7 @@ import { setAction } from '../session.js';
 
 const CONDITION = 'a JSON file with the condition, - for stdin, or the JSON itself';
 const BUILD_POLL_MS = 250;
-/** A longer build is reported at this interval. */
+/** How often the command prints the progress while it waits for a segment to be built. */
 const BUILD_NOTE_MS = 5000;
 
 interface MembersOptions {
@@ -131,7 +131,7 @@ async function members(
   columns.add([...unseen]);
   await session.withClient(async (client) => {
     const segment = await whenBuilt(session, client, segmentName);
-    // The header needs all names first, and the members may not fit into memory.
+    // Collect the trait names in a first pass: the header needs them all, and the members may not fit into memory.
     if (wanted.includes('*') && !settings.json)
       for await (const { traits = {} } of client.segments.members(segmentName, callOptions)) {
         columns.add(Object.keys(traits));

@@ -60,10 +60,15 @@ Examples:
 A flag takes precedence over an environment variable, and a variable over the
 file.`;
 
-/** Other placeholders, such as `<path>`, explain themselves. */
+/**
+ * The help shows the allowed range for options with these placeholders. Others, such as `<path>`, explain themselves.
+ */
 const PLACEHOLDERS_WITH_RANGE = ['number', 'size', 'duration', 'choice'];
 
-/** Values stay text: `loadConfig` reads flags, environment and file alike, and its errors name the right place. */
+/**
+ * Builds the flag for a node's option. Values stay text: `loadConfig` reads flags, environment and file alike, and its
+ * errors name the right place.
+ */
 function flagOf(option: ConfigOption): Option {
   const { flag, environment, placeholder, range, default: byDefault, meaning } = option;
   const isSwitch = option.kind === 'switch';
@@ -133,7 +138,10 @@ async function serve(
   }
 }
 
-/** A pipe ends when the last process that holds its other end exits, even if that process was killed. */
+/**
+ * Returns a signal that is aborted when stdin ends. A pipe ends when the last process that holds its other end exits,
+ * even if that process was killed.
+ */
 function inputEnd(stdin: InputStream): AbortSignal {
   const ended = new AbortController();
   for (const event of ['end', 'close', 'error']) stdin.once(event, () => ended.abort());
@@ -141,7 +149,10 @@ function inputEnd(stdin: InputStream): AbortSignal {
   return ended.signal;
 }
 
-/** Only flags count: images and systemd units set RINGFOLD_DATA_DIR for both engines. */
+/**
+ * Refuses a flag that belongs to the other engine. Environment variables are tolerated, because images and systemd
+ * units set RINGFOLD_DATA_DIR for both engines.
+ */
 function refuseFlagOfOtherEngine(
   { postgres }: Config,
   { dataDir, postgresSchema }: Readonly<Record<string, unknown>>,
@@ -173,7 +184,7 @@ async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Pro
   );
 }
 
-/** Only for a single node. In a cluster, `ringfold status` reports it. */
+/** Suggests `ringfold upgrade` if a single node's data can be upgraded. In a cluster, `ringfold status` does that. */
 async function reportPendingUpgrade({ notes, terminal }: Session, node: RunningNode): Promise<void> {
   if (!node.isUpgradeWaiting) return;
   const control = node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${node.controlAddress}`;

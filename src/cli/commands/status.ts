@@ -22,7 +22,7 @@ interface StatusOptions extends ControlOptions {
 
 /** The deadline for each node. It is short, because a running node answers at once. */
 const DEADLINE_MS_DEFAULT = 2_000;
-/** For a node that the others report as failed. */
+/** The shorter deadline for a node that the others report as failed. */
 const MISSED_DEADLINE_MS_DEFAULT = 1_000;
 const INTERVAL_MS_DEFAULT = 2_000;
 /** Moves the cursor to the top left and clears the screen. */

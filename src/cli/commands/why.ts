@@ -46,7 +46,7 @@ Examples:
 Folding only these events gives the same value; each of them is necessary.
 Exit code 3: the customer or the value does not exist.`;
 
-/** Searching tens of thousands of events takes seconds. */
+/** The default deadline is long, because searching tens of thousands of events takes seconds. */
 const DEADLINE_MS = 60_000;
 
 async function why(
@@ -75,7 +75,7 @@ async function why(
   return isUnknown ? EXIT.notFound : EXIT.ok;
 }
 
-/** Says so, and returns undefined, if the customer has no state. */
+/** Explains a value of one customer. If the customer has no state, it prints that and returns undefined. */
 async function explainCustomer(
   session: Session,
   client: Client,

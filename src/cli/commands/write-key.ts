@@ -146,7 +146,8 @@ const list: Work = async (session, keys) => {
 };
 
 const revoke: Work = async ({ notes, callOptions }, keys, _, name) => {
-  // The result of `revoke` is also false for a retry whose first attempt has succeeded.
+  // Check first that the key exists. The result of `revoke` cannot show that: it is also false for a retry whose first
+  // attempt has succeeded.
   if (!(await keys.list(callOptions)).some((key) => key.name === name))
     throw new RingfoldError(
       'INVALID_ARGUMENT',

@@ -27,12 +27,12 @@ export function reportOf(
   if (status === undefined) return { nodes, back: new Set(), status, findings: [], isReady: false };
   const findings = findingsOf(status, shortIds(status.members.map(({ member }) => member.nodeId)));
   const there = status.members.filter(({ member, node }) => member.status === 'active' && node !== undefined);
-  // A node on PostgreSQL has a new id after each start.
+  // Match a node on PostgreSQL by its address, because it has a new id after each start.
   const isThere = ({ nodeId, address, database }: NodeAnnouncement) =>
     there.some(({ member }) => member.nodeId === nodeId || (database && member.addresses.client === address));
   const members = nodes.filter(({ announced }) => announced !== undefined && isThere(announced));
   const back = members.filter(({ end }) => end !== undefined).map(({ announced }) => announced!.nodeId);
-  // A consumer can only recover once the cluster is ready.
+  // Ignore blocked consumers, because a consumer can only recover once the cluster is ready.
   const ofNodes = findings.filter(({ kind }) => kind !== 'consumer_blocked');
   const isReady = members.length === nodeCount && !isDegraded(ofNodes);
   return { nodes, back: new Set(back), status, findings, isReady };

@@ -6,7 +6,7 @@ export interface LastError {
   readonly message: string;
 }
 
-/** A log may cover years, but the last error is near its end. */
+/** Only this much of a log's end is read. A log may cover years, but the last error is near its end. */
 const TAIL_BYTES_MAX = 1024 * 1024;
 
 /** Returns the offset at which the next write to the log begins. */

@@ -1,7 +1,7 @@
 /**
  * Runs the nodes of `ringfold cluster`. Each is an ordinary `ringfold start` in a child process, with a directory and
- * ports that follow from its number (`node-plan.ts`). One node starts first, and the others join it. No child outlives
- * this process, even if it is killed.
+ * ports that follow from its number (`node-plan.ts`). One node starts first, and the others join it. The children end
+ * with this process: if it is killed, they see their stdin end, and stop.
  */
 
 import { RingfoldError } from '../../core/errors.js';

@@ -29,7 +29,10 @@ export async function emailIdWarning(
   }
 }
 
-/** The cluster names its data port, because `--address` may lead to another cluster than `--control`. */
+/**
+ * Lists some customer ids. It asks the control port for a client address, because `--address` may lead to another
+ * cluster.
+ */
 async function sampleIds(session: Session, admin: AdminClient, connect: Connect): Promise<string[]> {
   const callOptions = quickCall(session, DEADLINE_MS);
   const member = (await admin.listMembers(callOptions)).members.find(({ health }) => health === 'alive');

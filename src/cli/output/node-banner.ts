@@ -16,7 +16,10 @@ import { shellCommand, shellWord } from './shell-command.js';
 
 /** The distance between the client ports of two nodes on one machine. Each node uses seven ports in a row. */
 export const PORTS_APART = 10;
-/** Clients, operators, nodes, gossip, monitoring. A node also starts without its two HTTP ports. */
+/**
+ * The ports that a node must have: for clients, operators, peers, gossip and monitoring. Its two HTTP ports are
+ * optional.
+ */
 export const PORTS_OF_A_NODE = 5;
 /** How many port ranges are tried for another node. */
 const PORT_RANGES_TRIED_MAX = 9;

@@ -40,7 +40,9 @@ export function resultPrinter(session: Session, isCsv: boolean): ResultPrinter {
   return printer;
 }
 
-/** A negative number is no formula, and may have more digits than a JavaScript number. */
+/**
+ * Writes a number's text unchanged, so that a negative one is not escaped as a formula and a long one keeps its digits.
+ */
 function csvCell({ isNumeric }: ResultColumn, cell: Cell): string {
   if (cell === null) return '';
   return isNumeric && NUMBER.test(cell) ? cell : csvLine([cell]);

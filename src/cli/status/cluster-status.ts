@@ -1,7 +1,7 @@
 /**
  * `ringfold status` has three steps. This module collects what the nodes report, `findings.ts` derives problems and
- * warnings from that, and `status-text.ts` formats both. Only the first step makes calls. The console uses the same
- * findings, so the two never disagree.
+ * warnings from that, and `status-text.ts` formats both. Only the first step makes calls. The console derives its
+ * findings with the same code.
  */
 
 import type {
@@ -35,7 +35,7 @@ export interface MemberStatusView extends AskedMember {
    * its model.
    */
   readonly modelLacks: readonly ModelGap[] | undefined;
-  /** What it lacks compared with members in the first step of a rollout. They do not write that yet. */
+  /** What its model lacks, compared with members in the first step of a rollout. They do not write such data yet. */
   readonly modelAwaits?: readonly ModelGap[] | undefined;
 }
 
@@ -95,7 +95,7 @@ export async function askClusterStatus({
     }
   };
   const members = await askMembers(list.members, (member) => {
-    // Its advertised address may be unreachable from here, but this connection works.
+    // Ask the first node over the open connection. Its advertised address may be unreachable from here.
     if (member.nodeId === list.nodeId) return admin.describeNode(callOptions);
     if (member.health !== 'failed') return describe(member);
     return describeAt(connect, member, { ...callOptions, deadlineMs: missedDeadlineMs });
@@ -146,7 +146,9 @@ async function describeAt(
   }
 }
 
-/** Compares only distinct models, because a large cluster usually has just one. */
+/**
+ * Adds what each member's model lacks. It compares only distinct models, because a large cluster usually has just one.
+ */
 function withModelGaps(members: readonly AskedMember[]): MemberStatusView[] {
   const keyOf = ({ node }: AskedMember) => JSON.stringify([node?.model, isInStepOne(node)]);
   const distinct = new Map(members.map((view) => [keyOf(view), view.node]));
@@ -154,7 +156,10 @@ function withModelGaps(members: readonly AskedMember[]): MemberStatusView[] {
   return members.map((view) => ({ ...view, ...gaps.get(keyOf(view))! }));
 }
 
-/** A node in the first step of a rollout has the previous model's stages, and the views of both models. */
+/**
+ * Returns what a node's model lacks. It ignores the differences that a rollout causes: a node in the first step has the
+ * previous model's stages, and the views of both models.
+ */
 function gapsOf(own: NodeView | undefined, nodes: readonly (NodeView | undefined)[]) {
   const gapsTo = (others: typeof nodes) =>
     gapsAmong(

@@ -46,7 +46,10 @@ export function isDegraded(findings: readonly Finding[]): boolean {
   return findings.some(({ severity }) => severity === 'problem');
 }
 
-/** Such a partition may still list its last leader, because too few voters are left to elect another. */
+/**
+ * Reports partitions that have lost their majority. Such a partition may still list its last leader, because too few
+ * voters are left to elect another.
+ */
 function withoutMajority({ members, partitions }: ClusterStatus): Finding[] {
   const down = new Set(members.filter(isDown).map(({ member }) => member.nodeId));
   const numbers = partitions.flatMap(({ partition, replicas }) => {
@@ -207,7 +210,9 @@ export function databaseOf({ members }: ClusterStatus): string | undefined {
   return members.find(({ node }) => node?.database)?.node?.database?.location;
 }
 
-/** The database replicates the data, so one more node is enough to survive a failure. */
+/**
+ * Checks a cluster on PostgreSQL. The database replicates the data, so one more node is enough to survive a failure.
+ */
 function database({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
   const failing = members.filter(({ node }) => node?.database?.problem);
   const problems = [...groupBy(failing, ({ node }) => node!.database!.problem)].map(
@@ -283,7 +288,10 @@ function ports({ members }: ClusterStatus, idOf: (nodeId: string) => string): Fi
   });
 }
 
-/** Relies on the cluster record. `ringfold upgrade` asks the nodes themselves. */
+/**
+ * Warns if all nodes are ready for a higher feature level, according to the cluster record. `ringfold upgrade` asks the
+ * nodes themselves.
+ */
 function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
   const present = members.filter(({ member }) => member.status === 'active' || member.status === 'draining');
   const known = Math.min(...present.map(({ member }) => member.featureLevelMax));
@@ -350,7 +358,7 @@ function ageText(ageMs: number): string {
   return counted(Math.round(ageMs / 3_600_000), 'hour');
 }
 
-/** Returns a warning for each cluster whose backups the last backup found beside it, and had to leave alone. */
+/** Returns a warning for each other cluster that has backups in the repository of the last backup. */
 function otherBackups({ lastBackup }: ClusterStatus) {
   if (lastBackup?.otherClusterIds === undefined) return [];
   const repository = parentOf(lastBackup.location);

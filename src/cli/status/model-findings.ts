@@ -45,7 +45,10 @@ function lacking(members: Members, name: NameNodes): Finding[] {
   });
 }
 
-/** Compares only nodes in the same step, because those in the first one also have parts of the previous model. */
+/**
+ * Warns if the nodes' models differ. It compares only nodes in the same step of a rollout, because those in the first
+ * step also have parts of the previous model.
+ */
 function differing(members: Members, name: NameNodes): Finding[] {
   return [...groupBy(members, (view) => statusOf(view).hasPrevious).values()].flatMap((inStep): Finding[] => {
     const groups = [...groupBy(inStep, (view) => statusOf(view).fingerprint)];
@@ -98,7 +101,10 @@ function unreadableText({ aggregate, event, version }: UnreadableData): string {
   return `truncated streams of aggregate '${aggregate}' with ${stateVersion}`;
 }
 
-/** A browser's key is public, so a stranger's message must not make the cluster degraded. */
+/**
+ * Reports write keys whose messages the model fails on. For a browser's key that is only a warning: the key is public,
+ * and a stranger's message must not make the cluster degraded.
+ */
 function failing(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap((view) => statusOf(view).faults.map((fault) => ({ view, ...fault })));
   return [...groupBy(reports, ({ keyName }) => keyName)].map(([key, parts]): Finding => {

@@ -13,7 +13,10 @@ import { numberRanges } from './number-ranges.js';
 import { partitionGroups } from './partition-groups.js';
 import { shortIds } from './short-ids.js';
 
-/** While replicas move, a cluster may have as many groups as partitions. */
+/**
+ * The most groups of partitions that the table shows. While replicas move, a cluster may have as many groups as
+ * partitions.
+ */
 const GROUPS_SHOWN_MAX = 40;
 /** The width of a group's partition numbers. Findings and `--json` are not truncated. */
 const NUMBERS_LENGTH_MAX = 20;

@@ -65,7 +65,7 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         token,
       );
       const account = named(accounts, name);
-      // A node of an earlier release ignores the field.
+      // A node of an earlier release ignores `people`, so check that the account lists them.
       if (checkedPeople(options.people).some((entry) => findEntry(account.people, entry) === undefined))
         throw invalid(
           `account '${name}' has the rights, but does not list the people; upgrade all nodes, and grant again`,
@@ -94,7 +94,8 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         return {
           kind: 'revoke',
           name,
-          // Without rights, a node of an earlier release would delete the account.
+          // When only people are revoked, send empty rights. Without `rights`, a node of an earlier release would
+          // delete the account.
           rights:
             rights === undefined && options.people === undefined
               ? undefined

@@ -42,7 +42,10 @@ export async function changeAccess(
   }
 }
 
-/** A node of an earlier release would ignore rights that it does not know, and report success. */
+/**
+ * Throws if a node is too old for the requested rights. Such a node would ignore rights that it does not know, and
+ * report success.
+ */
 async function checkNodes(calls: ChangeCalls): Promise<void> {
   const { members, featureLevel } = await calls.members();
   const needed = FEATURE_LEVELS.narrowRights;
@@ -54,7 +57,7 @@ async function checkNodes(calls: ChangeCalls): Promise<void> {
 }
 
 async function revoke(change: Revocation, { send, list }: ChangeCalls): Promise<Accounts> {
-  // Afterwards, a mistyped name looks the same as a revoked one.
+  // Read the accounts before the change, because afterwards a mistyped name looks the same as a revoked one.
   const before = await list();
   const wasGranted = isGranted(change, before) && !areListed(change, before).includes(false);
   try {
@@ -82,7 +85,7 @@ function isGranted({ name, rights }: Revocation, accounts: Accounts): boolean {
 
 function isRevoked({ name, rights }: Revocation, accounts: Accounts): boolean {
   const held = accounts.find((account) => account.name === name)?.rights;
-  // Without any accounts, everybody has every right.
+  // A deleted account has lost its rights, unless no account is left: then everybody has every right.
   if (held === undefined) return accounts.length > 0;
   if (rights === undefined || SWITCHED_RIGHTS.some((right) => rights[right] && held[right])) return false;
   if (widerAppendRight(held, rights) !== undefined) return false;

@@ -184,7 +184,9 @@ export class GrpcAdminClient implements AdminClient {
     return this.close();
   }
 
-  /** All these calls are safe to retry: they either read, or set a desired state. */
+  /**
+   * Makes a call with retries. The control plane's calls are safe to retry: they either read, or set a desired state.
+   */
   private call<Request, Response>(
     method: Method<Request, unknown, Response>,
     options: CallOptions,

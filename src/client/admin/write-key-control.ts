@@ -32,7 +32,8 @@ export function writeKeyControl(call: Call): WriteKeyControl {
         checkOneOf(isBrowser, [true, false], 'isBrowser');
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
-        // An older node ignores `webhook`. Without a text, it refuses the key instead of creating one for tracking.
+        // A webhook's `key` stays empty. An older node, which ignores `webhook`, then refuses the request instead of
+        // creating a key for tracking.
         if (webhook === undefined) key = newWriteKey(isBrowser, randomBytes);
         else checkWebhook(webhook);
         return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook };

@@ -20,9 +20,12 @@ export const NEAR_CACHE_STATES_MAX = 65_536;
 const STATE_OVERHEAD_BYTES = 600;
 /** Parsed JSON takes more memory than its text. */
 const PARSED_SIZE_FACTOR = 4;
-/** Applies however small `maxStalenessMs` is. */
+/** The shortest interval between confirmations, however small `maxStalenessMs` is. */
 const CONFIRM_INTERVAL_MS_MIN = 5;
-/** Applies however large `maxStalenessMs` is: a client that is idle for a second drops its streams and their states. */
+/**
+ * The longest interval between confirmations. Each one marks the client as in use: a client that is idle for a second
+ * drops its streams and their cached states.
+ */
 const CONFIRM_INTERVAL_MS_MAX = 500;
 const WATCH_NUMBER_MAX = 2 ** 32 - 1;
 
@@ -98,7 +101,10 @@ export class NearCache implements StateCache {
   private hits = 0;
   private misses = 0;
   private endedCount = 0;
-  /** Report the cache's own use of connections, and its failures, which the client would not see otherwise. */
+  /**
+   * These two callbacks report the cache's own use of connections, and its failures, which the client would not see
+   * otherwise.
+   */
   onUse: () => void = () => {};
   onFailure: (connection: Connection, error: RingfoldError) => void = () => {};
 

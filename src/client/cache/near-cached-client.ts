@@ -85,7 +85,8 @@ export class NearCachedClient extends RingfoldClient {
     try {
       return await super.append(customerId, events, options);
     } finally {
-      // Also after a failure: a conflict proves the cached state stale, and other failures leave the outcome unknown.
+      // Drop the cached states even after a failure: a conflict proves the cached state stale, and other failures leave
+      // the outcome unknown.
       this.cache.forget(customerId);
     }
   }
@@ -144,7 +145,7 @@ export class NearCachedClient extends RingfoldClient {
     for (const goOn of woken) goOn();
   }
 
-  /** For lookups that specify their own consistency, or a particular state. */
+  /** Bypasses the cache, for lookups that specify their own consistency, or a particular state. */
   private async getPastCache<State>(customerId: string, options?: GetOptions): Promise<Lookup<State>> {
     const found = await super.get<State>(customerId, options);
     this.cache.recordSeen(options?.aggregate || DEFAULT_AGGREGATE, customerId, found);

@@ -59,5 +59,5 @@ export class Appended extends Answer {
   }
 }
 
-// Their constructor is then `Object`, which many equality checks require.
+// Make `Object` the `constructor` of results, so that equality checks treat them as plain objects.
 for (const { prototype } of [Answer, FoundLookup, Appended]) Reflect.deleteProperty(prototype, 'constructor');

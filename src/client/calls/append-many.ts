@@ -13,7 +13,7 @@ import type { AppendItem, AppendOutcome } from '../types.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';
 
-/** Per node. */
+/** The most requests that one `appendMany` has in flight to one node. */
 const REQUESTS_AT_ONCE_MAX = 4;
 /** Fewer items are not worth a separate request. */
 const ITEMS_PER_LANE_MIN = 250;
@@ -69,7 +69,7 @@ function lanesOf(items: readonly AppendItem[], owned: readonly number[]): (reado
   return lanes;
 }
 
-/** An item without an id fails later, so any lane will do. */
+/** Returns the id that an item is routed by. An invalid item gets an empty one, and fails later, when it is encoded. */
 function customerIdOf(item: AppendItem): string {
   try {
     return typeof item.customerId === 'string' ? item.customerId : '';

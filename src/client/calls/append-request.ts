@@ -54,7 +54,7 @@ export function aggregateType(aggregate: string | undefined): string {
   return aggregateTypeOrDefault(aggregate);
 }
 
-/** A plain loop: `map` skips holes, and `Array.from` takes as long as all the rest. */
+/** Converts the events in a plain loop, because `map` skips holes and `Array.from` doubles the time. */
 function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
   const proposed: ProposedEvent[] = new Array(events.length);
   for (let at = 0; at < events.length; at++)
@@ -101,7 +101,10 @@ function eventVersion(version: number | undefined, place: string): number | unde
   return version;
 }
 
-/** Default: a new one. @throws INVALID_ARGUMENT */
+/**
+ * Converts an append id to its bytes, or creates a new id if none is given.
+ * @throws INVALID_ARGUMENT
+ */
 export function appendIdBytes(appendId: string | undefined): Uint8Array {
   if (appendId === undefined) return timedUuid(randomUuid(), Date.now());
   const { appendKeyBytesMax } = LIMITS;

@@ -18,9 +18,9 @@ import type { AwaitErasureOptions, ErasureReceipt } from '../types.js';
 
 /** Twice the default of `--erase-within-ms`. */
 const WAIT_MS_DEFAULT = 120_000;
-/** A long wait is made of short calls, so that it outlasts proxies and the node that was asked. */
+/** A long wait is made of short calls, so that it survives a proxy's timeout or the loss of a node. */
 const CALL_WAIT_MS_MAX = 10_000;
-/** A node takes up to this long to ask the others once. */
+/** Added to each call's deadline, because a node may need this long to ask the other nodes once. */
 const ROUND_MS = 5000;
 
 /** Implements `Client.awaitErasure`. */

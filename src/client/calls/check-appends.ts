@@ -14,7 +14,7 @@ import { appendResult } from './results.js';
 
 const STREAMS_AT_ONCE_MAX = 128;
 
-/** The failures of a request that its appends would get too. */
+/** If the check itself fails with one of these codes, the real appends would too, so they are reported as refused. */
 const REFUSAL_CODES: readonly ErrorCode[] = ['PERMISSION_DENIED', 'REQUEST_TOO_LARGE'];
 
 /**

@@ -11,7 +11,7 @@ export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Pro
   return askRoutes(nodes, bounds, ({ clusterId }) => clusterId || undefined);
 }
 
-/** Returns 0 if the node is too old to report it. */
+/** Returns the cluster's feature level, or 0 if the node is too old to report it. */
 export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): Promise<number> {
   return askRoutes(nodes, bounds, ({ isComplete, featureLevel = 0 }) =>
     isComplete ? featureLevel : undefined,
@@ -28,7 +28,7 @@ export function askReadableModel(
   return callNode(nodes, getReadableModel, { request, bounds });
 }
 
-/** Routes carry these facts, and every account may watch them. */
+/** Reads a fact about the cluster from its route updates, which every account may watch. */
 function askRoutes<Fact>(
   nodes: ClusterConnections,
   bounds: CallBounds,

@@ -35,7 +35,7 @@ import { parsedJson } from './json-bytes.js';
 const LIST_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'states'];
 const FIND_OPTIONS = [...LIST_OPTIONS, 'descending'];
 const PROJECTION_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'descending'];
-/** A page's states are all in memory at once. */
+/** The page size when states are requested. It is small, because a page's states are all in memory at once. */
 const PAGE_STATES_MAX = 100;
 
 type QueryKind = 'find' | 'readProjection';
@@ -124,7 +124,7 @@ export class QueryClient {
   ): Promise<ExchangeResults[Kind]> {
     const { nodes } = this;
     const within = { signal: bounds.signal, deadlineAtMs: this.deadlineOfPage(bounds) };
-    // A separate call costs more than the search for one key.
+    // A query for one key uses the multiplexed stream, because a separate gRPC call would cost more than the query.
     if (keys.equals !== undefined) return callShared(nodes, kind, { request, bounds: within });
     return callNode(nodes, method, { request, bounds: within });
   }
@@ -169,7 +169,7 @@ function selectionOf(keys: Key | KeyRange): KeySelection {
   return { prefix, from, to };
 }
 
-/** Also true for an object from another realm, which has its own `Object`. */
+/** Whether the value is a plain object, even one from another realm, which has its own `Object`. */
 function isPlain(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;

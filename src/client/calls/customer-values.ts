@@ -126,7 +126,7 @@ export class CustomerValues implements Values {
     return values.map((value) => (options.namesOnly ? valueHead : customerValue)(value, sessionToken));
   }
 
-  /** A retry carries the same append id, so it cannot overwrite a later change. */
+  /** Sends a write, with retries. A retry carries the same append id, so it cannot overwrite a later change. */
   private async call(
     customerId: string,
     changes: () => CustomerChanges,
@@ -187,7 +187,10 @@ function customerValue(value: domain.CustomerValue, sessionToken: string): Custo
   return answer({ name, value: parsed(value), version, expiresAt, sessionToken });
 }
 
-/** Nodes accept any bytes, and earlier releases accepted numbers of any length. */
+/**
+ * Parses a stored value. It may not be JSON, because nodes accept any bytes. Long numbers, which earlier releases
+ * accepted, keep their digits.
+ */
 function parsed({ name, value }: domain.CustomerValue): unknown {
   try {
     return parseKeepingDigits(utf8Text(value));

@@ -12,7 +12,7 @@ import type { GetOptions, LookupOutcome } from '../types.js';
 import { getRequest } from './lookup-request.js';
 import { lookup } from './results.js';
 
-/** Per node. */
+/** The most requests that one `getMany` has in flight to one node. */
 const REQUESTS_AT_ONCE_MAX = 4;
 
 /** Looks up in batches, each at the node that owns its customers. An invalid id fails alone. */

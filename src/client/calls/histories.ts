@@ -63,7 +63,7 @@ export async function restoreHistories(
     const failure = places.map((at) => outcomes[at]!).find(failedTransiently);
     if (failure !== undefined) throw failure;
   }).catch((thrown: unknown) => {
-    // Once histories have their own outcomes, failures are reported there.
+    // Throw only if no attempt was answered. Otherwise each failed history reports its error in its own outcome.
     if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined)) throw thrown;
   });
   return outcomes;

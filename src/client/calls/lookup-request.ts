@@ -17,7 +17,7 @@ import { aggregateType } from './append-request.js';
 export function getRequest(customerId: string, options: GetOptions): GetRequest {
   checkText(customerId, 'the customer id');
   checkCustomerId(customerId);
-  // No spread: it is slow, and every lookup comes here.
+  // Copy these fields by name, because a spread is slow and this runs for every lookup.
   const { consistency, sessionToken } = freshness(options);
   return {
     customerId,
@@ -59,7 +59,7 @@ function asOf({ atRevision, atTime }: GetOptions): GetRequest['asOf'] {
   return atTime === undefined ? undefined : { kind: 'time', timeMs: timeMs(atTime, 'atTime') };
 }
 
-/** The result of an earlier `get` may be passed unchanged. */
+/** The fields that `notModifiedSince` accepts, so that the result of an earlier `get` can be passed unchanged. */
 const LOOKUP_FIELDS = ['revision', 'stateVersion', 'sessionToken', 'status', 'state', 'recordedAt'];
 
 function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['notModifiedSince'] {

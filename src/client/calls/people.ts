@@ -65,7 +65,7 @@ const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 
 /**
- * Implements `PeopleCalls`. Any node answers these calls. Each goes to the owner of the customer that it names, which
+ * Implements `PeopleCalls`. Any node answers these calls. Most go to the owner of the customer that they name, which
  * needs no other node for a person with one customer.
  */
 export class PeopleClient implements Persons, IdentifierControl {

@@ -60,7 +60,8 @@ export async function* readEvents(
       return;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // If the read left this node because the owner changed, the node may be healthy.
+      // Record a failure only if the route is unchanged. A read that was cancelled for a new owner says nothing about
+      // this node.
       if (nodes.routeTo(customerId).connection === connection) nodes.recordFailure(connection, error);
       if (error instanceof SilentNode) throw error;
       await breaks.wait(error, patienceMs);
@@ -68,7 +69,7 @@ export async function* readEvents(
   }
 }
 
-/** One attempt. The result, too, throws SilentNode if the node sends nothing for `patienceMs`. */
+/** Starts one attempt to read. The call, or iterating its result, throws SilentNode after `patienceMs` of silence. */
 async function openRead(
   route: Route,
   request: domain.ReadRequest,
@@ -83,7 +84,7 @@ async function openRead(
     const whole = await readShort(route, customerId, encoded, bounds, patienceMs);
     if (whole !== undefined) return [whole];
   }
-  // A node that forwards the call follows a change of owner itself.
+  // With the customer id, the call is cancelled when the owner changes. A forwarding node follows that change itself.
   const batches = connection.serverStream(read, encoded, bounds, isPassedOn ? undefined : customerId);
   return unlessSilent(batches, connection.address, () => patienceMs);
 }

@@ -65,7 +65,10 @@ export class ReportClient implements ReportCalls {
   }
 }
 
-/** JSON would turn NaN and an invalid Date into null, which the node takes for an absent field. It checks the rest. */
+/**
+ * Refuses values that JSON cannot carry. NaN and an invalid Date would become null, which the node takes for an absent
+ * field. The node checks everything else.
+ */
 function checkValues(value: unknown, path: readonly string[]): void {
   const isNumeric = typeof value === 'number' || value instanceof Date;
   if (isNumeric ? !Number.isFinite(Number(value)) : ['bigint', 'function', 'symbol'].includes(typeof value))

@@ -27,7 +27,8 @@ export class ClientSession implements Session {
   private readonly client: Client;
   private readonly nodes: ClusterConnections;
   /**
-   * By partition, as the cluster was founded. After a split, a token from another part sends the read to the leader.
+   * The last position seen, by the partition's number when the cluster was founded. After a split, a token from another
+   * part of that partition sends the read to the leader.
    */
   private readonly positions = new Map<number, Position>();
   private clusterId: string | undefined;
@@ -94,7 +95,11 @@ export class ClientSession implements Session {
   }
 }
 
-/** The types forbid these options, but plain JavaScript would see them silently ignored. @throws INVALID_ARGUMENT */
+/**
+ * Refuses `consistency` and `sessionToken`. The types forbid them, but in plain JavaScript they would be silently
+ * ignored.
+ * @throws INVALID_ARGUMENT
+ */
 function checkNoFreshness(options: Pick<GetOptions, 'consistency' | 'sessionToken'>): void {
   if (options?.consistency === undefined && options?.sessionToken === undefined) return;
   throw invalid('a session says itself how fresh its reads are: leave out consistency and sessionToken');

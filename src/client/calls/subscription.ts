@@ -104,8 +104,8 @@ export class GrpcSubscription implements Subscription<Item> {
   private *take(step: SubscriptionStep): Generator<Item, void, undefined> {
     const before = this.received;
     this.received = step.checkpoint;
-    // Steps are taken in order, so everything before this one is done. Without this, a consumer with a narrow filter
-    // would start far back after a restart.
+    // An empty step advances the checkpoint too, since all earlier items have been taken. Otherwise a subscriber with a
+    // narrow filter would start far back after a restart.
     if (step.events.length === 0 && step.removals === undefined) this.lastTaken = step;
     for (const item of itemsOf(step, before, this.#isEncoded)) {
       // Every resumed call catches up again, but `caughtUp` is promised only once.

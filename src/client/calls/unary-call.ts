@@ -10,8 +10,9 @@ interface CallSettings extends Destination {
 }
 
 /**
- * Makes a call of the table as a separate gRPC call. It retries, so the call must be safe to repeat.
- * @param request checks the caller's arguments and builds the request. It runs once, after the options' names are checked
+ * Makes a separate gRPC call, outside the multiplexed stream. It retries, so the call must be safe to repeat.
+ * @param request checks the caller's arguments and builds the request. It runs once, after the options' names are
+ * checked
  * @throws RingfoldError
  */
 export type UnaryCall = <Request, Response>(

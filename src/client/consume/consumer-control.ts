@@ -14,10 +14,10 @@ import type {
 import type { CallOptions } from '../types.js';
 
 const CHANGE_OPTIONS = [...CALL_OPTIONS, 'customerId'];
-/** The failed events that are listed for each consumer. */
+/** The most failed events that are listed for each consumer. */
 const EVENTS_MAX = 100;
 
-/** Asks any node, which asks the others. */
+/** Implements `Client.consumers`. Each call goes to any node, which asks the other nodes. */
 export class ConsumerControl implements Consumers {
   readonly #call: UnaryCall;
 

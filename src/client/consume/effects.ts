@@ -29,7 +29,8 @@ function isMeantAsEffects(result: object): boolean {
   const names = Object.keys(result);
   const isEffect = (name: string) => EFFECTS.includes(name);
   if (!isPlainObject(result)) return names.length > 0 && names.every(isEffect);
-  // Responses of other systems often have a `status` or a `value`, but rarely as their only field and as an object.
+  // Detect misspelt effects, but not another system's response. A response often has a `status` or a `value`, so every
+  // field must both resemble an effect's name and hold an object.
   const isMisspelt = (name: string) =>
     similarName(name, EFFECTS) !== undefined && typeof result[name] === 'object';
   return names.some(isEffect) || names.every(isMisspelt);

@@ -47,7 +47,7 @@ const POLL_MS = 250;
 const DOUBLINGS_MAX = 30;
 const TIME_MS_MAX = 2 ** 31 - 1;
 const WARNING_INTERVAL_MS = 10_000;
-/** Nodes answer every 1.5 s, also when they have no events. */
+/** The consumer warns after this long without an answer. Nodes answer every 1.5 s, also when they have no events. */
 const SILENCE_WARNED_MS = 5_000;
 
 const NUMBERS = {
@@ -78,7 +78,7 @@ export class EventConsumer implements Consumer {
   /** Resolves when the consumer is closing and no handler is running. */
   private readonly idle: Promise<void>;
   private readonly warned = new Set<string>();
-  /** Undefined after the warning that no node answers. */
+  /** When a node last answered. Undefined after the warning that no node answers. */
   private answeredAtMs: number | undefined = performance.now();
   private warnedAtMs = Number.NEGATIVE_INFINITY;
   /** Aborted to stop taking new events. */
@@ -135,7 +135,8 @@ export class EventConsumer implements Consumer {
         this.warnOfSilence();
         await this.nodes.pause(POLL_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
       } catch (thrown) {
-        // If the consumer was not closed, its client was.
+        // Closing the consumer interrupts the pause, which is no failure. Any other error, such as a closed client,
+        // ends the consumer.
         if (!signal.aborted) this.fail(thrown);
       }
     }
@@ -146,7 +147,11 @@ export class EventConsumer implements Consumer {
     if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
   }
 
-  /** An older node would ignore `imported: false`, and hand out the events. @throws INVALID_ARGUMENT */
+  /**
+   * Checks that the cluster can skip imported events. An older node would ignore `imported: false`, and hand out the
+   * events.
+   * @throws INVALID_ARGUMENT
+   */
   private async checkImportMarks(): Promise<void> {
     const { signal } = this.closing;
     while (!signal.aborted) {
@@ -243,7 +248,10 @@ export class EventConsumer implements Consumer {
     }
   }
 
-  /** Does not retry: the handler has done its work, and would only repeat it and return the same result. */
+  /**
+   * Fails a delivery whose result cannot be stored. It is not retried automatically: the handler has done its work, and
+   * would only repeat it and return the same result.
+   */
   private unstorable(cause: RingfoldError, delivery: Delivery): Outcome {
     const message =
       `the handler has run, but its result cannot be stored: ${cause.message}. It is not called again until ` +
@@ -316,7 +324,7 @@ export class EventConsumer implements Consumer {
     if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
     this.warnedAtMs = performance.now();
     const message = `consumer '${this.consumer.name}': an attempt has failed. See \`ringfold consumers\`, or set onError`;
-    // The error may quote what a customer wrote.
+    // Escape control characters, because the error may quote what a customer wrote.
     const detail = String(error.stack ?? error)
       .split('\n')
       .map((line) => printable(line))
@@ -349,7 +357,10 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 }
 
-/** The event may be what crashes the processes, in which case no handler lives to report the failure. */
+/**
+ * Whether too many processes were lost while they had this event. It may be what crashes them, so it is failed without
+ * running the handler.
+ */
 function isPoisonous({ losses }: Delivery): boolean {
   return losses >= LIMITS.consumerLossesMax;
 }

@@ -16,7 +16,10 @@ const CALL_MS_MAX = 5_000;
  * again.
  */
 const REPORT_MS_MAX = 10_000;
-/** A larger report is a separate call. On the client's stream, one that exceeds a limit could end other calls. */
+/**
+ * Outcomes larger than this are sent in a separate call. On the multiplexed stream, an oversized message could end
+ * other calls.
+ */
 const SHARED_REPORT_BYTES_MAX = 16 * 1024;
 const LEAVE_MS_MAX = 1_000;
 const FAILURES_COUNTED_MAX = 10;
@@ -46,7 +49,10 @@ interface Finished {
 export class EventSource {
   private readonly options: EventSourceOptions;
   private readonly sessionId = randomUUID();
-  /** Unlimited until `leave`, because the node waits for an outcome as long as the session lives. */
+  /**
+   * When to stop retrying the report of outcomes. Only `leave` sets a time, because the node waits for an outcome as
+   * long as the session lives.
+   */
   private givesUpAtMs = Number.POSITIVE_INFINITY;
   /** The id of the last delivery received. */
   private receivedId = 0;
@@ -71,13 +77,14 @@ export class EventSource {
         );
         failures = 0;
         this.receivedId = deliveries.at(-1)?.id ?? this.receivedId;
-        // Handlers that wait for nothing end in this turn, so the next call reports them before `reportAll` does.
+        // Wait one turn of the event loop. Handlers without I/O finish in it, so the next `take` reports their events
+        // and `reportAll` needs no extra call.
         const turn = new Promise((resolve) => setImmediate(resolve));
         onDeliveries(deliveries);
         await turn;
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
-        // The call may not have arrived.
+        // The failed call may not have reached the node, so queue its outcomes to be reported again.
         if (error.code !== 'CLOSED')
           for (const { delivery, outcome } of plain) this.finish(delivery, outcome);
         if (signal.aborted) return;

@@ -71,7 +71,7 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
   const { customerId } = items[0]!;
   // The owner of the first item probably owns all of them, and it forwards the others.
   const { connection, isPassedOn } = nodes.routeTo(customerId);
-  // A node that only forwards the batch goes on doing so when the owner changes.
+  // With a customer id, the call is cancelled when the owner changes. A forwarding node follows that change itself.
   const owned = isPassedOn ? undefined : customerId;
   const results = await callAt(nodes, connection, method, request, bounds, owned);
   checkResultCount(results.length, items.length);

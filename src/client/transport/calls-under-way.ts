@@ -18,7 +18,7 @@ export class CallsUnderWay implements Pauses {
   private readonly cancels = new Set<() => void>();
   private closed: RingfoldError | undefined;
 
-  /** Undefined until it is closed. */
+  /** The error that calls fail with after `close`. Undefined before that. */
   get closedBy(): RingfoldError | undefined {
     return this.closed;
   }

@@ -6,7 +6,10 @@ const RECONNECT_BACKOFF_MS_MIN = 50;
 const RECONNECT_BACKOFF_MS_MAX = 500;
 const KEEPALIVE_TIME_MS = 10_000;
 const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** Load balancers and firewalls silently drop connections that are idle for longer. */
+/**
+ * The client closes a connection after this idle time. Load balancers and firewalls silently drop connections that are
+ * idle for longer.
+ */
 const IDLE_MS_MAX = 30_000;
 
 export const CHANNEL_OPTIONS: ChannelOptions = {
@@ -28,6 +31,6 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.enable_http_proxy': 0,
   // The client uses no service configuration, so it does not ask DNS for the TXT record.
   'grpc.service_config_disable_resolution': 1,
-  // Bookkeeping for a debug service that is not offered.
+  // Turn off the bookkeeping for channelz, a debug service that the client does not offer.
   'grpc.enable_channelz': 0,
 };

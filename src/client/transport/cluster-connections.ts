@@ -34,17 +34,16 @@ export interface Route {
 }
 
 /**
- * Decides which node a client asks first.
- * The addresses that nodes announce may be unreachable from the client, so it asks an owner directly only once it is
- * connected to it. Until then other nodes forward its requests. It keeps every address that it has seen, so it outlives
- * the nodes that it began with.
+ * Decides which node a client asks first. The addresses that nodes announce may be unreachable from the client, so it
+ * asks an owner directly only once it is connected to it. Until then other nodes forward its requests. It remembers the
+ * addresses that it has seen, so it outlives the nodes that it began with.
  */
 export class ClusterConnections implements Pauses {
   private readonly underWay = new CallsUnderWay();
   private readonly table = new RouteTable();
   private readonly hung = new HungNodes();
   private readonly pool: ConnectionPool;
-  /** Every address ever seen, the client's seeds first. */
+  /** The addresses seen so far, up to `ADDRESSES_MAX`, the client's seeds first. */
   private readonly addresses = new Set<string>();
   private readonly watch: RouteWatch;
   /** The node that gets the calls which any node can answer. */
@@ -74,7 +73,7 @@ export class ClusterConnections implements Pauses {
       next: (isRepeated) => this.likely(isRepeated),
       pauses: this.underWay,
       onUpdate: (update) => {
-        // Seen from here, an address that a node announces may lead to another cluster.
+        // Name the cluster in calls to announced addresses, because from this client they may lead to another cluster.
         if (update.clusterId !== '') fromNodes.set(CLUSTER_HEADER, update.clusterId);
         this.table.apply(update);
         if (!discover) return;
@@ -106,7 +105,7 @@ export class ClusterConnections implements Pauses {
     return { connection: replicas[this.turn % replicas.length]!, isPassedOn: true };
   }
 
-  /** Undefined while nothing is known. */
+  /** Returns the customer's partition, or undefined while no routes are known. */
   partitionOf(customerId: string): RoutePartition | undefined {
     return this.table.partitionOf(customerId);
   }
@@ -149,7 +148,7 @@ export class ClusterConnections implements Pauses {
     const { ownerAddress } = error.details;
     if (isPassedOn || error.code !== 'NOT_OWNER') return undefined;
     if (typeof ownerAddress !== 'string' || parseHostPort(ownerAddress) === undefined) return undefined;
-    // From here, another node is at that address.
+    // The owner announces the address at which this client reaches a different node, so let that node forward the call.
     if (ownerAddress === connection.address) return { connection, isPassedOn: true };
     const owner = this.pool.connected(ownerAddress);
     if (owner !== undefined) return { connection: owner, isPassedOn: false };
@@ -186,18 +185,22 @@ export class ClusterConnections implements Pauses {
     if (this.othersInTurn().length > 0 && this.pool.has(connection)) this.pool.remove(connection, 'hangs');
   }
 
-  /** A hung node may lead nothing, or the client may not follow routes. Then no change of leader moves its calls. */
+  /**
+   * Moves calls away from hung nodes. A change of leader does not move them if the node leads no partition, or if the
+   * client does not follow routes.
+   */
   private leaveHungNodes(): void {
     const { pool, hung, discovers } = this;
     if (this.addresses.size < 2) return;
     for (const connection of pool) {
       if (!connection.isConnected) continue;
-      // Without routes, which arrive every second, nothing else shows that a node has stopped in the middle of a stream.
+      // Send a health check to a quiet node. A client without route updates, which arrive every second, has no other
+      // way to notice that a node has stopped in the middle of a stream.
       if (!discovers || connection.isDeadFor(PROBE_AFTER_MS)) connection.probeIfQuietFor(PROBE_AFTER_MS);
       if (!connection.isDeadFor(PROBE_AFTER_MS) || !this.prepareAnother(connection)) continue;
       if (!hung.isHung(connection)) continue;
       pool.avoid(connection.address);
-      // With routes, calls to an owner move when its successor is known.
+      // A client that follows routes first moves only lookups. Calls to an owner move once its successor is known.
       if (discovers && hung.patienceMs(connection) < PATIENCE_MS_MAX) connection.abandonLookups();
       else pool.remove(connection, 'hangs');
       hung.doublePatience(connection);
@@ -266,7 +269,10 @@ export class ClusterConnections implements Pauses {
     this.pool.close();
   }
 
-  /** An owner that has just stepped down answers its waiting calls. One that hangs or was cut off does not. */
+  /**
+   * After a grace period, fails the calls that still wait at a former owner, so that they can be retried. An owner that
+   * has merely stepped down answers them in that time, but one that hangs or was cut off does not.
+   */
   private abandonLater(): void {
     this.abandonTimer ??= setTimeout(() => {
       this.abandonTimer = undefined;

@@ -3,11 +3,17 @@ import { RingfoldError } from '../../core/errors.js';
 import { AvoidedAddresses } from './avoided-addresses.js';
 import type { Connection } from './connection.js';
 
-/** Leaves time for another connection and another attempt within a deadline of 2 s. */
+/**
+ * A connection that owes an answer and is silent for this long is tested. That leaves time for another connection and
+ * another attempt within a deadline of 2 s.
+ */
 const SILENCE_DOUBTED_MS = 500;
-/** After this another attempt begins, which resolves the name again: its address may have changed. */
+/**
+ * How long a replacement connection may take to open. The next attempt resolves the host name again, in case its
+ * address has changed.
+ */
 const REPLACEMENT_MS_MAX = 1_000;
-/** Longer than a round trip to a node. */
+/** How long the old connection may still answer once its replacement is open. This exceeds a round trip to a node. */
 const LIFE_SIGN_MS_MAX = 250;
 /** A connection that proved alive is not doubted again for this long, however slow its answers are. */
 const DOUBTED_AGAIN_MS = 5_000;
@@ -20,7 +26,7 @@ export class ConnectionPool {
   private readonly open: (address: string) => Connection;
   private readonly connections = new Map<string, Connection>();
   private readonly avoided = new AvoidedAddresses();
-  /** Being opened in the background. */
+  /** The connections that are being opened in the background. */
   private readonly opening = new Set<Connection>();
   /** Each silent connection, with the new connection that tests whether it is dead. */
   private readonly doubted = new Map<Connection, Connection>();
@@ -41,7 +47,7 @@ export class ConnectionPool {
     return [...this.connections.keys()].some((address) => this.connected(address) !== undefined);
   }
 
-  /** Calls over it may have to wait until it is connected. */
+  /** Returns the connection to an address, and creates it if needed. It may not be connected yet. */
   at(address: string): Connection {
     let connection = this.connections.get(address);
     if (connection === undefined) {
@@ -70,15 +76,15 @@ export class ConnectionPool {
         this.releaseWaitingCalls();
       } else {
         this.avoided.add(address);
-        // Otherwise it would go on trying, twice a second.
+        // Close an unused connection, or grpc-js would keep reconnecting twice a second.
         if (connection.callCount === 0) this.remove(connection, 'cannot be reached');
       }
     });
   }
 
   /**
-   * Load balancers and firewalls drop connections silently. That has happened if a new connection to the same node
-   * opens while the old one stays silent. A hung or busy node is silent on both.
+   * Replaces connections that a load balancer or firewall has dropped silently. That has happened if a new connection
+   * to the same node opens while the old one stays silent. A hung or busy node is silent on both.
    */
   replaceForgotten(): void {
     for (const connection of this.connections.values()) {
@@ -91,7 +97,7 @@ export class ConnectionPool {
     const { address } = connection;
     const another = this.open(address);
     this.doubted.set(connection, another);
-    // A node with slow answers still answers this at once.
+    // Send a health check on the old connection. A node answers it at once, even if its other answers are slow.
     connection.checkHealth({ deadlineAtMs: performance.now() + DOUBTED_AGAIN_MS }).catch(() => undefined);
     const isConnected = await Promise.race([another.connect(), pause(REPLACEMENT_MS_MAX)]);
     if (isConnected) await pause(LIFE_SIGN_MS_MAX);
@@ -122,7 +128,7 @@ export class ConnectionPool {
     return this.connections.values();
   }
 
-  /** Its calls fail, and may be made again. */
+  /** Closes and forgets a connection. Its calls fail with UNAVAILABLE, which allows a retry. */
   remove(connection: Connection, why: string): void {
     const { address } = connection;
     if (this.has(connection)) this.connections.delete(address);
@@ -145,7 +151,7 @@ export class ConnectionPool {
   }
 }
 
-/** Keeps no process alive. */
+/** Waits without keeping the process alive. */
 function pause(delayMs: number): Promise<undefined> {
   return sleep(delayMs, undefined, { ref: false });
 }

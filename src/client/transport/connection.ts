@@ -30,7 +30,10 @@ const HEALTH_CHECK: CalledMethod<void> = {
   path: '/grpc.health.v1.Health/Check',
   responseDeserialize: () => undefined,
 };
-/** Servers and proxies close a connection, and fail all its calls, after a few hundred cancelled calls. */
+/**
+ * After this many cancelled calls, separate calls move to a new channel. Servers and proxies close a connection, and
+ * fail all its calls, after a few hundred cancelled calls.
+ */
 const CANCELLED_MAX = 50;
 
 const PROBE_DEADLINE_MS = 5_000;
@@ -49,7 +52,7 @@ interface SingleCall {
   readonly cancel: () => void;
   /** Set if the call may be repeated at another node. */
   readonly customerId: string | undefined;
-  /** Infinity once there was a sign of an answer. */
+  /** When the call was sent. It becomes Infinity once the answer's headers arrive. */
   unansweredSinceMs: number;
 }
 
@@ -67,7 +70,7 @@ export class Connection implements Pauses {
   private exchanges: ExchangeStream | undefined;
   /** The calls outside the multiplexed stream. */
   private readonly calls = new Set<SingleCall>();
-  /** When one of those calls last got an answer or its headers. */
+  /** When a call outside the multiplexed stream last got an answer or its headers. */
   private heardAtMs = 0;
   /** When the pending health check was sent. */
   private probedAtMs: number | undefined;
@@ -122,7 +125,10 @@ export class Connection implements Pauses {
     }
   }
 
-  /** One attempt; with a customer id it may be abandoned. @throws RingfoldError */
+  /**
+   * Makes one attempt at a unary call. With `customerId`, `abandon` cancels it when that customer's owner changes.
+   * @throws RingfoldError
+   */
   unary<Response>(
     method: CalledMethod<Response>,
     request: Buffer,
@@ -149,7 +155,7 @@ export class Connection implements Pauses {
   }
 
   /**
-   * One attempt, together with all calls of this turn of the event loop.
+   * Makes one attempt on the multiplexed stream. The calls of one turn of the event loop are sent together.
    * @throws RingfoldError
    */
   exchange<Kind extends ExchangeKind>(
@@ -159,7 +165,7 @@ export class Connection implements Pauses {
     return promised((reply) => this.send(request, bounds, reply));
   }
 
-  /** As `exchange`, with a reply as `ExchangeStream.send` takes it. */
+  /** Like `exchange`, but passes the result to `reply` instead of returning a promise. */
   send<Kind extends ExchangeKind>(
     request: ExchangeRequest<Kind>,
     bounds: CallBounds,
@@ -209,7 +215,7 @@ export class Connection implements Pauses {
     return this.underWay.count + (this.exchanges?.callCount ?? 0);
   }
 
-  /** Calls for customers that another node owns by now are made again there. */
+  /** Fails the calls for customers that another node owns by now, so that they can be retried there. */
   abandon(isElsewhere: (customerId: string) => boolean): void {
     const { address } = this;
     this.exchanges?.abandon(isElsewhere, () => {
@@ -270,7 +276,8 @@ export class Connection implements Pauses {
   close(error = closedError()): void {
     this.underWay.close(error);
     this.exchanges?.close(error);
-    // A channel that is closed while it resolves its address connects afterwards. It has the address in the next turn.
+    // Close in the next turn of the event loop: a channel that is closed while it resolves its address still connects
+    // afterwards.
     setImmediate(() => {
       this.client.close();
       this.callClient.close();
@@ -284,7 +291,7 @@ export class Connection implements Pauses {
 
   private clientForCall(): Client {
     if (this.cancelledCount >= CANCELLED_MAX) {
-      // Its calls in progress continue.
+      // Closing the old channel does not end its calls in progress.
       if (this.callClient !== this.client) this.callClient.close();
       this.callClient = this.newClient();
       this.cancelledCount = 0;
@@ -352,7 +359,7 @@ export class Connection implements Pauses {
   }
 }
 
-/** grpc-js counts on the wall clock. */
+/** Converts the deadline to wall-clock time, which grpc-js uses. */
 function grpcDeadline(bounds: CallBounds): { deadline?: number } {
   return bounds.deadlineAtMs === Number.POSITIVE_INFINITY
     ? {}

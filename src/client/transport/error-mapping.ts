@@ -63,7 +63,10 @@ const NEVER_SENT = new RegExp(
 const BASIC_METHOD =
   /\.CustomerStore\/(?:Append|AppendBatch|Get|BatchGet|Read|Remove|Subscribe|Exchange|WatchRoutes)$/;
 
-/** A node may have moved, and another server may have taken the address that the cluster still announces for it. */
+/**
+ * Treats a server that lacks a basic method as unavailable. The node may have moved, and another server may have taken
+ * the address that the cluster still announces for it.
+ */
 export function atAnnouncedAddress(failure: StatusObject): StatusObject {
   if (failure.code !== status.UNIMPLEMENTED || !BASIC_METHOD.test(failure.details)) return failure;
   return { ...failure, code: status.UNAVAILABLE, details: OTHER_SERVER };

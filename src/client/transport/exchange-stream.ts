@@ -29,7 +29,10 @@ const UNTAKEN_FRAMES_MAX = 2;
 const FRAME_BYTES_MAX = 1024 * 1024;
 /** The fewest answers delivered per turn of the event loop. Their callers' next calls leave during later slices. */
 const ANSWERS_PER_TURN_MIN = 32;
-/** The next appends of these callers then form longer runs in the node. */
+/**
+ * The fewest answers to appends delivered per turn. It is higher, so that the callers' next appends reach the node in
+ * larger groups.
+ */
 const APPENDS_PER_TURN_MIN = 64;
 /** Abandoned calls are removed from the queue once they exceed the live ones by this many. */
 const QUEUE_SLACK = 1_024;
@@ -42,7 +45,7 @@ type Stream = ClientDuplexStream<EncodedExchangeFrame, readonly ExchangeAnswer[]
 export interface ExchangeRequest<Kind extends ExchangeKind> {
   readonly kind: Kind;
   readonly customerId: string;
-  /** Encoded. */
+  /** The encoded request. */
   readonly request: Uint8Array;
   /** The node forwards the call if another node owns its customer. */
   readonly passOn: boolean;
@@ -54,7 +57,9 @@ export interface ExchangeRequest<Kind extends ExchangeKind> {
 
 /** Is notified about the cached states that came over one stream. */
 export interface StreamCache {
-  /** Called at once, even before the callers of earlier answers continue. */
+  /**
+   * Reports the watches that have ended. It is called on arrival, even before the callers of earlier answers continue.
+   */
   ended(watches: readonly number[]): void;
   /** The stream is gone, so no state that came over it is watched any more. */
   lost(): void;
@@ -75,7 +80,7 @@ const LOOKUPS: ReadonlySet<ExchangeKind> = new Set([
 
 type CallReply = Reply<ExchangeResults[ExchangeKind]>;
 
-/** A class gives all calls one hidden shape, which matters at this rate. */
+/** One call on the stream. It is a class so that all calls share one hidden class in V8, which is faster. */
 class Call implements EncodedCall {
   readonly kind: ExchangeKind;
   readonly customerId: string;
@@ -111,7 +116,10 @@ class Call implements EncodedCall {
     return this.reply === undefined;
   }
 
-  /** Lets go of the request and of the reply, which holds it too, because the call may stay in a table for longer. */
+  /**
+   * Ends the call and returns its reply. It drops its references to both request and reply, so that their memory is
+   * freed even while the call stays in a table.
+   */
   end(): CallReply {
     const reply = this.reply!;
     this.reply = undefined;
@@ -133,11 +141,14 @@ export class ExchangeStream {
   private readonly cache: StreamCache | undefined;
   private stream: Stream | undefined;
   private queue: Call[] = [];
-  /** Indexed by id less 1. An abandoned call stays until it is answered, so that no other call gets its answer. */
+  /**
+   * The sent calls, at index `id - 1`. An abandoned call stays until it is answered, so that no other call gets its
+   * answer.
+   */
   private sent = new SlotTable<Call>();
   private cancelled: number[] = [];
   private readonly answers = new TimeSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
-    // There may be room for more.
+    // The delivered answers may have made room for queued calls.
     if (this.queue.length > 0) this.scheduleFlush();
   });
   /** Calls whose callers still wait: all of them, and the sent ones. */
@@ -261,7 +272,7 @@ export class ExchangeStream {
       if (this.untakenFrames >= UNTAKEN_FRAMES_MAX) return;
       if (this.sent.size >= UNDER_WAY_MAX && this.cancelled.length === 0) {
         if (this.liveSentCount > 0) return;
-        // The node answers nothing, and nobody waits for it to.
+        // The stream is full of abandoned calls that the node has not answered, so replace it with a new one.
         this.dropStream()?.cancel();
       }
       this.sendFrame();
@@ -290,7 +301,7 @@ export class ExchangeStream {
     let at = 0;
     for (; at < this.queue.length && this.sent.size < UNDER_WAY_MAX; at++) {
       const call = this.queue[at]!;
-      // Given up while it waited.
+      // Skip a call that was abandoned while it was queued.
       if (call.isOver) continue;
       if (taken.length > 0 && sizeBytes + call.request.length > FRAME_BYTES_MAX) break;
       sizeBytes += call.request.length;
@@ -336,7 +347,7 @@ export class ExchangeStream {
   }
 
   private deliver(answer: ExchangeAnswer): void {
-    // `take` has already reported it.
+    // `take` has already reported ended watches to the cache.
     if (answer.kind === 'ended') return;
     const call = this.sent.remove(answer.id - 1);
     if (call === undefined || call.isOver) return;
@@ -404,7 +415,10 @@ export class ExchangeStream {
 
   // ---- one timer for all deadlines, at the next one
 
-  /** The timer outlives its call. Otherwise a caller that makes one call at a time would pay for a timer each time. */
+  /**
+   * Moves the shared timer forward to `atMs` if that is earlier. The timer is not stopped when its call ends. Otherwise
+   * a caller that makes one call at a time would pay for a timer each time.
+   */
   private watchDeadline(atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY || (this.timer !== undefined && this.timer.atMs <= atMs)) return;
     this.stopTimer();

@@ -118,7 +118,7 @@ function askNamedOwner<Kind extends ExchangeKind>(
 
 /** Chooses the node for a call. */
 export interface Destination {
-  /** The call goes to the owner of this customer id, or of any other text's hash. Default: any node. */
+  /** The call goes to the owner of this text's hash. The text is usually a customer id. Default: any node. */
   readonly routingKey?: string;
   /** Repeats an unanswered call as soon as another node becomes the owner. */
   readonly followsOwner?: boolean;

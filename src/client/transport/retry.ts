@@ -5,7 +5,7 @@ import type { Pauses } from './calls-under-way.js';
 const BACKOFF_MS_MIN = 25;
 const BACKOFF_MS_MAX = 1_000;
 
-/** Every other error is final, or will not go away with a retry. */
+/** The errors after which the client retries a call by itself. */
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'NOT_OWNER',
@@ -60,8 +60,8 @@ export async function retryAfter<Result>(
 }
 
 /**
- * Doubles with each failure in a row, up to a bound. Half of it is random, so that clients that failed together do not
- * return together. It is never shorter than the node asked for.
+ * Returns the delay before a retry. It doubles with each failure in a row, up to a bound. Half of it is random, so that
+ * clients that failed together do not return together. It is never shorter than the node asked for.
  */
 export function retryDelayMs(failures: number, retryAfterMs: number, random = Math.random): number {
   const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** (failures - 1));

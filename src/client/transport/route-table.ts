@@ -31,7 +31,7 @@ export class RouteTable {
     return [...this.addresses.keys()];
   }
 
-  /** Undefined: it is not known to be in the cluster. */
+  /** Returns a node's address, or undefined if the node is not known to be in the cluster. */
   addressOf(nodeId: string): string | undefined {
     return this.addresses.get(nodeId);
   }

@@ -19,7 +19,7 @@ export interface RouteWatchOptions {
 
 /** A node sends an update every second. One that is silent for this long hangs, or was cut off. */
 const SILENCE_MS_MAX = 3_000;
-/** Delays between attempts grow no further. */
+/** The count of failures, from which the retry delay is computed, stops at this number. */
 const FAILURES_COUNTED_MAX = 10;
 
 /** Keeps a client's routes current while it is in use. It watches one node, and another one when that fails. */

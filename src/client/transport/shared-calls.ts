@@ -12,7 +12,10 @@ import type { CalledMethod, Connection } from './connection.js';
 import type { CheckedRequest } from './owner-calls.js';
 import { withRetries } from './retry.js';
 
-/** How long a node is treated as older. It may be upgraded in the meantime. */
+/**
+ * After an older node refuses a kind of call on the stream, separate calls are used for this long. By then the node may
+ * have been upgraded.
+ */
 const OLDER_FOR_MS = 60_000;
 
 /** Some releases answer these only as unary calls. */
@@ -44,7 +47,8 @@ export function callShared<Kind extends UnaryRead>(
         (await connection.unary(method, request, bounds))
       );
     } catch (thrown) {
-      // If the call left this node because the owner changed, the node may be healthy.
+      // Record a failure only if the route is unchanged. A call that was cancelled for a new owner says nothing about
+      // this node.
       if (customerId === undefined || nodes.routeTo(customerId).connection === connection)
         nodes.recordFailure(connection, RingfoldError.from(thrown));
       throw thrown;

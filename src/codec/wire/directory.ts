@@ -52,7 +52,10 @@ const LIST_REQUEST = plain(v1.ListPersonsRequest, {
   pageToken: ABSENT_IF_EMPTY,
 });
 
-/** The model bounds each amount, but not their sum. One integer beyond 2^53 - 1 would make the whole page unreadable. */
+/**
+ * Limits a sum to the safe integers. The model bounds each amount, but not their sum. One integer beyond 2^53 - 1 would
+ * make the whole page unreadable.
+ */
 function clamped(sumMinor: number): number {
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(sumMinor, Number.MAX_SAFE_INTEGER));
 }

@@ -3,8 +3,9 @@ import { RULE_CODES } from '../../core/model/rule-errors.js';
 import { ringfold } from '../generated/messages.js';
 
 /**
- * Many gRPC clients refuse trailers of more than 8 KiB. A failed call carries the message twice, once as
- * `grpc-message`, where a byte may take three characters, and everything here takes a third more as base64.
+ * Error messages are truncated to this size, because many gRPC clients refuse trailers of more than 8 KiB. A failed
+ * call carries the message twice, once as `grpc-message`, where a byte may take three characters, and everything here
+ * takes a third more as base64.
  */
 export const MESSAGE_BYTES_MAX = 1_200;
 const DETAILS_BYTES_MAX = 1_600;
@@ -75,7 +76,10 @@ export function decodeError(bytes: Uint8Array, codeOfStatus: ErrorCode): Ringfol
 const ELLIPSIS = '…';
 const ELLIPSIS_BYTES = Buffer.byteLength(ELLIPSIS);
 
-/** Also makes the text well-formed, because gRPC cannot send half a surrogate pair in a status message. */
+/**
+ * Truncates a text to `bytesMax` of UTF-8. It also makes the text well-formed, because gRPC cannot send half a
+ * surrogate pair in a status message.
+ */
 export function truncateToBytes(text: string, bytesMax: number): string {
   const wellFormed = text.toWellFormed();
   const bytes = Buffer.from(wellFormed);

@@ -44,7 +44,10 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
   };
 }
 
-/** Starts all appends in this turn, so a customer's appends keep their order, and each partition gets one run. */
+/**
+ * Starts all appends in one turn of the event loop, so a customer's appends keep their order, and each partition gets
+ * its appends together.
+ */
 export function appendBatch(
   { dispatcher, logger }: BatchEnvironment,
   appends: readonly OrError<AppendRequest>[],
@@ -69,7 +72,7 @@ export function appendBatch(
   });
 }
 
-/** Makes the call before it first waits. Never rejects. */
+/** Starts the call synchronously, and returns its result or its error. Never rejects. */
 async function outcomeOf<Request, Result>(
   call: (request: Request, context: CallContext) => Result | Promise<Result>,
   request: OrError<Request>,
@@ -131,9 +134,9 @@ function answerIsFull(): RingfoldError {
 }
 
 /**
- * Starts all histories at once, in their order. Only known appends, and chunks after a removal, wait for earlier chunks.
- * Each chunk names the append before it, so it waits wherever that one is held up. When a chunk fails, the later chunks
- * of its customer fail with the same error.
+ * Restores the chunks of histories concurrently, except where `splitIntoRuns` separates them. A chunk with events names
+ * the append before it, which keeps a customer's events in order. All failed chunks with one customer hash report the
+ * first error among them.
  */
 export async function restoreAll(
   { dispatcher, logger }: BatchEnvironment,
@@ -159,8 +162,9 @@ export async function restoreAll(
 }
 
 /**
- * Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. Known
- * appends that overtook their events would be ignored.
+ * Splits chunks into runs that are restored one after another. A run ends after a removal: if later events overtook the
+ * removal, it would be stored without its time and actor. A run also ends before `knownAppends`, which would be ignored
+ * if they overtook their events.
  */
 function splitIntoRuns(chunks: readonly CustomerHistory[]): CustomerHistory[][] {
   const runs: CustomerHistory[][] = [[]];
@@ -172,7 +176,10 @@ function splitIntoRuns(chunks: readonly CustomerHistory[]): CustomerHistory[][] 
   return runs;
 }
 
-/** Chains the chunks of each customer. They all have one hash, so there is nearly always a single customer. */
+/**
+ * Makes each chunk name the preceding append of its customer. The chunks all have one hash, so there is nearly always a
+ * single customer.
+ */
 function inOrder(chunks: readonly CustomerHistory[]): CustomerHistory[] {
   const lastAppendIds = new Map<string, Uint8Array>();
   return chunks.map((chunk) => {
@@ -184,7 +191,7 @@ function inOrder(chunks: readonly CustomerHistory[]): CustomerHistory[] {
   });
 }
 
-/** The hash that a history states may be wrong. */
+/** Computes the hash from the customer's id if there is one, because the hash that a history states may be wrong. */
 function hashOf({ customerId, customerHash: stated }: CustomerHistory): number {
   return customerId === '' ? stated : customerHash('', customerId);
 }

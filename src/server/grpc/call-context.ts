@@ -62,7 +62,10 @@ const RIGHTS_TO_SEND = new Map(
   ]),
 );
 
-/** Runs before a large message is received. @throws UNAUTHENTICATED, PERMISSION_DENIED */
+/**
+ * Checks the caller's credentials and rights before a large message is received.
+ * @throws UNAUTHENTICATED, PERMISSION_DENIED
+ */
 export function checkLargeSender(path: string, call: CallHead, gate: Gate): void {
   // Health and reflection are open to all.
   if (!path.startsWith('/ringfold.')) return;
@@ -116,7 +119,7 @@ class CallCredentials implements Credentials {
   }
 }
 
-/** On the scale of `clock.monotonicMs()`. grpc-js counts on the system's wall clock, whatever our clock is. */
+/** Converts the call's deadline to the scale of `clock.monotonicMs()`. grpc-js always uses the system's wall clock. */
 function deadlineOf(call: ServerCall, clock: Clock): number {
   const remainingMs = Number(call.getDeadline()) - Date.now();
   return clock.monotonicMs() + remainingMs;

@@ -32,7 +32,9 @@ const PREFIX_BYTES = 5;
 const CHUNK_OVERHEAD_BYTES = 200;
 /** Deflate expands at most this much (https://zlib.net/zlib_tech.html). */
 const INFLATION_MAX = 1032;
-/** The reflection service ignores backpressure, so its answers count until the stream ends. */
+/**
+ * The reflection service ignores backpressure, so this much is charged for each of its answers until the stream ends.
+ */
 const REFLECTION_ANSWER_BYTES = 64 * 1024;
 
 /** The call that grpc-js hands to the first interceptor. Its HTTP/2 stream is not in the public types. */
@@ -43,7 +45,7 @@ interface BaseCall extends ServerInterceptingCallInterface {
 }
 
 export interface MeterOptions {
-  /** Undefined: the connection has closed. */
+  /** Returns the connection's part of the memory budget, or undefined if the connection has closed. */
   memoryOf(socket: Socket): ConnectionMemory | undefined;
   /** Throws if the caller may not send a large message to this method. */
   checkCaller(path: string, call: BaseCall): void;
@@ -60,12 +62,12 @@ export function meterCalls({ memoryOf, checkCaller }: MeterOptions): ServerInter
       connections.set(session, connection);
       call.meter = new CallMeter(call, connection, { path, requestStream, checkCaller });
     }
-    // Unwrapped, the call costs nothing more per message.
+    // Return the call without a wrapper, which would add work for each message.
     return intercepted as ServerInterceptingCall;
   };
 }
 
-/** @param call as a handler gets it */
+/** Returns the meter of a call that grpc-js has passed to a handler. */
 export function meterOf(call: object): Meter {
   return (call as { call: Required<BaseCall> }).call.meter;
 }
@@ -73,9 +75,12 @@ export function meterOf(call: object): Meter {
 /** What a handler needs of the meter of its call. */
 export interface Meter {
   readonly memory: CallMemory;
-  /** If set, it ends the call in place of the meter. A handler that may still be sending needs this. */
+  /**
+   * If set, the meter calls this on a refusal instead of ending the call. A handler that may still be sending must set
+   * it.
+   */
   onRefusal: ((error: RingfoldError) => void) | undefined;
-  /** Frees the oldest message. From now on the handler records what it keeps of it. */
+  /** Stops charging for the oldest received message. The handler must charge for whatever it keeps of that message. */
   releaseMessage(): void;
 }
 
@@ -96,7 +101,7 @@ class CallMeter implements Meter {
   private missingBytes = 0;
   /** The memory that is charged for the message that is arriving. */
   private arrivingBytes = 0;
-  /** The same for the messages that wait for the handler. */
+  /** The memory that is charged for each complete message that waits for the handler. */
   private readonly arrivedBytes: number[] = [];
   private isRefused = false;
   private hasSeenCompression = false;
@@ -168,7 +173,8 @@ class CallMeter implements Meter {
 
   private addArriving(sizeBytes: number, judgedBytes: number): void {
     if (!this.memory.connection.hasRoom(judgedBytes)) {
-      // RESOURCE_EXHAUSTED would promise that none of the stream's calls was executed.
+      // A stream fails with UNAVAILABLE, because RESOURCE_EXHAUSTED would promise that none of the stream's calls was
+      // executed.
       throw this.method.requestStream ? new RingfoldError('UNAVAILABLE', NO_ROOM.message) : NO_ROOM;
     }
     this.arrivingBytes += sizeBytes;
@@ -180,7 +186,10 @@ class CallMeter implements Meter {
     this.arrivingBytes = 0;
   }
 
-  /** grpc-js reports a message that inflates beyond the limit with a status that clients retry. */
+  /**
+   * Reports a message that inflates beyond the limit as REQUEST_TOO_LARGE. Clients would retry after grpc-js's own
+   * status.
+   */
   private watchInflation(): void {
     if (this.hasSeenCompression) return;
     this.hasSeenCompression = true;

@@ -1,10 +1,13 @@
 import { constants, type Http2Server, type Http2Session } from 'node:http2';
 import type { Server, ServerCredentials } from '@grpc/grpc-js';
 
-/** Node.js closes a connection, and fails all its calls, when 1,000 calls are cancelled in a short time. */
+/**
+ * A connection is renewed after this many cancelled calls. Node.js closes a connection, and fails all its calls, when
+ * 1,000 calls are cancelled in a short time.
+ */
 const CANCELLED_MAX = 100;
 const { NGHTTP2_CANCEL, NGHTTP2_NO_ERROR } = constants;
-/** With the highest id, calls that are already in flight are still accepted. */
+/** GOAWAY names the highest possible stream id, so that calls that are already in flight are still accepted. */
 const LAST_STREAM_ID = 2 ** 31 - 1;
 
 interface Http2Maker {

@@ -20,16 +20,18 @@ export async function buildAnswer(
   request: unknown,
   context: CallContext,
 ): Promise<unknown> {
-  // The call may have waited for memory.
+  // The caller may have left while the call waited for memory.
   if (context.isCancelled) throw new RingfoldError('CANCELLED', 'the caller has left');
   const result = handler(request, context);
   const answer = await (call.responseStream ? onlyResponse(call, result as AsyncIterable<unknown>) : result);
-  // Released clients ask for pages here, and do not know this refusal.
+  // Pages have no such limit: older clients request them on this stream, and would not fall back to a separate call.
   if (call.kind !== 'page' && answerSizeBytes(answer) > ANSWER_BYTES_MAX) throw tooLarge(call);
   return answer;
 }
 
-/** A scan without responses is answered with an empty one. */
+/**
+ * Returns a scan's only response, or an empty response if it has none. A second response makes the answer too large.
+ */
 async function onlyResponse(call: AnyCall, responses: AsyncIterable<unknown>): Promise<unknown> {
   let only: unknown;
   try {
@@ -38,7 +40,8 @@ async function onlyResponse(call: AnyCall, responses: AsyncIterable<unknown>): P
       only = response;
     }
   } catch (thrown) {
-    // A separate call delivers the responses before a failure, so its caller can resume after them.
+    // If the scan fails after a response, ask for a separate call. That call delivers the response before the failure,
+    // so the caller can resume after it.
     throw only === undefined ? thrown : tooLarge(call);
   }
   return only ?? call.responseDeserialize(NO_BYTES);

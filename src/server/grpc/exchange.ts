@@ -24,7 +24,9 @@ import { buildAnswer } from './exchange-answer.js';
 
 /** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
 const CALLS_PER_TURN_MIN = 16;
-/** No append is answered at once, and longer runs of them cost less. */
+/**
+ * The fewest appends started per turn. It is higher because no append is answered at once, and larger groups cost less.
+ */
 const APPENDS_PER_TURN_MIN = 64;
 /** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
@@ -44,8 +46,8 @@ const ANSWER_OVERHEAD_BYTES = 256;
 /** Larger sets of answers are split into several messages. A single answer may exceed this. */
 const FRAME_BYTES_MAX = 1024 * 1024;
 /**
- * Messages that the transport has not taken yet. It takes only a few per turn of the event loop, so further answers
- * collect into one. Otherwise they would queue up on a busy node.
+ * While this many messages wait for the transport, further answers are collected into one message. The transport takes
+ * only a few messages per turn of the event loop, so they would queue up on a busy node.
  */
 const UNTAKEN_FRAMES_MAX = 2;
 const RETRY_MS = 10;
@@ -57,7 +59,7 @@ type RunnableCall = Exclude<ExchangeCall, { kind: 'refused' }>;
 
 interface ExchangeEnvironment extends CallEnvironment {
   dispatcher: Dispatcher;
-  /** Undefined: nothing is watched. */
+  /** Reports changes of states to clients that cache them. If undefined, no state is watched. */
   watches?: StateWatches;
 }
 
@@ -81,11 +83,11 @@ class Exchange {
   private answersBytes = 0;
   private untakenBytes = 0;
   private untakenFrames = 0;
-  /** Calls that wait for their turn or are in progress. */
+  /** The memory of the calls that wait for their turn or are in progress. */
   private workingBytes = 0;
   private isFlushDue = false;
   private isEnding = false;
-  /** The server takes no more calls. */
+  /** Once set, new calls on this stream are refused with this error. */
   private closedBy: RingfoldError | undefined;
   private isOver = false;
   private onFinished: () => void = () => undefined;
@@ -143,7 +145,7 @@ class Exchange {
     this.meter.releaseMessage();
     if (this.isOver) return;
     const sizeBytes = message.measure();
-    // RESOURCE_EXHAUSTED would promise that none of the stream's calls was executed.
+    // Fail with UNAVAILABLE, because RESOURCE_EXHAUSTED would promise that none of the stream's calls was executed.
     if (!this.memory.connection.hasRoom(SMALL_BYTES)) throw new RingfoldError('UNAVAILABLE', NO_ROOM.message);
     const frame = message.decode();
     this.cancel(frame.cancelled);
@@ -165,7 +167,7 @@ class Exchange {
     const { waitingCount } = this.slices;
     if (waitingCount === 0) return calls;
     const room = Math.max(0, EXCHANGE_CALLS_MAX - waitingCount);
-    // Calls that have not begun yet are cancelled once they have.
+    // A cancelled call may still be queued, so repeat the cancellations after the queued calls have started.
     if (room > 0 && cancelled.length > 0) this.slices.add([cancelled], () => this.cancel(cancelled));
     for (const { id } of calls.slice(room)) this.refuse(id, TOO_MANY);
     return calls.slice(0, room);
@@ -302,7 +304,7 @@ class Exchange {
 
   private answer(answer: ExchangeAnswer): void {
     const sizeBytes = sizeBytesOf(answer);
-    // Only reads have more than the overhead, and they can be repeated.
+    // Only the answer to a read is larger than the overhead. Refusing it is safe, because a read can be repeated.
     const refusal = sizeBytes > ANSWER_OVERHEAD_BYTES ? this.refusalOf(sizeBytes) : undefined;
     if (refusal !== undefined) {
       this.answer({ id: answer.id, kind: 'error', error: refusal });
@@ -319,7 +321,7 @@ class Exchange {
     return this.memory.connection.hasRoom(sizeBytes) ? undefined : NO_ROOM;
   }
 
-  /** Answers of a turn leave together. */
+  /** Defers the flush, so that the answers of one turn of the event loop are sent together. */
   private scheduleFlush(): void {
     if (this.isFlushDue) return;
     this.isFlushDue = true;

@@ -24,7 +24,7 @@ export type { GrpcServer } from './plane.js';
 
 export interface GrpcServerOptions extends ListenOptions, Pick<CallEnvironment, 'slowRequests'> {
   dispatcher: Dispatcher;
-  /** For clients that cache states. Default: nothing is watched. */
+  /** Reports changes of states to clients that cache them. Default: nothing is watched. */
   watches?: StateWatches;
   /** Calls that are meant for another cluster are refused. Default: no cluster is known. */
   catalog?: Pick<Catalog, 'clusterId'>;
@@ -37,7 +37,7 @@ export interface ControlServerOptions extends ListenOptions {
 }
 
 export interface ControlServer extends GrpcServer {
-  /** The control plane's HTTP port shares it. */
+  /** Limits the control plane's calls. The control plane's HTTP port uses the same instance. */
   readonly admission: Admission;
 }
 

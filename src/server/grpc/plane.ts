@@ -173,7 +173,7 @@ const GRPC_SERVER_OPTIONS: ServerOptions = {
   // A client that has vanished must not hold its subscriptions for ever.
   'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-  // Bookkeeping for a debug service that is not offered.
+  // Turn off the bookkeeping for channelz, a debug service that the node does not offer.
   'grpc.enable_channelz': 0,
 };
 

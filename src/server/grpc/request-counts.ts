@@ -1,7 +1,7 @@
 /**
- * Counts the lists of a request in its bytes. A list item takes as little as two bytes on the wire and a hundred once it
- * is decoded, so the size of a message alone does not bound the cost of decoding it. The lists are found in the
- * descriptors, so a new field needs no code here.
+ * Counts the list items of a request before it is decoded. A list item takes as little as two bytes on the wire and a
+ * hundred once it is decoded, so the size of a message alone does not bound the cost of decoding it. The lists are
+ * found in the descriptors, so a new field needs no code here.
  */
 import descriptor from 'protobufjs/ext/descriptor/index.js';
 import { FILE_DESCRIPTORS } from '../../codec/file-descriptors.js';
@@ -16,15 +16,15 @@ const LIST_ITEMS_MAX = 16_384;
 export const EXCHANGE_MESSAGE_CALLS_MAX = 65_536;
 /** @limit grpc List items and nested messages in one message, over all levels. `REQUEST_TOO_LARGE`. */
 const MESSAGE_PARTS_MAX = 262_144;
-/** A shorter message is cheap to decode, whatever it holds. */
+/** Messages up to this size are not checked, because they are cheap to decode whatever they hold. */
 const UNCOUNTED_BYTES_MAX = 2 * LIST_ITEMS_MAX;
 
-/** Lists with another limit, or with a message of their own. */
+/** Checks for the lists that have their own limit or error message. */
 const CHECKS: Readonly<Record<string, (count: number, name: string) => void>> = {
   'AppendBatchRequest.appends': (count) => checkItemCount(count, 'appends'),
   'BatchGetRequest.gets': (count) => checkItemCount(count, 'lookups'),
   'RestoreRequest.customers': (count) => checkItemCount(count, 'histories'),
-  // Fewer are refused after decoding, which spares the other appends of a batch.
+  // A smaller excess of events is refused after decoding, so that it does not fail the other appends of a batch.
   'AppendRequest.events': (count) => (count > LIST_ITEMS_MAX ? checkEventCount(count) : undefined),
   'ExchangeRequest.calls': atMost(EXCHANGE_MESSAGE_CALLS_MAX),
   'ExchangeRequest.cancelled': atMost(EXCHANGE_MESSAGE_CALLS_MAX),
@@ -47,7 +47,9 @@ const LABEL_REPEATED = 3;
 const TYPE_MESSAGE = 11;
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
-/** By field type, where it is not a varint: https://protobuf.dev/programming-guides/encoding/#structure */
+/**
+ * The wire type of each field type that is not a varint: https://protobuf.dev/programming-guides/encoding/#structure
+ */
 const WIRE_TYPES: Readonly<Record<number, number>> = {
   1: 1,
   2: 5,
@@ -129,7 +131,10 @@ class PartCounter {
     counts?.forEach((count, number) => void fields[number]!.check!(count, fields[number]!.name));
   }
 
-  /** Reads a known field as the generated decoder does: by its declared type, whatever its tag says. Returns its items. */
+  /**
+   * Reads a known field as the generated decoder does: by its declared type, whatever its tag says. Returns the number
+   * of items read.
+   */
   private pass({ type, check, wireType }: Field, taggedType: number): number {
     const { reader } = this;
     let items = 1;

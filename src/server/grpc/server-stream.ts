@@ -88,7 +88,7 @@ class StreamAnswer<Request, Response> {
       await pace.hold(value);
       if (this.isOver) return;
       await this.send(value);
-      // An unread response stays in the transport when the call is over.
+      // If the call has ended, the transport may still hold the unread response, so its memory stays charged.
       if (!this.isOver) pace.release();
     }
   }

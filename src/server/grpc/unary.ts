@@ -59,7 +59,10 @@ export function unary<Request>(
   };
 }
 
-/** Decoding the request of an unknown caller is cheap, because a large one needs credentials before it is received. */
+/**
+ * Authenticates the caller, but lets an unknown caller make a request that `isExempt` allows. Decoding that request is
+ * cheap, because a large one needs credentials before it is received.
+ */
 function admitUnlessExempt<Request>(
   call: UnaryCall<Request>,
   gate: Gate,
@@ -71,7 +74,7 @@ function admitUnlessExempt<Request>(
     try {
       if (isExempt(call.request.decode(), gate)) return ANONYMOUS;
     } catch {
-      // An unknown caller learns nothing about its request.
+      // Hide the error, so that an unknown caller learns only that it was not admitted.
     }
     throw refusal;
   }

@@ -1,7 +1,8 @@
 /**
  * The HTTP API. Each operation (operation.ts) declares its path and schemas once, and both the routes and the OpenAPI
- * document are made from that. An operation converts JSON and calls the dispatcher, so rights, masks and the read log
- * apply as they do over gRPC. A body is read only after its sender has been admitted.
+ * document are made from that. An operation that touches customer data converts JSON and calls the dispatcher, so
+ * rights, masks and the read log apply as they do over gRPC. An operation's body is read only after its sender has been
+ * admitted.
  */
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
@@ -36,7 +37,7 @@ import { sessionOf } from './session-cookies.js';
 import { serveSessions } from './session-routes.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
-/** A full page, and the rows that it is made of. */
+/** The memory reserved for building a page: enough for a full page and the rows that it is made of. */
 const PAGE_BUILD_BYTES = 3 * 1024 * 1024;
 const COMMON_HEADERS = {
   'cache-control': 'no-store',
@@ -82,13 +83,14 @@ function createFramework({ logger, limits, origins, control }: HttpEnvironment):
     frameworkErrors: (_error, request, reply) =>
       sendProblem(withRequestId(request, reply), badEncoding(), logger),
   });
-  // A body is read only after its sender has been admitted.
+  // Turn off Fastify's parsers, so that an operation's body is read only after its sender has been admitted.
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request, _body, done) => done(null));
   app.addHook('onRequest', (request, reply, done) => {
     const { headers, url, method } = request;
     withRequestId(request, reply).headers(COMMON_HEADERS);
-    // These files hold no data. Behind a proxy that changes `Host` the page must load, to say what is wrong.
+    // The console's files hold no data, so skip the origin check. Behind a proxy that changes `Host`, the console must
+    // still load to explain the problem.
     const isPublic = headers.origin !== undefined && isConsoleFile(request.routeOptions.url);
     const cors = isPublic ? undefined : checkOrigin(headers, origins);
     if (cors !== undefined) reply.headers(cors);
@@ -132,7 +134,7 @@ function hasTokenInQuery(url: string): boolean {
   if (start === -1) return false;
   if (TOKEN_IN_QUERY.test(url)) return true;
   if (!url.includes(TOKEN_PREFIX, start)) return false;
-  // Only whole names and values count: a checkpoint may contain any letters.
+  // Look for a token only at the start of a name or value, because a checkpoint may contain the prefix by chance.
   const words = url.slice(start + 1).split(/[&=]/);
   return words.some((word) => word.startsWith(TOKEN_PREFIX) && withoutTokens(word) !== word);
 }
@@ -158,7 +160,8 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
         'PERMISSION_DENIED',
         `account '${caller.name}' may not operate; use the port of --http-listen`,
       );
-    // A page under a foreign name has no token, and the node has no certificate for that name.
+    // Check for DNS rebinding only without TLS and accounts. A page under a foreign host name has no token, and the
+    // node has no certificate for that name.
     if (tls === undefined && caller === undefined) checkHost(headers);
     const parameters = readParameters(operation, url, params as Record<string, string>);
     if (caller !== undefined) operation.checkRights?.(caller, parameters);
@@ -192,7 +195,8 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const admitted = () => admission?.call(context, run) ?? run(context);
     let answer: unknown;
     try {
-      // The store checks a deadline only between its steps, and a step can wait for an election.
+      // Enforce the deadline here too. The store checks a deadline only between its steps, and a step can wait for an
+      // election.
       const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
       answer = await deadlines.race(deadlineMs, work, tooLate);
     } catch (thrown) {
@@ -210,7 +214,10 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
   };
 }
 
-/** Returns the bytes that it holds. The answer to a change is always sent. @throws RESOURCE_EXHAUSTED */
+/**
+ * Charges an answer to the memory budget, and returns the bytes charged. Only the answer to a read can be refused.
+ * @throws RESOURCE_EXHAUSTED
+ */
 function holdAnswer(request: HttpRequest, answer: unknown, isRead: boolean): number {
   // Node.js keeps the text as well as its bytes until all is sent.
   const sizeBytes = 2 * answerSizeBytes(answer);

@@ -66,7 +66,7 @@ function isFromForeignPage({
   'sec-fetch-site': site,
   'sec-fetch-dest': destination,
 }: IncomingHttpHeaders): boolean {
-  // Browsers send these headers only to secure origins and loopback.
+  // Browsers send `Sec-Fetch-*` only to secure origins and loopback. Without it, compare `Origin` with `Host`.
   if (site === undefined) return origin !== undefined && origin.replace(/^https?:\/\//, '') !== host;
   const isLink = destination === 'document' && origin === undefined;
   return site !== 'same-origin' && site !== 'none' && !isLink;
@@ -78,7 +78,7 @@ function isFromForeignPage({
  * @returns a function that throws 421 for a foreign name
  */
 export function hostCheck(hosts: readonly string[]): (headers: IncomingHttpHeaders) => void {
-  // Nearly all requests name the node as the one before did.
+  // Remember the last accepted `Host`, because nearly all requests repeat it.
   let accepted = 'localhost';
   return ({ host = 'localhost' }) => {
     if (host === accepted) return;

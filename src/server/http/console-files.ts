@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { HttpRefusal } from './problem.js';
 
-/** No part of a URL ever becomes a file name. */
+/** The console's files. The list is fixed, so no part of a URL ever becomes a file name. */
 const FILES = [
   { url: '/', name: 'index.html', type: 'text/html; charset=utf-8' },
   { url: '/console.js', name: 'console.js', type: 'text/javascript; charset=utf-8' },

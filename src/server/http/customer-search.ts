@@ -5,7 +5,7 @@ import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { findAll, LINEARIZABLE } from '../../features/reserved-streams.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 
-/** Searches for doubtful customers with the rights of the request. */
+/** The lookups that find unlinked customers who may belong to a person. They run with the caller's rights. */
 export function customerSearch(
   calls: Pick<Calls, 'get' | 'getPerson' | 'find'>,
   context: CallContext,

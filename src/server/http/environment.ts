@@ -17,7 +17,7 @@ export interface HttpEnvironment extends CallEnvironment {
   calls: Calls;
   model: Model;
   softwareVersion: string;
-  /** Default: the ids of feeds are never compressed. */
+  /** Feeds need this to compress their message ids. Without it, the ids are never compressed. */
   engine?: { catalog: Pick<Catalog, 'record'>; ownership: Pick<Ownership, 'map'> };
   tls?: TlsSource;
   /** Names of this node, besides `localhost` and IP addresses. */

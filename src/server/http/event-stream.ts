@@ -10,7 +10,7 @@ import { jsonText } from './json-text.js';
 import type { Call } from './operation.js';
 import { problemOf } from './problem.js';
 
-/** Proxies close connections that are silent for longer, often after 30 or 60 seconds. */
+/** How often a stream sends a keep-alive comment. Proxies often close a connection after 30 or 60 silent seconds. */
 const KEEP_ALIVE_INTERVAL_MS = 15_000;
 
 /** One Server-Sent Event. Its JSON has no line ends, so a customer's text cannot begin another field. */

@@ -9,7 +9,7 @@ import {
 /** @limit http Length of an uncompressed message id in a feed. The id is compressed to less than 7 KiB. */
 const PLAIN_ID_LENGTH_MAX = 4000;
 
-/** A checkpoint as ids are made of it. Without a table, `cursors` has all partitions. */
+/** The decoded checkpoint from which message ids are built. Without `table`, `cursors` has all partitions. */
 type Base = Checkpoint & Partial<ShortCheckpoint>;
 
 /** Makes the id of each message in a feed: the checkpoint after it, in a size that fits a request header. */
@@ -26,7 +26,7 @@ export class FeedIds {
     this.canShorten = canShorten;
   }
 
-  /** After an item that is not the last of its step. */
+  /** Returns the id for an item that is not the last of its subscription step. */
   withinStep(
     item: { partition: number; cursor: Uint8Array },
     stepCheckpoint: string,

@@ -97,7 +97,7 @@ function listLatestEvents(environment: HttpEnvironment): Operation {
         limit,
         sizeBytesMax: limits.pageBytesMax,
       };
-      // Each search can use a processor for seconds, and appends wait for their turn among them.
+      // Limit concurrent searches, because each can use the processor for seconds and so delays appends.
       if (searches >= limits.searchesMax) {
         const message = `this port runs at most ${limits.searchesMax} searches for the latest events at a time; try again`;
         throw new RingfoldError('RESOURCE_EXHAUSTED', message);
@@ -164,7 +164,8 @@ function followEvents(environment: HttpEnvironment): Operation {
               engine?.catalog.record?.origins,
             );
       const checkpoint = start && encodeCheckpoint({ clusterId: start.clusterId, cursors: start.cursors });
-      // An EventSource asks again whenever an answer ends. Other programs ask again because they want more.
+      // An EventSource reconnects by itself whenever a response ends, so it must not get a new `limit` each time. Other
+      // programs reconnect because they want more.
       const isReconnect = Boolean(lastEventId) && call.header('accept') === 'text/event-stream';
       const hasEnd = parameters.limit !== undefined || parameters.untilCaughtUp;
       const remaining = isReconnect && hasEnd ? start?.remaining : undefined;

@@ -22,7 +22,7 @@ export async function oncePerPerson(
       const request = { who: match.customerId, aggregateType: match.aggregate };
       const { personId, customers, state } = await calls.getPerson(request, context);
       for (const { customerId } of customers) coveredIds.add(customerId);
-      // Among equal matches, the customer that names the person is the one to open.
+      // Among matches in the same index and aggregate, prefer the customer whose id is the person id.
       const best =
         matches.find(
           (one) =>

@@ -5,7 +5,7 @@ import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';
 import type { FoundCustomer } from './schemas.js';
 
-/** Each may hold a state that no longer fits in the page. */
+/** Limits concurrent lookups, because each may load a state that no longer fits in the page. */
 const LOOKUPS_AT_ONCE_MAX = 16;
 const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
@@ -38,7 +38,7 @@ export async function withStates(
   while (done.length < customers.length && sizeBytes < limits.pageBytesMax) {
     const wave = customers.slice(done.length, done.length + LOOKUPS_AT_ONCE_MAX);
     done.push(...(await Promise.all(wave.map(withState))));
-    // An owner refuses the last of many large states. A full page has no room for them anyway.
+    // A leader may refuse some lookups when many states are large. Ignore that if the page is already full.
     if (refusal !== undefined && sizeBytes < limits.pageBytesMax) throw refusal;
   }
   return [...done, ...customers.slice(done.length)];

@@ -37,7 +37,7 @@ export class HttpRequest {
     this.id = givenRequestId(headers[REQUEST_ID_HEADER], headers.traceparent) ?? randomUUID();
   }
 
-  /** Routes get only requests that were admitted. */
+  /** The request's part of the memory budget. `admit` sets it before any route runs. */
   get memory(): CallMemory {
     return this.#memory!;
   }
@@ -107,7 +107,9 @@ export class HttpRequest {
   }
 }
 
-/** One growing buffer: in a list, chunks of one byte would take far more memory than they count for. */
+/**
+ * Collects a body in one growing buffer. A list of one-byte chunks would take far more memory than is charged for it.
+ */
 class ArrivingBody {
   readonly #memory: CallMemory;
   readonly #bytesMax: number;

@@ -29,7 +29,7 @@ export interface PortOptions extends Pick<HttpEnvironment, 'logger' | 'clock' | 
   limits?: Partial<HttpLimits>;
   /** Shared by all ports of a node. Default: one for this port alone. */
   budget?: MemoryBudget;
-  /** The port closes them. Default: its own. */
+  /** Enforces the deadlines of requests, and is closed with the port. Default: a new instance. */
   deadlines?: Deadlines;
   /** Added to a refusal that comes before the routes, such as one for lack of memory. */
   refusalHeaders?: HeaderList;
@@ -95,7 +95,8 @@ export async function serveHttp(
     const connection = connections.add(response, port);
     if (connection.answers.length > limits.pipelinedRequestsMax) return void incoming.socket.destroy();
     const request = new HttpRequest(incoming, response, connection);
-    // Not 'finish', which Node.js listens to already: see `HttpRequest`.
+    // Listen to 'close', because Node.js already listens to 'finish', and a second listener is slow (see
+    // `HttpRequest`).
     response.on('close', () => {
       connections.finish(connection);
       request.release();
@@ -139,7 +140,10 @@ export async function serveHttp(
   };
 }
 
-/** In steps: loading blocks the event loop, and a leader that is silent for too long loses its partitions. */
+/**
+ * Loads the API in steps, with pauses between them: loading blocks the event loop, and a leader that is silent for too
+ * long loses its partitions.
+ */
 async function loadApp(environment: HttpEnvironment): Promise<Routes> {
   await import('fastify');
   await pause(LOADING_PAUSE_MS);

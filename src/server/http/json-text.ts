@@ -45,12 +45,12 @@ function serialize(value: unknown): string {
 /** Printable ASCII without the quote and the backslash. */
 const NEEDS_NO_ESCAPE = /^[ !#-[\]-~]*$/;
 
-/** A call of `JSON.stringify` costs several times as much as this test. */
+/** Quotes a string for JSON. Plain text bypasses `JSON.stringify`, which costs several times as much as the test. */
 function quoted(text: string): string {
   return NEEDS_NO_ESCAPE.test(text) ? `"${text}"` : JSON.stringify(text);
 }
 
-/** Has the same fields as the command line prints. */
+/** Returns an event's JSON, with the same fields as the command line prints. */
 export function eventJson(event: RecordedEvent) {
   return {
     customerId: event.customerId,

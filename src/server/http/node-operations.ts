@@ -14,7 +14,7 @@ export function nodeOperations({
   origins,
   softwareVersion,
 }: HttpEnvironment): Operation[] {
-  // The manual's generator lists the operations without a model, so this waits for the first request.
+  // The manual's generator lists the operations without a model, so the model's names are read on the first request.
   let names: schemas.ModelNames | undefined;
   return [
     operation({

@@ -41,13 +41,16 @@ interface Description {
   readonly etag?: string;
   /** Default: 200. */
   readonly status?: number;
-  /** It sends Server-Sent Events by itself, and has no deadline. */
+  /** The operation sends Server-Sent Events by itself, and has no deadline. */
   readonly isStream?: boolean;
-  /** It reads one state, one value or a few names. Other reads build their answers over several turns, and wait for memory first. */
+  /**
+   * The operation reads one state, one value or a few names. Other reads build their answers over several turns, and
+   * wait for memory first.
+   */
   readonly isLookup?: boolean;
   /** The operation checks its body itself, so the schema only describes it. */
   readonly checksBody?: boolean;
-  /** Counts the lists of a body whose shape is not checked yet. */
+  /** Refuses a body whose lists are too long. It runs before the schema has checked the body's shape. */
   checkCounts?(body: unknown): void;
 }
 
@@ -66,10 +69,10 @@ export interface Operation extends Description {
   readonly parameters: z.ZodObject;
   /** `parameters` as JSON Schema. */
   readonly parameterSchemas: ReadonlyMap<string, z.core.JSONSchema.JSONSchema>;
-  /** `parameters` as generated code, which is made for the first request. */
+  /** Returns `parameters` compiled into a faster validator. The first call compiles it. */
   compiledParameters(): z.ZodObject;
   readonly pathParameters: readonly string[];
-  /** The error for a missing one quotes its description. */
+  /** The names of the parameters that a request must have. The error for a missing one quotes its description. */
   readonly requiredParameters: readonly string[];
   readonly body?: z.ZodType;
   readonly answer?: z.ZodType;

@@ -27,7 +27,7 @@ export const BY = {
   by: z.string().optional().describe('`id` is an identifier of this kind, such as `email`.'),
 };
 
-/** The linked customers of a person, together. */
+/** The operations on a person, that is, on all linked customers together. */
 export function personOperations(environment: HttpEnvironment): Operation[] {
   return [getPerson, listPersonEvents, explainPersonValue, removePerson].map((make) => make(environment));
 }
@@ -216,7 +216,8 @@ export function whoOf(id: string, by: string | undefined): PersonRequest['who'] 
 }
 
 /**
- * Only names the search of the profiles. It asks every partition, and programs often look up persons who do not exist.
+ * Returns the person, or throws 404. For an email address or phone number, the error suggests a search of the profiles.
+ * That search is not run automatically: it asks every partition, and programs often look up unknown persons.
  * @param kind the kind of identifier that the caller has meant
  */
 export function found<Found extends Pick<Person, 'personId'>>(person: Found, kind?: string): Found {

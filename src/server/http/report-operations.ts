@@ -24,7 +24,8 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     const { status, customerId, events, warnings } = await calls.report({ report }, context);
     return { status, customerId: customerId || undefined, events, warnings };
   };
-  // A lasting refusal must not keep the rest of a list out. After any other failure, the caller repeats the list.
+  // A permanent refusal becomes that report's result, so the later reports are still stored. Any other failure fails
+  // the request, and the caller repeats the whole list.
   const refused = (thrown: unknown): schemas.Reported => {
     if (!(thrown instanceof RingfoldError) || !REFUSALS.includes(thrown.code)) throw thrown;
     return { status: 'refused', events: [], warnings: [], problem: problemOf(thrown, logger) };
@@ -40,7 +41,7 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     body: schemas.Reports,
     answer: schemas.ReportResults,
     checkRights: (caller) => caller.needToAppend('customer'),
-    // HTTP mends and refuses what the other entrances do, with the same messages.
+    // Skip the schema, so that a report is corrected or refused as at the other entrances, with the same messages.
     checksBody: true,
     checkCounts: (body) =>
       Array.isArray(body) ? checkList(body, clock.nowMs()) : checkReport(body, clock.nowMs()),

@@ -114,7 +114,8 @@ function mostSpecific(issue: z.core.$ZodIssue): { path: PropertyKey[]; message: 
 }
 
 /**
- * @param checkCounts sees the value before the schema does, which makes an error object for each wrong item of a list
+ * @param checkCounts refuses long lists before the schema runs, because the schema makes an error object for each wrong
+ * item of a list
  * @throws INVALID_ARGUMENT also for numbers that would be rounded
  */
 export function readJson<Value>(
@@ -145,7 +146,7 @@ export function hasBody({ headers }: IncomingMessage): boolean {
  */
 export function readBody(request: HttpRequest): Promise<Buffer> {
   const { 'content-type': type = '', 'content-encoding': encoding = 'identity' } = request.incoming.headers;
-  // A form on a foreign page cannot send this type.
+  // A form on a foreign page cannot send `application/json`, so requiring it keeps such forms out.
   if (!/^application\/json\s*(;|$)/i.test(type) || encoding !== 'identity') throw notJson();
   return request.receiveBody(LIMITS.requestBytesMax);
 }

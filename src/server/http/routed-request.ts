@@ -1,4 +1,6 @@
-/** Fastify passes on only the request of Node.js, so that object carries ours to the routes. */
+/**
+ * The key under which Node.js's request object carries our `HttpRequest`, because Fastify passes only that object on.
+ */
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { HttpRequest } from './http-request.js';

@@ -9,7 +9,10 @@ export const OPEN_SIGN_INS_MAX = 8;
 const LIFETIMES_MS = { session: SESSION_LIMITS.sessionMsMax, 'sign-in': SIGN_IN_MS_MAX };
 /** Browsers let neither plain HTTP nor another subdomain set a cookie with this prefix. */
 const SECURE_PREFIX = '__Host-';
-/** A page of another origin cannot send it, because no preflight allows it, not even for `--http-cors-origin`. */
+/**
+ * This header marks a request from the console. A page of another origin cannot send it, because no preflight allows
+ * it, not even for `--http-cors-origin`.
+ */
 const CONSOLE_HEADER = 'x-ringfold-console';
 
 /** A cookie that scripts cannot read, and that browsers leave out of requests from other sites. */
@@ -19,7 +22,8 @@ export class ConsoleCookie {
 
   /** @param state distinguishes the sign-ins of several tabs */
   constructor(kind: keyof typeof LIFETIMES_MS, clusterId: string, state?: string) {
-    // All ports of a host share their cookies, and may belong to different clusters.
+    // The name includes the cluster id, because all ports of a host share their cookies, and may belong to different
+    // clusters.
     const name = `ringfold-${kind}-${encodeURIComponent(clusterId)}`;
     this.#name = state === undefined ? name : `${name}.${state}`;
     this.#lifetimeMs = LIFETIMES_MS[kind];
@@ -31,7 +35,9 @@ export class ConsoleCookie {
     return named(SECURE_PREFIX + this.#name) ?? named(this.#name);
   }
 
-  /** The states for which the browser has such a cookie, oldest first (RFC 6265, section 5.4). */
+  /**
+   * Returns the `state` of each sign-in for which the browser has such a cookie, oldest first (RFC 6265, section 5.4).
+   */
   states(request: FastifyRequest): string[] {
     return cookiesOf(request)
       .map(([name = '']) => name.split(`${this.#name}.`)[1] ?? '')
@@ -57,7 +63,10 @@ export class ConsoleCookie {
 /** The secrets of a browser's unfinished sign-ins. Each has its own cookie, so that tabs do not overwrite each other's. */
 export class SignInCookies {
   readonly #clusterId: string;
-  /** Nodes of earlier releases know only this one, and may begin or finish a sign-in during an upgrade. */
+  /**
+   * The cookie of the latest sign-in. Nodes of earlier releases know only this cookie, and may begin or finish a
+   * sign-in during an upgrade.
+   */
   readonly #latest: ConsoleCookie;
 
   constructor(clusterId: string) {
@@ -95,7 +104,11 @@ export function sessionOf(request: FastifyRequest, clusterId: string): string | 
   return session;
 }
 
-/** `SameSite` is not enough, because other ports and subdomains count as the same site. @throws 403 */
+/**
+ * Refuses a change that lacks the console's header. `SameSite` cookies are not enough, because browsers treat other
+ * ports and subdomains as the same site.
+ * @throws 403
+ */
 export function checkFromConsole({ method, headers }: FastifyRequest): void {
   if (method === 'GET' || method === 'HEAD' || headers[CONSOLE_HEADER] !== undefined) return;
   throw new HttpRefusal(

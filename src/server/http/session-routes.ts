@@ -29,7 +29,7 @@ export function serveSessions(
   });
   app.delete('/v1/session', FROM_CONSOLE, async (request, reply) => {
     const cookie = new ConsoleCookie('session', sessions.clusterId);
-    // The browser must lose its cookie even while the cluster can agree on nothing.
+    // Delete the browser's cookie even if the cluster cannot record the end of the session.
     await sessions.end(cookie.read(request) ?? '').catch((thrown) => {
       const { message } = RingfoldError.from(thrown);
       logger.warn({}, `a browser has signed out, but a copy of its cookie may still work: ${message}`);

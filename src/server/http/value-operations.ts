@@ -79,7 +79,7 @@ function getValue({ calls }: HttpEnvironment): Operation {
   });
 }
 
-/** gRPC takes any bytes as a value. */
+/** Whether a stored value is JSON. A value that was written over gRPC can be any bytes. */
 function isJson(bytes: Uint8Array): boolean {
   try {
     JSON.parse(asBuffer(bytes).toString());
@@ -169,7 +169,10 @@ function writeCustomer(environment: HttpEnvironment): Operation {
   });
 }
 
-/** A write may delete all values of a customer and put as many. */
+/**
+ * Refuses a write with too many appends, events or values. The limit for values is twice a customer's, because one
+ * write may delete all values and store as many new ones.
+ */
 function checkWriteCounts(body: unknown): void {
   const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
   const check = (what: string, count: number, countMax: number) => {

@@ -30,7 +30,7 @@ export function expectationOf(call: Call): ExpectedRevision {
   }
   if (match === undefined) return { kind: 'any' };
   if (match === '*') return { kind: 'stream_exists' };
-  // Shells swallow the quotes, and proxies that compress add `W/`.
+  // Accept an ETag without quotes, which shells strip, or with `W/`, which compressing proxies add.
   const digits = /^(?:W\/)?("?)(\d{1,15})\1$/.exec(match)?.[2];
   if (digits === undefined) throw invalid('If-Match must be one ETag, such as "3", or *');
   return { kind: 'exact', revision: Number(digits) };

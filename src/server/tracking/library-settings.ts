@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import { momentText } from '../../lib/time/moment.js';
 
-/** Directs the library to the address that it has asked. */
+/** Returns settings that make Segment's library send its messages to the address from which it loaded them. */
 export function segmentSettings({ key }: StoredKey, { headers, socket }: IncomingMessage): object {
   const forwarded = (name: string) => headers[`x-forwarded-${name}`]?.toString().split(',', 1)[0]?.trim();
   const apiHost = `${forwarded('host') ?? headers.host}/v1`;

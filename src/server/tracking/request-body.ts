@@ -40,7 +40,8 @@ export async function readSignedBody(request: HttpRequest): Promise<Buffer> {
 }
 
 async function decompressed(bytes: Buffer, request: HttpRequest, bytesMax: number): Promise<Buffer> {
-  // Most bodies are small. If each reserved the room for a large one, only a few could be read at a time.
+  // Try the smaller limit first, because most bodies are small. If each reserved the room for a large one, only a few
+  // could be read at a time.
   for (const maxOutputLength of new Set([bodyBytesMax, bytesMax])) {
     request.hold(bytes.length + maxOutputLength);
     try {

@@ -25,7 +25,9 @@ const ROUTES = new Map<string, Route>([
   ['/beacon/v1/batch', { method: 'POST', name: 'batch' }],
   ['/sourceConfig', { method: 'GET', settingsOf: rudderStackSettings }],
 ]);
-/** It also matches a wrong prefix, so that the refusal is listed for its key. */
+/**
+ * The path of Segment's settings. A wrong prefix matches too, so that the refusal can be listed under the path's key.
+ */
 const SEGMENT_SETTINGS = /^(.*)\/projects\/([^/]*)\/settings$/;
 const KEY_IN_QUERY = /[?&]writeKey=([^&]*)/;
 

@@ -1,8 +1,8 @@
 /**
  * Segment's HTTP API and vendors' webhooks. docs/reference/tracking.md and docs/reference/webhooks.md describe the
- * routes. This port faces the internet. It knows write keys and signatures, but no accounts or cookies, and its errors
- * reveal neither nodes nor stored data. Tracking libraries retry only after 429 and 5xx, so the status decides whether
- * a message is sent again.
+ * routes. This port faces the internet. It knows write keys and signatures, but no accounts or cookies, and it hides
+ * the cluster's own errors. A browser's key gets no details that could quote stored data. Tracking libraries retry only
+ * after 429 and 5xx, so the status decides whether a message is sent again.
  */
 
 import { withoutTokens } from '../../core/access/token-text.js';
@@ -25,7 +25,7 @@ import type { Problem } from '../http/schemas.js';
 import { readFields, readSignedBody } from './request-body.js';
 import { type MessageRoute, type RequestTarget, targetOf } from './request-target.js';
 
-/** Any page may call: a key is the only credential, and no cookie counts. */
+/** Any web page may call this port, because a write key is the only credential and cookies are ignored. */
 export const TRACKING_HEADERS: HeaderList = Object.entries({
   'access-control-allow-origin': '*',
   'access-control-expose-headers': 'retry-after, x-request-id',
@@ -42,14 +42,17 @@ const JSON_HEADERS = [...TRACKING_HEADERS, 'content-type', 'application/json'];
 const PREFLIGHT: Answer = { status: 204, headers: [...TRACKING_HEADERS, ...PREFLIGHT_HEADERS] };
 const ALL_STORED = success({ success: true });
 
-/** Other failures are the cluster's. Their messages name nodes and files, which the internet must not learn. */
+/**
+ * Errors that the sender has caused, and may see. The cluster's own errors are hidden, because they name nodes and
+ * files.
+ */
 const SENDER_FAULTS: readonly string[] = [
   'INVALID_ARGUMENT',
   'REQUEST_TOO_LARGE',
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',
 ] satisfies ErrorCode[];
-/** The details of the other rejections may quote stored data, or the model. */
+/** The rejections whose details a browser's key may see. Other details may quote stored data or the model. */
 const PUBLIC_REASONS: readonly Rejection['reason'][] = ['invalid-message', 'too-large', 'bad-time'];
 const FAILURE_LOG_INTERVAL_MS = 10_000;
 
@@ -64,7 +67,7 @@ export interface TrackingServices {
 
 interface Call extends RequestTarget {
   readonly request: HttpRequest;
-  /** Set as soon as it is known. */
+  /** The request's write key, once it has been found. */
   key: StoredKey | undefined;
 }
 
@@ -115,7 +118,7 @@ class TrackingRoutes {
     try {
       await this.#authenticate(call, keyText ?? (await readFields(request, undefined)).writeKey);
     } catch {
-      // The key only decides where the refusal is listed.
+      // The request is refused anyway. The key was needed only to list the refusal under it.
     }
     if (route === undefined)
       throw new HttpRefusal(
@@ -161,7 +164,7 @@ class TrackingRoutes {
     throw new HttpRefusal(404, 'no webhook key has this name; see `ringfold write-key list`');
   }
 
-  /** A trace begins after the upload, or slow senders could fill the log. */
+  /** Times `work` for the log of slow requests. Call it after the upload, or slow senders could fill that log. */
   async #traced<Result>(
     call: Call,
     name: string,
@@ -230,7 +233,7 @@ class TrackingRoutes {
     return key;
   }
 
-  /** Libraries retry after 429 and 5xx, and drop the messages after any other status. */
+  /** Turns an error into an answer. Libraries retry after 429 and 5xx, and drop the messages after any other status. */
   #failure({ request, path, key }: Call, thrown: unknown): Answer {
     const { keys, logger, clock } = this.#services;
     const problem = problemOf(thrown, logger);
@@ -260,7 +263,10 @@ class TrackingRoutes {
   }
 }
 
-/** The Python libraries read `message`, and Segment's Ruby library reads `error`. */
+/**
+ * Builds an error answer that repeats the detail in two fields. The Python libraries read `message`, and Segment's Ruby
+ * library reads `error`.
+ */
 function answerOf(problem: Problem, headers: HeaderList = []): Answer {
   const { status, detail } = problem;
   return {

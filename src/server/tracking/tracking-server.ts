@@ -30,7 +30,7 @@ export function startTrackingServer(options: TrackingServerOptions): Promise<Htt
   return serveHttp({ ...options, tls, deadlines, refusalHeaders: TRACKING_HEADERS }, async () => routes);
 }
 
-/** Browsers have no client certificate. */
+/** Drops the certificate authorities, so that the port asks for no client certificate. Browsers have none. */
 function withoutAuthorities(tls: TlsSource): TlsSource {
   const pairOf = ({ certificate, privateKey }: NodePem) => ({ certificate, privateKey });
   return {

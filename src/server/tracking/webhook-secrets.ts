@@ -7,7 +7,7 @@ import type { Clock } from '../../ports/clock.js';
 
 export interface SecretSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Empty if there is none. */
+  /** The directory of `--webhook-secrets`, or empty if there is none. */
   readonly directory: string;
 }
 
@@ -23,7 +23,11 @@ export class WebhookSecrets {
     this.#sources = sources;
   }
 
-  /** @param keyName of an existing key, and so safe as a file name. @throws UNAVAILABLE if there is no secret */
+  /**
+   * Returns a key's signing secrets.
+   * @param keyName must name an existing key, which makes it safe as a file name
+   * @throws UNAVAILABLE if there is no secret
+   */
   of(keyName: string): Promise<string[]> {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs >= this.#expiresAtMs) {
@@ -40,7 +44,8 @@ export class WebhookSecrets {
     const variable = secretVariableOf(keyName);
     const path = directory && join(directory, keyName);
     const text = `${environment[variable] ?? ''}\n${path && (await textOf(path))}`;
-    // WooCommerce's secrets may contain commas and spaces, also at their ends.
+    // Each line is one secret, and is not trimmed: WooCommerce's secrets may contain commas and spaces, also at their
+    // ends.
     const secrets = text.split(/\r?\n/).filter((line) => line.trim() !== '');
     if (secrets.length > 0) return secrets;
     const file = path || `the file '${keyName}' in --webhook-secrets`;
