@@ -40,7 +40,7 @@ export class JobFailures {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #steps = new Map<Attempts, Streak>();
-  /** By error code. */
+  /** When each error code was last logged as a warning. */
   readonly #warnedAtMs = new Map<string, number>();
   #runs: Streak | undefined;
 
@@ -65,7 +65,8 @@ export class JobFailures {
 
   failRun(error: RingfoldError): void {
     this.#runs = this.#extended(this.#failingRuns, error);
-    // An election or a full disk is reported where it happens.
+    // Warn of a temporary error only once the job has stalled. Its cause, such as an election or a full disk, is
+    // reported elsewhere.
     if (error.retryable && !isStalled(this.#runs)) this.#log('debug', this.#runs);
     else this.#log(this.#takeWarning(error) ? 'warn' : 'debug', this.#runs);
   }
@@ -73,7 +74,7 @@ export class JobFailures {
   attempts(): Attempts {
     const attempts: Attempts = {
       fail: (error) => {
-        // A view that is being built makes progress, and `status` reports it.
+        // Waiting for a view to be built is no stall: the build makes progress, and `ringfold status` reports it.
         if (error.details.isBeingBuilt !== undefined) return attempts.end();
         const streak = this.#extended(this.#steps.get(attempts), error);
         this.#steps.set(attempts, streak);

@@ -56,7 +56,7 @@ export interface JobObserver {
 export const PROPOSAL_TIMEOUT_MS = 5000;
 
 const RETRY_MS = 500;
-/** A restored partition stays closed until the catalog says that the restore is finished. That is polled. */
+/** How often a waiting job checks whether the catalog has marked a restore as finished, which opens the partition. */
 const CLOSED_POLL_MS = 100;
 /** Time that jobs get to settle when the node stops. */
 const SETTLE_MS_MAX = 1000;
@@ -145,7 +145,7 @@ class Supervisor implements JobHandle {
     if (this.job.settle === undefined || this.current === undefined || !this.mayRun) return;
     const stopFollowing = this.copy.followState(() => this.review());
     const scope = this.openScope();
-    // What is not saved is done again after the restart.
+    // A failure is harmless, because the job repeats unsaved work after the restart.
     await this.job.settle(scope).catch((thrown: unknown) => scope.report(thrown));
     stopFollowing();
   }
@@ -183,7 +183,7 @@ class Supervisor implements JobHandle {
 
   private async supervise(): Promise<void> {
     const { copy, node } = this;
-    // The caller of `add` may still be building what the job uses.
+    // Start asynchronously, because the caller of `add` may still be building what the job uses.
     await Promise.resolve();
     while (!this.isStopped && node.phase !== 'stopped' && !copy.signal.aborted) {
       if (node.phase === 'opening') await this.pause();

@@ -178,7 +178,7 @@ export class LocalPartitions {
     this.logger.error({ partition: partition.number }, `partition not served: ${reason}`);
   }
 
-  /** The row keeps the partition from serving after a restart. */
+  /** Logs the damage, and stores a row that keeps the partition from serving after a restart. */
   private saveQuarantine({ number, keys }: Partition, error: RingfoldError): void {
     const { logger } = this;
     logger.error({ partition: number, ...error.details }, `partition no longer served: ${error.message}`);

@@ -260,7 +260,7 @@ export class PartitionCopy implements RowReader {
 
 function newLifetime(): AbortController {
   const lifetime = new AbortController();
-  // Each waiting request listens, which is no leak to warn about.
+  // Turn off Node's warning of a listener leak, because every waiting request listens to this signal.
   setMaxListeners(0, lifetime.signal);
   return lifetime;
 }

@@ -70,7 +70,7 @@ export class PartitionScope implements RowReader {
   readonly remote: RemoteRows | undefined;
   readonly clock: Clock;
   readonly feedStepEventsMax: number;
-  /** Its reason is a `RingfoldError`. */
+  /** Aborted when the scope ends. Its reason is a `RingfoldError`. */
   readonly signal: AbortSignal;
   private readonly copy: PartitionCopy;
   private readonly job: JobRun | undefined;
@@ -111,7 +111,10 @@ export class PartitionScope implements RowReader {
     return this.read(() => this.copy.storage.getSync(key));
   }
 
-  /** Undefined also for a customer who has left with a split, although its rows stay on disk for a while. */
+  /**
+   * Returns the customer's row. Undefined also for a customer who has left with a split, although its rows stay on disk
+   * for a while.
+   */
   customer(address: CustomerAddress, cacheUse?: CacheUse): CustomerRecord | undefined {
     return this.read(() =>
       this.keys.has(address.hash) ? this.copy.customers.published(address, cacheUse) : undefined,
@@ -373,7 +376,10 @@ export class PartitionScope implements RowReader {
     return result;
   }
 
-  /** Operations on the store run to their end, so that a job that has stopped leaves none behind. */
+  /**
+   * Runs an operation, and checks the scope before and after it. An operation on the store is awaited even if the scope
+   * ends, so that a stopped job leaves none running.
+   */
   private async perform<Result>(operation: ScopeOperation, start: () => Promise<Result>): Promise<Result> {
     if (this.job?.observe !== undefined) await this.job.observe(operation);
     this.check();
@@ -410,7 +416,8 @@ export class PartitionScope implements RowReader {
     const address = customerAddress(stream.space, stream.customerId, stream.hash);
     const customer = this.customer(address);
     if (headOf(customer, stream.aggregateType) === undefined) return true;
-    // A redaction keeps the revisions, so a state that is written in its batch would look current.
+    // Check unpublished redactions too. A redaction keeps the revisions, so a state that is written in its batch would
+    // look current.
     const { customers } = this.copy;
     const latest = customers.latest(address)?.hasTombstone ? customers.latestTombstone(address) : undefined;
     if (redactedAtIndex(latest, stream.aggregateType) > index) return true;

@@ -4,8 +4,8 @@
  *
  * - Replicated rows change by log entries, which every replica decides alike.
  * - Readers see a row only once it is durable.
- * - A job reaches the partition only through a scope (`partition-scope.ts`). That ends with a split, a restore, damage or a lost
- *   leadership, so stale work cannot write.
+ * - A job reaches the partition only through a scope (`partition-scope.ts`). A split, a restore or damage ends the
+ *   scope, so stale work cannot write. The scope of a leader's job also ends with the leadership.
  */
 
 import type { PartitionRestoreStep, RestoredPartition } from '../core/backup-restore.js';
@@ -166,7 +166,7 @@ export class Partition {
     ];
   }
 
-  /** The hashes that it has. A split narrows it. */
+  /** The partition's range of customer hashes. A split narrows it. */
   get range(): KeyRange {
     return this.keys.range;
   }
@@ -195,7 +195,7 @@ export class Partition {
   attach(log: PartitionLog<LogEntry, Outcome>): void {
     this.copy.attach(log);
     this.machine.startAt(log.appliedIndex, log.appendIdsUntilMs);
-    // Not earlier: a copy that never gets a log is never retired, so the runner would keep it for ever.
+    // Add the jobs only now. A copy that never gets a log is never retired, so the runner would keep it for ever.
     for (const job of this.jobs) this.environment.jobs.add(this.copy, job);
   }
 
@@ -233,7 +233,7 @@ export class Partition {
     return this.copy.report(thrown);
   }
 
-  /** Requests that it has served. */
+  /** The number of requests that this copy has served. */
   get operations(): number {
     return this.copy.operations;
   }

@@ -4,7 +4,10 @@ import type { Cancel, Clock } from '../ports/clock.js';
 
 /** Wakes a streaming call that sleeps between its answers when the caller cancels, its deadline passes or the node stops. */
 export class CallEnd {
-  /** The timer decides, not the clock: the timer may fire a fraction of a millisecond early, and it fires only once. */
+  /**
+   * Set by the deadline's timer. Reading the clock could miss the deadline, because the timer may fire slightly early,
+   * and fires only once.
+   */
   isDeadlinePassed = false;
   private readonly signals: readonly (AbortSignal | undefined)[];
   private readonly onEnd: () => void;

@@ -123,7 +123,7 @@ function meteredStream(next: Handler, { metric, meter, clock }: Metering): Handl
 }
 
 class Meter {
-  /** The label of an answer whose call names none. */
+  /** The default `result` label of a successful call. */
   readonly success: string;
   readonly events: Counter | undefined;
   private readonly metrics: Metrics;

@@ -29,7 +29,7 @@ export type Handlers = {
 export interface AccessControl {
   readonly gate: Gate;
   readonly model: Model;
-  /** Undefined: reads leave no trace. */
+  /** Undefined if reads are not logged. */
   readonly readLog: ReadLog | undefined;
 }
 
@@ -51,9 +51,9 @@ export interface Steps {
  * answer that its handler gives synchronously stays synchronous.
  */
 export class Dispatcher {
-  /** Each of them may throw before it has returned a promise or a stream. */
+  /** One function for each call. It may throw synchronously, before it returns a promise or a stream. */
   readonly calls: Calls;
-  /** The same chains, for ports that take many calls at once. */
+  /** The calls with a single answer, which they pass to a `Reply`. For ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
   constructor(handlers: Handlers, { access, meters, catalog, router, fallback }: Steps) {
@@ -187,7 +187,7 @@ function pathsOf(
   return { plain, filtered, masked: (mask?.(filtered as never, access) ?? filtered) as Handler };
 }
 
-/** The result throws if the caller lacks the right. */
+/** Wraps a call in its access check. The returned function throws if the caller lacks the right. */
 function authorized<Next extends Submit>(
   { right, isExempt, narrow, logAs }: AnyCall,
   { gate, model, readLog }: AccessControl,

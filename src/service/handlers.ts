@@ -59,7 +59,7 @@ export interface Services {
   readonly deletions: DeletionRequests;
 }
 
-/** A call of the table that has no handler here does not compile. */
+/** Returns the handler of every call. A call of the table that has no handler here does not compile. */
 export function handlersOf({
   store,
   streams,
@@ -123,7 +123,10 @@ export function handlersOf({
   } satisfies Handlers;
 }
 
-/** The handlers for callers. Forwarded calls have passed them on the node that admitted the caller. */
+/**
+ * Adds the checks that keep callers from changing reserved aggregates and hidden customers, or searching reserved
+ * indexes. A forwarded call has passed them on the node that admitted the caller.
+ */
 export function withoutReserved(handlers: ReturnType<typeof handlersOf>): Handlers {
   return {
     ...handlers,

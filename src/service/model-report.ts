@@ -14,7 +14,7 @@ type Faults = { readonly open: ModelStatus['faults'] };
 
 /** What a node reports about its model, for `ringfold status` and the metrics. */
 export class ModelReport {
-  /** For the log, at the node's start. */
+  /** Warnings about the model, which the node logs when it starts. */
   readonly warnings: readonly string[];
   readonly #constants: Pick<ModelStatus, 'fingerprint' | 'hasPrevious' | 'losses'>;
   readonly #failures: ModelFailures;
@@ -53,7 +53,10 @@ export class ModelReport {
   }
 }
 
-/** Step one accepts every append of a running program, so nothing else would show that step two may refuse them. */
+/**
+ * Warns of events whose default version changes in step two of a rollout. Step one accepts every append of a running
+ * program, so nothing else would show that step two may refuse them.
+ */
 function secondStepWarnings({ previous }: Model): string[] {
   if (previous === undefined) return [];
   return modelChanges(outlineOf(previous), outlineOf(previous.next))

@@ -113,7 +113,7 @@ export class NodeAdmin implements ClusterAdmin {
     if (clusterId !== ownId)
       throw new RingfoldError('INVALID_ARGUMENT', `this is cluster ${ownId}, not the one that was backed up`);
     await catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'remember its backups');
-    // A time in the future would keep the age at 0, and an alert silent.
+    // Cap the time at now. A future time would keep the backup's age at 0, and silence alerts about old backups.
     const takenAtMs = Math.min(backup.takenAtMs, Math.floor(clock.nowMs()));
     const { id, location } = backup;
     const known = this.record().featureLevel >= FEATURE_LEVELS.sharedRepositories ? backup : { id, location };

@@ -251,7 +251,8 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     }
     // A token of another partition sets no condition here.
     if (!this.isRelated(token, partition)) return { held, ...request };
-    // A split lies between the token and this copy. The owner has seen everything that the token stands for.
+    // After a split, the token's index cannot be compared with this copy's. Read at the owner instead, which has every
+    // write that the token covers.
     if (!this.hasSameRange(token, partition))
       return Object.assign({}, request, { held, consistency: 'linearizable' as const });
     return { held, session: { index: token.index, mark: token.mark ?? 0 }, ...request };

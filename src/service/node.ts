@@ -94,9 +94,9 @@ export interface NodeSettings {
   scanConcurrency: number;
   deriveIntervalMs: number;
   eraseWithinMs: number;
-  /** No option sets it. Tests shorten the time between rounds of retention. */
+  /** The time between rounds of retention. Only tests set it. */
   truncationIntervalMs?: number;
-  /** No option sets it. The simulator limits the events in a step of a feed, because its events never fill one. */
+  /** The most events in a step of a feed. The simulator sets it, because its events would never fill a step. */
   feedStepEventsMax?: number;
 }
 
@@ -179,7 +179,7 @@ export class RingfoldNode {
     const { clock, logger, random, digest } = parts;
     const model = summaryOf(parts.model);
     const stopping = this.stopping.signal;
-    // Each subscription listens, which is not a leak.
+    // Turn off Node's warning of a listener leak, because every subscription listens to this signal.
     setMaxListeners(0, stopping);
     this.engine = engine;
     this.parts = parts;
@@ -451,7 +451,7 @@ export class RingfoldNode {
     if (this.isHandingOver) reasons.push('the node is stopping');
     if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
     reasons.push(...this.engine.unreadyReasons);
-    // Nobody can open a connection, so the node must get no callers.
+    // With an expired certificate nobody can connect, so the node is not ready.
     const expired = this.parts.tls?.status.certificates.filter(isExpired) ?? [];
     reasons.push(...expired.map(expiryText));
     const isReachable = !this.isHandingOver && expired.length === 0;
@@ -493,14 +493,17 @@ export class RingfoldNode {
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
     this.jobs.start();
-    // Only the cluster's record says whether there are accounts.
+    // Warn of unprotected ports after joining, because only the cluster's record says whether there are accounts.
     void this.joined.then(() => {
       for (const lack of this.admin.exposure().portsLack ?? [])
         this.parts.logger.warn({}, unprotectedText('this node', lack));
     });
   }
 
-  /** Call before `close`, so that nobody waits for a failover. The node is not ready from now on. */
+  /**
+   * Hands the node's partitions to other nodes. Call before `close`, so that nobody waits for a failover. The node is
+   * not ready from now on.
+   */
   handOver(withinMs: number): Promise<void> {
     this.isHandingOver = true;
     return this.engine.handOver(withinMs);

@@ -59,7 +59,7 @@ export function packedSizeBytes({ key, value }: BackupRow): number {
   return HEADER_BYTES + key.length + value.length;
 }
 
-/** Packs of rows can be concatenated. */
+/** Encodes rows into one buffer. Several such buffers can be concatenated and decoded as one. */
 export function packRows(rows: readonly BackupRow[]): Buffer {
   const packed = Buffer.allocUnsafe(rows.reduce((sum, row) => sum + packedSizeBytes(row), 0));
   let at = 0;
@@ -74,7 +74,10 @@ export function packRows(rows: readonly BackupRow[]): Buffer {
   return packed;
 }
 
-/** The rows share their memory with `bytes`. @throws RangeError for bytes that are no rows of a backup */
+/**
+ * Decodes the result of `packRows`. The rows share their memory with `bytes`.
+ * @throws RangeError for bytes that are no rows of a backup
+ */
 export function unpackRows(bytes: Uint8Array): BackupRow[] {
   const packed = asBuffer(bytes);
   const rows: BackupRow[] = [];

@@ -2,12 +2,15 @@ import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { continueCrc32 } from '../../lib/binary/continue-crc32.js';
 import type { KindDigest } from './row-digest.js';
 
-/** By the id of a view or consumer. Undefined: the view is only listed, since a restore rebuilds it. */
+/**
+ * The row count and checksum of each view or consumer, by its id. The value is undefined for a view that the backup
+ * lists without rows, because a restore rebuilds it.
+ */
 export type CheckpointsDigest = Map<string, KindDigest | undefined>;
 
 /**
- * Adds a record of a section to its counts and checksums. They survive a restore into the same range for as long as the partition
- * stays closed: then it counts no event and sends no write.
+ * Adds one record of a backup's views and consumers to `digests`. After a restore into the same range, the digests stay
+ * the same while the partition is closed, because its views and consumers do not run yet.
  */
 export function addCheckpointsRecord(digests: CheckpointsDigest, record: Uint8Array): void {
   const chunk = decodeCheckpointsChunk(record);

@@ -12,10 +12,10 @@ import { groupBy } from '../../lib/collections/group-by.js';
 import { checkpointIdOf, consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { definitionOf } from '../views/derive-step.js';
 
-/** One part of a backup, and the list that its section begins with. */
+/** One part of a backup, with the list of its views and consumers. */
 export interface ListedPart extends KeyRange {
   readonly takenAtMs: number;
-  /** The moment, as an origin index. */
+  /** The log index at which the part was taken, in the numbering of the restored rows' `originIndex`. */
   readonly originIndex: number;
   readonly keepers: readonly BackedUpCheckpoint[];
 }
@@ -71,7 +71,7 @@ export class CheckpointsPlan {
     return this.consumers.filter((name) => this.consumerParts.get(name)!.length < this.options.parts.length);
   }
 
-  /** By the views' ids. */
+  /** What the restore does with each view that has rows in the backup, by the view's id. */
   get viewFates(): Map<string, ViewFate> {
     const held = this.options.parts.flatMap(({ keepers }) =>
       keepers.filter((one) => isView(one) && one.hasRows),
@@ -114,7 +114,10 @@ export class CheckpointsPlan {
     return isSame ? 'restored' : 'redefined';
   }
 
-  /** The range of a part without rows is counted from the beginning. */
+  /**
+   * Builds a view's checkpoint for a target partition. Where a part has no rows for the view, the view reads that
+   * part's events from the beginning.
+   */
   private viewOf(
     view: CheckpointDefinition,
     sources: readonly ListedPart[],

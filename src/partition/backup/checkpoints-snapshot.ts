@@ -28,7 +28,7 @@ export interface CheckpointsSnapshotOptions {
   /** The partition's range at the moment. */
   range: KeyRange;
   restoration: { restoredAtIndex: number; indexBase: number };
-  /** True only if the moment has no commit after this index. It spares the restored cluster a scan. */
+  /** Returns true only if the snapshot has no commit after this index. That spares the restored cluster a scan. */
   isQuietAfter?: (index: number) => boolean;
 }
 
@@ -43,7 +43,7 @@ const HASH_BYTES = 4;
  */
 export class CheckpointsSnapshot {
   private readonly range: KeyRange;
-  /** By the number in the keys of their rows. */
+  /** The partition's checkpoints, by the number that identifies each one in the keys of its rows. */
   private readonly checkpoints: ReadonlyMap<number, Omit<BackedUpCheckpoint, 'hasRows'>>;
   private readonly scans:
     | Record<'cutVersion' | Exclude<KindsWhere<'backup', 'keepers'>, 'keepers'>, RowScan>
@@ -107,7 +107,10 @@ export class CheckpointsSnapshot {
     return !checkpoint.isByCustomer || this.has(customerOfTotal(total)) ? total : undefined;
   };
 
-  /** After a split, rows of the customers who have left stay for a while. */
+  /**
+   * Whether the customer belongs to this partition. After a split, rows of the customers who have left stay for a
+   * while.
+   */
   private has(customerId: string): boolean {
     const hash = customerHash('', customerId);
     return hash >= this.range.start && hash < this.range.end;
@@ -127,7 +130,10 @@ function customerKey(keys: SlotKeys, customerId: string): Buffer {
   return keys.customer(customerAddress('', customerId, customerHash('', customerId)));
 }
 
-/** Replaces the indexes of this partition's log, which mean nothing in another cluster. */
+/**
+ * Converts a checkpoint for a backup. Replaces the indexes of this partition's log, which mean nothing in another
+ * cluster.
+ */
 function portable(
   record: CheckpointRecord,
   options: CheckpointsSnapshotOptions,
@@ -139,7 +145,8 @@ function portable(
   const isUpToDate = own.fromIndex >= restoredAtIndex && isQuietAfter?.(own.fromIndex) === true;
   const lastIndex = isUpToDate ? own.fromIndex : undefined;
   const inherited = inheritCursor([{ cursor: own, range, restoredAtIndex, indexBase, lastIndex }], range);
-  // A consumer without a running process may have paused its scan at a customer who was removed long ago.
+  // Take the ids of removed customers out of the cursor. A consumer without a running process may have paused its scan
+  // at a customer who was removed long ago.
   const gone = customersNamedBy(inherited).filter((customerId) => {
     const row = storage.getSync(customerKey(keys, customerId));
     return row === undefined || decodeCustomerRecord(row).streams.length === 0;

@@ -11,8 +11,8 @@ export interface LiveCustomer {
 const REVISION_BYTES = 8;
 
 /**
- * The events and values of a removed customer stay on disk for a while, and in the earlier backups of a chain. The
- * customer's row says which of them still count.
+ * Filters out removed events and values, by comparing each row with its customer's row. Such rows stay on disk for a
+ * while, and in the earlier backups of a chain.
  */
 export class LiveRows {
   private hash = -1;

@@ -87,7 +87,10 @@ export class PartitionSnapshot {
     yield { kind: 'summary', marks: this.marks.all, ...this.counters, digests: digest.value, firstEventAtMs };
   }
 
-  /** An incremental part cannot say which earlier rows a recovery has lost or rebuilt. */
+  /**
+   * Whether an incremental part can start at `since`. An incremental part cannot say which earlier rows a recovery has
+   * lost or rebuilt.
+   */
   private canContinue(since: MarkedPosition): boolean {
     const { marks, position } = this;
     return since.index <= position.index && marks.has(since) && !marks.mayBeRecoveredAfter(since.index);

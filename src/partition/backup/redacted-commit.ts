@@ -1,7 +1,7 @@
 import { decodeCommit, encodeCommit } from '../../codec/rows.js';
 import { type Redaction, redactedEvent } from '../../core/redaction.js';
 
-/** Applies redactions to the value of a commit row. Returns the same bytes if none is of its events. */
+/** Applies redactions to the value of a commit row. Returns the same bytes if no redaction concerns its events. */
 export function redactedCommit(
   row: Uint8Array,
   { aggregateType, firstRevision }: { aggregateType: string; firstRevision: number },

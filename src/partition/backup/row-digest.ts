@@ -8,7 +8,7 @@ export interface KindDigest {
   checksum: number;
 }
 
-/** By kind of row. A kind without rows is absent. */
+/** The digest of each kind of row. A kind without rows is absent. */
 export type Digests = Readonly<Record<string, Readonly<KindDigest>>>;
 
 /** A digest of rows that depends neither on their order nor on log indexes. So it survives a restore into other partitions. */

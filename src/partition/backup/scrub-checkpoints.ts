@@ -17,7 +17,8 @@ import { consumerOf } from '../consumers/consumer-checkpoints.js';
 /**
  * Whether a customer's stream was removed after the backup. Without an aggregate: whether the whole customer was. It is
  * also asked about customers that the backup does not have.
- * @param isOfIndex a redaction counts too, because only the model knows which keys came from the old value
+ * @param isOfIndex also return true after a redaction, because only the model knows which index keys came from the old
+ * value
  */
 export type IsRemoved = (
   customerId: string,
@@ -96,7 +97,10 @@ class RemovalFilter {
     return { ...chunk, customers, totals };
   }
 
-  /** A write that a restore sent again would bring its removed target back. */
+  /**
+   * Drops a consumer's pending and parked writes to removed customers and streams. Otherwise they could be sent after a
+   * restore, and bring their targets back.
+   */
   private async consumerRow(row: KeyedTotal): Promise<KeyedTotal> {
     const stream = decodeConsumedStream(row.value);
     const droppedBefore = this.dropped;
@@ -105,7 +109,7 @@ class RemovalFilter {
     for (const one of stream.parked) {
       const left = await this.writes(one.writes);
       const hasLost = left.length < one.writes.length || left.some((write, at) => write !== one.writes[at]);
-      // The refusal may quote the write, or name its customer.
+      // If a write was dropped, replace the error message too, because it may quote the write or name its customer.
       if (!hasLost) parked.push(one);
       else if (left.length > 0) parked.push({ ...one, writes: left, message: 'what it led to was refused' });
     }
@@ -138,7 +142,9 @@ export function customerOfTotal({ key }: Pick<KeyedTotal, 'key'>): string {
   return String(decodeKey(key).key);
 }
 
-/** A scan's position is the last event that it has passed. */
+/**
+ * Returns the customer ids in the inherited cursors. A cursor within a scan names the last event that it has passed.
+ */
 export function customersNamedBy({ inherited = [] }: Cursor): string[] {
   return inherited.flatMap(({ scan }) => scan?.last?.customerId ?? []);
 }

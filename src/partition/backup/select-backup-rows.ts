@@ -6,7 +6,10 @@ import { type BackupRow, packedSizeBytes, packRows } from './backup-rows.js';
 import { LiveRows } from './live-rows.js';
 import { RowDigest } from './row-digest.js';
 
-/** A larger chunk would keep other requests waiting while it is sent. */
+/**
+ * A backup's rows are sent in chunks of about this size. A larger chunk would keep other requests waiting while it is
+ * sent.
+ */
 const CHUNK_BYTES = 128 * 1024;
 /** A part that has nothing to send reports its progress after reading this many rows, so that the caller waits. */
 const ROWS_PER_CHUNK_MAX = 8192;
@@ -85,7 +88,8 @@ export class PartRows {
       }
       case 'appendId': {
         if (sinceIndex < 0) return true;
-        // Index 0 marks an append whose events were removed elsewhere. Nothing says when its row came.
+        // Index 0 marks an append whose events were removed elsewhere. The age of such a row is unknown, so always
+        // include it.
         const { index } = decodeAppendRecord(row.value);
         return index === 0 || index > sinceIndex;
       }
@@ -113,10 +117,7 @@ function emptyChunk() {
   return { rows: [] as BackupRow[], sizeBytes: 0, rowsRead: 0, events: 0, values: 0, removals: 0 };
 }
 
-/**
- * Whether a tombstone has changed since the index. That of a merely empty customer has no index, and always counts as
- * new.
- */
+/** Whether a tombstone has changed since the index. A tombstone without any index is always treated as changed. */
 export function isNewSince(
   { streams, cuts = [], redactions = [], customerRemovedIndex = 0 }: Tombstone,
   sinceIndex: number,

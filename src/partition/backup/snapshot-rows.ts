@@ -4,7 +4,7 @@ import { hashOf, type SlotKeys } from '../rows/keys.js';
 import { BACKUP_ROW_KINDS, type BackupRowKind } from '../rows/row-kinds.js';
 import type { BackupRow } from './backup-rows.js';
 
-/** Bounds the time for which a backup keeps other requests waiting. */
+/** Rows read at a time. A small page bounds the time for which a backup keeps other requests waiting. */
 const ROWS_PER_PAGE = 256;
 
 /** The customers' rows of a range as they are when this is constructed, merged into backup order. */
@@ -48,7 +48,7 @@ function mergeUntilPageEnds(scans: readonly KindScan[]): BackupRow[] {
 
 class KindScan {
   readonly scan: RowScan;
-  /** Undefined at the end of a page. */
+  /** The next row. Undefined at the end of a page. */
   head: BackupRow | undefined;
   private readonly kind: BackupRowKind;
   private readonly keys: SlotKeys;

@@ -19,7 +19,10 @@ export function consumerOf({ id }: Pick<CheckpointRecord, 'id'>): string | undef
   return kind === CHECKPOINT_KIND ? name : undefined;
 }
 
-/** One for each aggregate that the consumer has ever asked for. They have the same cursor and fingerprint. */
+/**
+ * Returns a consumer's checkpoints, one for each aggregate that it has ever asked for. They have the same cursor and
+ * fingerprint.
+ */
 export function recordsOf({ keepers }: Checkpoints, consumer: string): CheckpointRecord[] {
   return keepers.filter((record) => consumerOf(record) === consumer);
 }
@@ -28,7 +31,10 @@ export function recordsOf({ keepers }: Checkpoints, consumer: string): Checkpoin
 export interface Beginning {
   /** Events recorded before this time are not delivered. */
   readonly recordedFromMs: number;
-  /** Set if it began `now`. Later entries are new, even if a clock that is behind has stamped them. */
+  /**
+   * The log index at which a consumer with `from: 'now'` began. Later entries are new to the consumer, even if a clock
+   * that is behind has stamped them.
+   */
   readonly beganAtIndex?: number;
 }
 
@@ -78,7 +84,8 @@ export function checkAlike(settings: ConsumerSettings, recorded: ConsumerFilter)
 
 /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that the filter names; INVALID_ARGUMENT */
 export function checkFilter(model: Model, { aggregateTypes, eventTypes }: ConsumerFilter): void {
-  // Otherwise a handler that sends mail would get the backfill of every first build.
+  // A consumer of segments must name its event types. Otherwise a handler that sends mail would also get the backfill
+  // events of every new segment.
   if (eventTypes.length === 0 && aggregateTypes.includes(SEGMENTS_AGGREGATE)) {
     const message =
       `a consumer of ${SEGMENTS_AGGREGATE} must name its eventTypes: entered, left, and if it wants them ` +

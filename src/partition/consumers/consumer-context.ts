@@ -12,15 +12,15 @@ import type { Demand } from './process-filters.js';
 /** One consumer as a node knows it, across all partitions that the node leads. */
 export interface Consumer {
   readonly name: string;
-  /** What its running processes ask for. */
+  /** The events that the consumer's running processes ask for. */
   readonly demand: Demand;
-  /** Where it begins in a partition that does not know it yet. */
+  /** Where the consumer begins in a partition that does not know it yet. */
   readonly start: ConsumerStart;
   /** Carries out a write that a handler has returned, for a customer of any partition. */
   write(write: WriteRequest): Promise<void>;
-  /** A partition may have a task for a waiting process. */
+  /** Called when a partition may have a task for a waiting process. */
   notifyReady(): void;
-  /** The consumer's options are wrong, and its processes must get this error. */
+  /** Sends the error to the consumer's processes. Called when the consumer's options are wrong. */
   refuse(error: RingfoldError): void;
 }
 

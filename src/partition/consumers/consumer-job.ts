@@ -24,7 +24,7 @@ export class ConsumerJob implements Job {
     this.logFields = { consumer: consumer.name };
   }
 
-  /** Undefined while the job does not run. */
+  /** The current run. Undefined while the job does not run. */
   get consumption(): ConsumerRun | undefined {
     return this.latest?.isEnded ? undefined : this.latest;
   }

@@ -33,7 +33,7 @@ const ENTRY_BYTES_MAX = 512 * 1024;
 /** A remote store fetches the rows of this many streams together. */
 const RESUMED_AT_ONCE = 256;
 const REST_MS_MAX = 60_000;
-/** Timers go by the wall clock, which may be set forward at any time. */
+/** The longest pause while a timer or retry is pending. It is short, because the wall clock may jump forward. */
 const REST_WITH_TIMERS_MS_MAX = 500;
 
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
@@ -52,15 +52,15 @@ export class ConsumerRun {
   private readonly progress: ProgressTracker;
   private readonly outbox: Outbox;
   private window = new DeliveryWindow(BEGINNING);
-  /** Both are undefined until the saved position is loaded. */
+  /** The reader and the dispatcher are undefined until the saved position is loaded. */
   private reader: EventReader | undefined;
   private dispatcher: Dispatcher | undefined;
   /** When the next event was recorded. Set only while no process runs, since the event then stays unread. */
   private unreadSinceMs: number | undefined;
-  /** All events before it are finished. */
+  /** The consumer has finished all events before this cursor. */
   private position = BEGINNING;
 
-  /** @param settings their filter counts only if the consumer is new to the partition */
+  /** @param settings their filter is saved only if the consumer is new to the partition */
   constructor(context: ConsumerContext, settings: ConsumerSettings) {
     const { scope, pacer } = context;
     this.context = context;
@@ -186,7 +186,10 @@ export class ConsumerRun {
     if (streams.hasChanges || this.wantsMoreOf(reader)) pacer.wake();
   }
 
-  /** Positions are saved at intervals. A backup must not miss the last one, or its restore repeats those events. */
+  /**
+   * Saves the position for a backup, ahead of the regular interval. Otherwise a restore would repeat the events that
+   * were finished since the last save.
+   */
   private async savePosition(): Promise<void> {
     if (this.isEnded) return;
     const written = this.window.doneAhead.map((place) =>
@@ -196,7 +199,10 @@ export class ConsumerRun {
       await Promise.all([...written, this.saved.requestSave()]);
   }
 
-  /** An event without effects leaves no row, and the position cannot say that it is done before earlier ones. */
+  /**
+   * Marks an event as finished in its stream's row. Nothing else records that, if the event had no effects and an
+   * earlier event still holds up the position.
+   */
   private recordDone(place: Place): Promise<unknown> | undefined {
     const { customerId, aggregateType, revision } = place.event;
     const name = { customerId, aggregateType };
@@ -224,7 +230,10 @@ export class ConsumerRun {
     return this.context.consumer.demand.filters.length > 0;
   }
 
-  /** Without a process, it reads only as far as the first waiting event, whose age is the lag. */
+  /**
+   * Whether to read more events. While no process runs, reading stops at the first waiting event, whose age gives the
+   * consumer's lag.
+   */
   private wantsMoreOf(reader: EventReader): boolean {
     const hasRoom = this.hasProcesses
       ? !this.window.isFull
@@ -232,7 +241,10 @@ export class ConsumerRun {
     return hasRoom && reader.isBehind;
   }
 
-  /** Without a process the event stays unread: the next process may ask for more types, and must get them in order. */
+  /**
+   * Adds an event to the window. While no process runs, returns false to leave the event unread: the next process may
+   * ask for more event types, and must get them in order.
+   */
   private readonly admit = (event: RecordedEvent, after: Cursor): boolean => {
     const isHistory = this.saved.isBeforeBeginning(event.recordedAtMs, after);
     if (!isHistory && !this.hasProcesses) {

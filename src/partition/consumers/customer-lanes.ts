@@ -46,7 +46,7 @@ export class Lanes {
   private readonly suspects = new Queue<Lane>();
   /** Lanes whose first item only some processes ask for, by its kind. */
   private readonly reserved = new Map<string, { kind: WorkItemKind; lanes: Queue<Lane> }>();
-  /** Items that are not from the feed, so that the window does not bound them. */
+  /** The number of queued timers and retries. They need their own limit, because the window bounds only the feed. */
   private dueCount = 0;
 
   get hasRoomForDue(): boolean {

@@ -14,7 +14,7 @@ export interface Place {
   readonly event: RecordedEvent;
   readonly sizeBytes: number;
   isDone: boolean;
-  /** The position has passed it. */
+  /** Whether the consumer's position has moved past this event. */
   isPassed: boolean;
 }
 

@@ -119,7 +119,7 @@ export class Dispatcher {
     if (item.kind === 'event' && isPlain(outcome)) return void this.complete(task);
     const before = progress.get(name);
     if (outcome.kind === 'done') return this.afterSuccess(before, task, outcome);
-    // An operator has skipped it during the attempt.
+    // An operator has skipped the event or timer during the attempt, so its failure is not stored.
     if (isSettled(item, before)) return void this.complete(task);
     if (!progress.tracked.hasRoomFor(name)) return void this.holdUp(task, before, outcome);
     return failed(before, item, outcome, this.context.scope.clock.nowMs());
@@ -185,7 +185,10 @@ export class Dispatcher {
     return held.loaded();
   }
 
-  /** Any process gets the timers of an aggregate that the consumer has dropped. */
+  /**
+   * Whether a process with this filter may get the item. Any process gets the timers of an aggregate that the consumer
+   * has dropped.
+   */
   private isAskedFor(kind: WorkItemKind, filter: ConsumerFilter): boolean {
     const { aggregateType, type, isImported } = kind;
     if (type !== undefined) return accepts(filter, { aggregateType, type, isImported });
@@ -245,8 +248,9 @@ export class Dispatcher {
   }
 
   /**
-   * The customer's next event waits for the writes. So does the position: the window bounds the writes in progress.
-   * The tasks of one log entry all come here in one loop, so their first writes form one run for each partition.
+   * Completes a task once its handler's writes are done or parked. The customer's next event and the position wait
+   * until then, so the window bounds the writes in progress. This is called in one loop for all tasks of a log entry,
+   * so their first writes are batched per partition.
    */
   private completeAfterWrites(task: Task): void {
     const { progress, outbox } = this.parts;

@@ -26,8 +26,8 @@ export class DueWork {
   }
 
   /**
-   * Parked events that an operator retries come first, then events that are read from the stream, and timers only when
-   * no earlier event is left. The caller has taken the lane.
+   * Returns a stream's next due items. Parked events that an operator retries come first, then events that are read
+   * from the stream, and timers only when no earlier event is left. The caller has taken the lane.
    */
   async find(name: StreamName, lane: Lane): Promise<WorkItem[]> {
     const { progress } = this.parts;
@@ -44,7 +44,7 @@ export class DueWork {
     if (due === undefined) return [];
     const { revision, timer, attempts, writes } = due;
     if (writes.length > 0) {
-      // The handler has succeeded: another call would change its state twice.
+      // Retry only the refused writes. The handler has succeeded, and calling it again would change its state twice.
       const parked = before.parked.filter((one) => one !== due);
       progress.change(name, {
         ...before,
@@ -74,7 +74,7 @@ export class DueWork {
     // An event that has failed must not vanish when the filter drops its type.
     const event = await reader.nextEvent(name, nextRevision, waiting.attempts > 0 ? 'any' : 'wanted');
     if (event !== undefined) return [{ kind: 'again', event, isParked: false, attempts: waiting.attempts }];
-    // Later events come from the feed.
+    // The stream has caught up, so its later events come from the feed again.
     progress.change(name, { ...progress.get(name), waiting: undefined });
     return [];
   }
@@ -85,7 +85,7 @@ export class DueWork {
     const [first] = timersUntil(progress.get(name), clock.nowMs());
     if (first === undefined) return [];
     const recordedUntilMs = await saved.whenRecordedUntil(first.dueAtMs);
-    // `timerBefore` decides whether that event or the timer comes first.
+    // If an event of this stream is queued, `timerBefore` decides whether the event or the timer comes first.
     if (lane.items.some((item) => item.kind === 'event' && item.event.aggregateType === name.aggregateType))
       return [];
     const unread = await reader.firstUnread(name, progress.get(name).nextRevision);
@@ -108,7 +108,8 @@ export function timerBefore(item: WorkItem, stream: ConsumedStream, nowMs: numbe
   // A retried parked event comes out of order and may be older than any timer, so no timer goes before it.
   if (stream.parked.some(({ isDue }) => isDue)) return undefined;
   const { recordedAtMs, aggregateType } = item.event;
-  // After a clock was ahead, timers that set each other could keep the event waiting until its time.
+  // No timer goes before an event that is stamped in the future. Otherwise a chain of timers could keep the event
+  // waiting until that time.
   if (recordedAtMs > nowMs) return undefined;
   const [timer] = timersUntil(stream, recordedAtMs - 1);
   return timer && timerItem(aggregateType, timer);

@@ -16,7 +16,7 @@ import { findEvent, firstUnreadRevision, headOfStream, type StreamName } from '.
 /** Reads a partition's events for a consumer, with a filter that follows the demand of its processes. */
 export class EventReader {
   filter: ConsumerFilter;
-  /** Every event before it was delivered to `read`'s caller, or was not wanted. */
+  /** Every event before this cursor was delivered to `read`'s caller, or was not wanted. */
   cursor: Cursor;
   private readonly context: ConsumerContext;
   private feed: CursorFeed;
@@ -47,7 +47,10 @@ export class EventReader {
     return isDemanded(this.demand, this.filter, event);
   }
 
-  /** May move the cursor back, but never before an event that was delivered. */
+  /**
+   * Adapts the filter to the processes' demand. This may move the cursor back, but never before an event that was
+   * delivered.
+   */
   adapt(demand: Demand): void {
     if (this.demand.filters.length > 0) this.attendedIndex = this.cursor.fromIndex;
     this.demand = demand;

@@ -98,7 +98,10 @@ export class FailedEvents {
     return (await isDecided) === 'written' ? count : 0;
   }
 
-  /** 0 stands for no further attempt, so an attempt that is due at once is shown with the present time. */
+  /**
+   * Returns the retry time that operators see. 0 stands for no further attempt, so an attempt that is due at once is
+   * shown with the present time.
+   */
   private shownTime(retryAtMs: number): number {
     const nowMs = this.scope.clock.nowMs();
     return retryAtMs - nowMs > UNTIL_RETRIED_MS / 2 ? 0 : retryAtMs || nowMs;
@@ -124,7 +127,7 @@ export class FailedEvents {
         message,
         retryAtMs: 0,
       });
-    // The removal of a customer deletes its row without notifying the consumer.
+    // Correct the schedule if no failure is left: a customer's removal deletes the row without notifying the consumer.
     if (events.length === 0) this.progress.tracked.update(name, stream);
     return events;
   }

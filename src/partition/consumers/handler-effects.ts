@@ -24,7 +24,7 @@ const CHAIN_FIELD = 'consumerChain';
 export function chainOf({ metadata }: Pick<RecordedEvent, 'metadata'>): readonly string[] {
   const chain = metadata.length === 0 ? undefined : Object(parseJsonBytes(metadata))[CHAIN_FIELD];
   if (!Array.isArray(chain)) return [];
-  // Anybody can write metadata, and each timer keeps a copy of the chain.
+  // Limit the chain's size, because any writer can set metadata, and each timer stores a copy of the chain.
   return chain
     .slice(0, LIMITS.consumerChainMax)
     .map((name) => String(name).slice(0, LIMITS.consumerNameBytesMax));

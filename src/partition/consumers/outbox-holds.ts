@@ -1,7 +1,9 @@
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { PartitionScope } from '../partition-scope.js';
 
-/** While it lasts, the partition's consumers start no write, and keep every finished one in its row. */
+/**
+ * A pause of a partition's outboxes. While it lasts, consumers start no write, and finished writes stay in their rows.
+ */
 export interface OutboxHold {
   /** False once it has expired or was released, or its scope has ended. */
   readonly isUnbroken: boolean;

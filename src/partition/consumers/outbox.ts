@@ -33,7 +33,9 @@ export class Outbox {
     this.failures = failures;
   }
 
-  /** Resolves when each write of the stream is done or parked. They must be durable. */
+  /**
+   * Resolves when each write of the stream is done or parked. The row that lists the writes must already be durable.
+   */
   flush(name: StreamName): Promise<void> {
     const id = idOf(name);
     const flushed =
@@ -62,13 +64,14 @@ export class Outbox {
     let isSkipped = false;
     let failure: HeldFailure | undefined;
     for (let attempts = 1; ; attempts++) {
-      // A write that began now could be in a backup without the event that caused it.
+      // Wait while a backup holds the outboxes. A write that began now could be in a backup without the event that
+      // caused it.
       while (holds.released !== undefined) await holds.released;
       pacer.check();
       const error: RingfoldError | undefined = isSkipped
         ? undefined
         : await this.attemptAfter(failure, write);
-      // Nothing may be awaited between this and the change of the row.
+      // The row must not change during a backup's hold, so nothing may be awaited between this loop and the change.
       while (holds.released !== undefined) await holds.released;
       pacer.check();
       const stream = progress.get(name);
@@ -76,19 +79,22 @@ export class Outbox {
       // The customer was removed meanwhile.
       if (first === undefined || !asBuffer(first.appendId).equals(write.appendId)) return;
       if (error === undefined) return progress.change(name, withoutFirstWrite(stream));
-      // The message is stored with this stream, and would outlast the removal of the state that a rule has quoted.
+      // Leave out a rule's reason, which may quote the target customer's state. The message is stored with this stream,
+      // so it would outlast that customer's removal.
       const message: string = `what it led to was refused: ${withoutRuleReason(error).message}`;
       const parked =
         REFUSALS.has(error.code) && progress.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
       if (parked) return progress.change(name, parked);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
-      // A stage may throw for one event every time, and then only an operator can end the waiting.
+      // Retry temporary errors quietly, except those of a stage. A stage may always throw for one event, so an operator
+      // must be able to skip the write.
       if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {
         failure = undefined;
         retries.fail(error);
         await scope.sleep(delayMs);
       } else {
-        // A held failure is reported as an event that blocks the consumer.
+        // Stop reporting the attempts as a stalled job. From now on, the failure shows as an event that blocks the
+        // consumer.
         retries.end();
         const { revision, timer } = originOfWrites(stream);
         failure = { ...name, revision, timer: timer?.name ?? '', attempts, message };

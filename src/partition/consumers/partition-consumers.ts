@@ -38,7 +38,8 @@ export class PartitionConsumers {
     try {
       return consumersOf(new PartitionScope(this.copy).checkpoints());
     } catch {
-      // Timers call this. The scope has reported any damage, and the next call repeats a failed read.
+      // Do not throw, because timers call this getter. The scope has reported any damage, and the next call repeats a
+      // failed read.
       return [];
     }
   }
@@ -62,7 +63,7 @@ export class PartitionConsumers {
   async forget(name: string): Promise<void> {
     const scope = new PartitionScope(this.copy);
     const storedIds = () => recordsOf(scope.checkpoints(), name).map(({ id }) => id);
-    // The job's last entry may still be in the log, and add a checkpoint. It is applied before the first entry here.
+    // Repeat until no checkpoint is left, because the stopped job's last entry may still be in the log and add one.
     do {
       const changes = { keepers: [], derivedAtIndex: 0, dropped: storedIds() };
       await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);

@@ -29,7 +29,7 @@ export class PrefetchedStreams {
     return this.scope.remote === undefined ? this.saved.records : this.loadedRecords;
   }
 
-  /** Undefined for a local store. */
+  /** Keeps a stream's rows in memory until they are released. Returns undefined for a local store. */
   hold({ customerId, aggregateType }: StreamName): HeldStream | undefined {
     const hold = this.isClosed ? undefined : this.scope.remote?.hold();
     if (hold === undefined) return undefined;

@@ -8,7 +8,7 @@ export interface ProcessFilter extends ConsumerFilter {
 
 /** What the running processes of a consumer ask for. During a deployment, old and new processes may differ. */
 export interface Demand {
-  /** Empty: no process runs. */
+  /** The filters of the running processes. Empty if no process runs. */
   readonly filters: readonly ProcessFilter[];
   /** The filters have not changed for a while, so no process with another filter is merely reconnecting. */
   readonly isSettled: boolean;

@@ -9,7 +9,10 @@ import type { StreamName } from './stream-reads.js';
 import { StreamSchedule, TRACKED_STREAMS_MAX } from './stream-schedule.js';
 import type { OnDecided, StreamStateRows } from './stream-state-rows.js';
 
-/** Rows beyond this number stay until their stream changes again or another replica leads. */
+/**
+ * The most rows that a queue holds for later deletion. Rows beyond this number stay until their stream changes again or
+ * another replica leads.
+ */
 const SPENT_ROWS_MAX = 100_000;
 
 /** A row that only says which events are finished. */
@@ -41,7 +44,10 @@ export class ProgressTracker {
     return this.streams.get(name);
   }
 
-  /** Takes effect for `get` at once. @param cause the event that caused the change */
+  /**
+   * Changes a stream's row. `get` sees the change before it is durable.
+   * @param cause the event that caused the change
+   */
   change(
     name: StreamName,
     stream: ConsumedStream | undefined,

@@ -27,12 +27,15 @@ const IDLE_SAVE_INTERVAL_MS = 60_000;
  * an earlier time count as restored history and are not delivered.
  */
 const CLOCK_BEHIND_MS_MAX = 24 * 3_600_000;
-/** A process gives up a call after this time. A larger difference between its clock and ours is no time in transit. */
+/**
+ * The longest time that a call can be in transit before its process gives up. A larger difference between the process's
+ * time and ours means that the clocks differ.
+ */
 const TRANSIT_MS_MAX = 5_000;
 
 /** A consumer's checkpoints in a partition: where it began, and how far it has come. */
 export class SavedPosition {
-  /** One for each aggregate. Empty before `load`. */
+  /** The consumer's checkpoints, one for each aggregate. Empty before `load`. */
   records: readonly CheckpointRecord[] = [];
   /** The saved filter. */
   filter: ConsumerFilter;
@@ -44,7 +47,7 @@ export class SavedPosition {
   private recordedUntilMs = 0;
   private hasFinished = false;
   private isSaving = false;
-  /** Shared by all who wait for the next entry. */
+  /** The pending request to save the position. All callers of `requestSave` share it. */
   private requested: { saved: Promise<void>; resolve: () => void } | undefined;
 
   constructor(context: ConsumerContext, settings: ConsumerSettings) {

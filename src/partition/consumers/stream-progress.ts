@@ -42,7 +42,10 @@ export type WorkItem =
       attempts: number;
     };
 
-/** The same at every attempt, and unique. The append id alone is not, since callers may use one for many streams. */
+/**
+ * Returns a delivery's key, which is unique and the same at every attempt. The append id alone would not be unique,
+ * because callers may use one id for many streams.
+ */
 export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Array) => Uint8Array): string {
   if (item.kind === 'timer') return item.timer.key;
   const { appendId, revision, aggregateType, customerId } = item.event;

@@ -14,11 +14,11 @@ export interface StreamName {
   readonly aggregateType: string;
 }
 
-/** The search for unread events usually ends at the stream's last commit. */
+/** The search for unread events starts with a small page, because it usually ends at the stream's last commit. */
 const FIRST_PAGE_ROWS = 2;
 const PAGE_ROWS_MAX = 256;
 
-/** Aggregate types hold no zero byte, so the parts cannot run into each other. */
+/** Returns a unique key for a stream. Aggregate types hold no zero byte, so the parts cannot run into each other. */
 export function idOf({ customerId, aggregateType }: StreamName): string {
   return `${aggregateType}\0${customerId}`;
 }
@@ -49,7 +49,7 @@ export async function findEvent(
   revision: number,
   test: (event: RecordedEvent) => boolean,
 ): Promise<RecordedEvent | undefined> {
-  // Most often the first event is the one, and a whole batch need not be read.
+  // Read a single event before a whole batch, because the first event usually passes the test.
   for (const limit of [1, Number.POSITIVE_INFINITY]) {
     const head = headOfStream(scope, name);
     if (head === undefined) return undefined;

@@ -50,7 +50,7 @@ export class StreamStateRows {
     return this.changed.size > 0;
   }
 
-  /** What `get` returns is not durable yet. */
+  /** Whether the stream's row has a change that is not durable yet. */
   isChanging(name: StreamName): boolean {
     return this.changed.has(idOf(name)) || this.underWay.has(idOf(name));
   }
@@ -60,7 +60,8 @@ export class StreamStateRows {
     const change = this.changed.get(id) ?? this.underWay.get(id);
     if (change !== undefined) {
       const { stream, derivedAtIndex } = change;
-      // The log drops a change that is older than a removal, but would take a newer one that is built on it.
+      // Ignore a pending change from before the stream's removal. The log drops a change that is older than a removal,
+      // but would take a newer one that is built on it.
       const isDeleted = stream === undefined || removedAtIndex(this.scope, change) > derivedAtIndex;
       return isDeleted ? UNKNOWN_STREAM : stream;
     }
@@ -112,14 +113,16 @@ export class StreamStateRows {
       const { value, revision, onWritten, customerId, aggregateType, rows } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
       const isDecided = isWritten || isGone(this.scope, change, revision);
-      // Delete it only after the reads above. If one fails, `close` must still find the change and answer its waiters.
+      // Forget the change only after the reads above. If one fails, `close` must still find the change and answer its
+      // waiters.
       this.underWay.delete(id);
       if (isDecided) {
         for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
         rows?.release();
         continue;
       }
-      // The stream has returned since its removal. The change was dropped because the entry held an older one.
+      // Save the change again. It belongs to a stream that has returned since its removal, and was dropped only because
+      // its entry also held a change from before that removal.
       const newer = this.changed.get(id);
       if (newer !== undefined) {
         newer.onWritten.unshift(...onWritten);

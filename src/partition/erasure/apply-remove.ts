@@ -66,7 +66,8 @@ export function applyRemove(
     (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
   );
   const streams = [...removed, ...lone];
-  // Callers do not know of the reserved streams, which therefore count only if the customer has no others.
+  // Leave reserved streams out of the reported number, because callers do not know of them. If only reserved streams
+  // are removed, report 1.
   const removedStreams =
     streams.filter((one) => !isReserved(one.aggregateType)).length || Math.min(1, streams.length);
   const outcome: Outcome = { kind: 'removed', removedStreams, removedValues: values.length, index };

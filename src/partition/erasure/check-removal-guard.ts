@@ -36,6 +36,7 @@ export function checkGuard(
   if (copy.remote !== undefined) return;
   const address = customerAddress('', request.customerId, hash);
   const failure = copy.guard(() => guardFailure(request, address, copy.customers));
-  // The writer would identify the customer again, miss the removal, and then pass the guard with its position.
+  // Refuse only once readers see the removal. Otherwise the writer would identify the customer again without seeing the
+  // removal, and its retry would pass the guard.
   if (failure !== undefined && !copy.customers.hasUnpublishedTombstone(address)) throw failure;
 }

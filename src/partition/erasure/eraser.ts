@@ -40,7 +40,7 @@ interface Erasure extends Row {
  * row. As long as that row exists, all of this is done again, so a restart loses nothing.
  */
 export class Eraser {
-  /** There may be erasure rows. */
+  /** False only if the store is known to have no erasure rows. */
   hasErasures = true;
   private readonly digest: Digest;
   private readonly splitting: Splitting;
@@ -172,7 +172,10 @@ export class Eraser {
   }
 }
 
-/** An erasure row that has changed stays: the stream was removed again, or came to the log again. */
+/**
+ * Deletes the rows of finished erasures. A row that has changed meanwhile stays, because its stream was removed again,
+ * or the stream's data has entered the log again.
+ */
 function forget(scope: PartitionScope, erasures: readonly Erasure[], batch: RowBatch): void {
   for (const { key, value } of erasures) {
     const now = scope.get(key);

@@ -1,6 +1,6 @@
 /**
- * Removal has two steps. The log entry hides the data from all readers at once, and leaves an erasure row
- * (`apply-remove.ts`). This job then clears the data from each copy's log, rows and files (`eraser.ts`).
+ * Removal has two steps. The log entry hides the data from the readers of each copy that applies it, and leaves an
+ * erasure row (`apply-remove.ts`). This job then clears the data from each copy's log, rows and files (`eraser.ts`).
  *
  * The erasure row is deleted last, so the work survives a restart. A tombstone and the append ids remain, under a
  * digest of the customer's id. They keep revisions from being reused, and late retries from bringing data back.
@@ -70,12 +70,12 @@ export class ErasureJob implements Job {
     this.retryMs = Math.min(RETRY_MS_MAX, rounds.intervalMs);
   }
 
-  /** Work goes on as soon as the open scans have ended. */
+  /** Whether work is left that should continue once the open scans have ended, ahead of the next round. */
   get isUnfinished(): boolean {
     return this.leftovers.isUrgent || this.eraser.isWaitingForScans;
   }
 
-  /** Somebody waits for the erasure, so the next round begins now. */
+  /** Starts the next round now. Call it when a request waits for the erasure. */
   hurry(): void {
     this.wakeUp.ring();
   }

@@ -5,7 +5,7 @@ type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;
 
 /** Compacting this empty range clears the write-ahead log, and makes the store delete files that it no longer needs. */
 const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
-/** The deleted rows leave the write-ahead log with the first compaction. */
+/** Later compactions skip the write-ahead log, because the first one has cleared the deleted rows from it. */
 const SKIPS_LOG = true;
 
 /**
@@ -27,7 +27,7 @@ export class FileClearing {
   }
 
   /**
-   * Returns true when it is done. Otherwise call it again.
+   * Continues the clearing, and returns true when it is complete. Otherwise call it again.
    * @param isStopped for a caller without a scope
    */
   async goOn(files: Files, isStopped = () => false): Promise<boolean> {

@@ -27,8 +27,9 @@ export class SplitLeftovers {
   }
 
   /**
-   * Records that such customers were deleted from a view. Their keys are still in the log and in files, which a removal
-   * in their new partition would not clear. This happens many times in a row, so it waits for a regular round.
+   * Records that customers who left with a split were deleted from a view. Their keys are still in the log and in
+   * files, which a removal in their new partition would not clear. This happens many times in a row, so it waits for a
+   * regular round.
    */
   markForgotten(): void {
     this.hasForgotten = true;

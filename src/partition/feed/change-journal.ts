@@ -19,11 +19,14 @@ type JournalRows = Pick<RowReader, 'keys' | 'remote' | 'get'>;
 export class Journal {
   readonly #rows: JournalRows;
   readonly #featureLevel: () => number;
-  /** Undefined while nothing is recorded. */
+  /** The page that is being filled. Undefined while nothing is recorded. */
   #page: JournalPage | undefined;
   /** Pages that have filled up since the last batch. */
   readonly #fullPages: JournalPage[] = [];
-  /** A stored page proves the feature level, which a starting node may learn only after its first batches. */
+  /**
+   * Whether the feature level allows writing pages. A stored page proves that it does, which helps a starting node that
+   * has not learnt the level yet.
+   */
   #isInUse = false;
 
   constructor(rows: JournalRows, featureLevel: () => number) {
@@ -61,7 +64,7 @@ export class Journal {
     this.#advanceTo(index)?.add(index, hash);
   }
 
-  /** `batch` must be the one that makes the entries up to `appliedIndex` durable. */
+  /** Writes the pending pages. `batch` must be the one that makes the entries up to `appliedIndex` durable. */
   put(batch: RowBatch, appliedIndex: number): void {
     const page = this.#advanceTo(appliedIndex);
     this.#isInUse ||= this.#featureLevel() >= FEATURE_LEVELS.journal;

@@ -26,7 +26,7 @@ export class Tail {
   private holders = 0;
   private checkpointIndexes: readonly number[] = [];
   startIndex: number;
-  /** By the wall clock. */
+  /** When the tail began, by the wall clock. */
   private readonly sinceMs: number;
 
   constructor(sizeBytesMax: number, startIndex: number, sinceMs = Number.POSITIVE_INFINITY) {
@@ -57,8 +57,8 @@ export class Tail {
   }
 
   /**
-   * Keeps what views and consumers have not passed, as if it were held. One that falls behind the tail has to read all
-   * events of the partition to find the few that it lacks.
+   * Keeps the entries that views and consumers have not read yet, as `hold` does. A reader that falls behind the tail
+   * has to scan the store.
    */
   keepAfter(indexes: readonly number[]): void {
     this.checkpointIndexes = indexes;
@@ -175,7 +175,7 @@ function recordedAtOf({ row }: TailCommit): number {
   return decodeCommit(row).recordedAtMs;
 }
 
-/** Aggregate types hold no zero byte, so the parts cannot run into each other. */
+/** Returns a unique key for a stream. Aggregate types hold no zero byte, so the parts cannot run into each other. */
 function keyOf(stream: StreamRemoval): string {
   // The id of a removed customer may have been forgotten.
   const customer = stream.customerId === '' ? hexText(stream.customerDigest) : stream.customerId;

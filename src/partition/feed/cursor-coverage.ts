@@ -25,7 +25,7 @@ export function passedEndOf(keys: SlotKeys, cursor: Cursor, commit: CommitPlace)
   return Math.max(sentEnd, scannedEndOf(keys, commit, scan));
 }
 
-/** A scan goes in key order: it has passed the revisions of the stream below this one. */
+/** Returns the revision below which a scan has passed the stream's events. A scan goes in key order. */
 function scannedEndOf(keys: SlotKeys, stream: Stream, { last }: ScanCursor): number {
   if (last === undefined) return 0;
   const keyOf = ({ customerId, aggregateType }: Stream) =>

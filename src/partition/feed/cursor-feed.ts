@@ -33,7 +33,7 @@ export class CursorFeed {
     return this.feed.isBehind;
   }
 
-  /** The next step would read the store. */
+  /** Whether the next step must read the store instead of the in-memory tail. */
   get needsScan(): boolean {
     return this.feed.needsScan;
   }

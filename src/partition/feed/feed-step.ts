@@ -14,9 +14,9 @@ import { type PlacedCommit, recordedEvent } from '../read/recorded-event.js';
 export interface FeedFilter {
   aggregateTypes: ReadonlySet<string>;
   eventTypes: ReadonlySet<string>;
-  /** Removals as well, whatever the event types. */
+  /** Whether to report removals too. `eventTypes` does not apply to them. */
   removals?: boolean;
-  /** With `removals`: redacted events among them. */
+  /** Whether to report redactions too. Requires `removals`. */
   redactions?: boolean;
   /** Events as they were appended, instead of in their newest shape. */
   asStored?: boolean;

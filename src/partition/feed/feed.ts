@@ -61,13 +61,15 @@ export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
 const STEP_COMMITS_MAX = 256;
-/** The tail copies the commits that it returns, and a full step leaves the rest of them unused. */
+/**
+ * Bytes taken from the tail in one step. The tail copies each commit, which is wasted if the step has no room for it.
+ */
 const STEP_TAIL_BYTES_MAX = 1024 * 1024;
 /** A scan in bulk reads on until its step has this many events. */
 const BULK_EVENTS_MIN = 192;
-/** Rows that a step passes while it finds too few wanted events. */
+/** A step stops scanning after this many rows, even if it has found too few wanted events. */
 const STEP_PASSED_MAX = 16_384;
-/** How many of those rows are read at a time. */
+/** Rows read at a time, after a step's first page had too few wanted events. */
 const PASSED_PAGE_ROWS = 1024;
 
 /** Reads a partition's events and removals from a cursor on, one step at a time. */
@@ -148,7 +150,7 @@ export class Feed {
     this.scope.check();
   }
 
-  /** The next step would read the store. */
+  /** Whether the next step must read the store instead of the in-memory tail. */
   get needsScan(): boolean {
     return this.position.scan !== undefined || this.position.fromIndex < this.scope.tail.startIndex;
   }
@@ -179,7 +181,10 @@ export class Feed {
     this.releaseTail = undefined;
   }
 
-  /** The first scan passes all restored rows, and only its end moves `fromIndex`. */
+  /**
+   * Adds the cursors from before a restore to a position. Only the first scan needs them, so they are left out once its
+   * end has moved `fromIndex`.
+   */
   private withInherited(position: Cursor): Cursor {
     const isNeeded = this.passedBefore !== undefined && position.fromIndex === this.startIndex;
     return isNeeded ? { ...position, inherited: this.passedBefore.cursors } : position;
@@ -210,8 +215,9 @@ export class Feed {
   }
 
   /**
-   * A split narrows the range when it is applied, but restarts the tail only when it is durable. In between, the tail has
-   * customers whose events the new partition sends. The entries of one index all belong to one customer.
+   * Whether a tail entry's customer still belongs to this partition. A split narrows the range when it is applied, but
+   * restarts the tail only when it is durable. In between, the tail has customers whose events the new partition sends.
+   * The entries of one index all belong to one customer.
    */
   private isInRange(entry: TailEntry): boolean {
     const hash = isRemoval(entry) ? entry.removals[0]!.customerHash : customerHash('', entry.customerId);
@@ -219,8 +225,8 @@ export class Feed {
   }
 
   /**
-   * The tail keeps events that retention has dropped. The past is sent as a scan would find it, whichever of the two is
-   * read. A live follower still gets every event that the tail has.
+   * Whether to skip a commit that retention has dropped but the tail still has. Commits from before the feed began are
+   * skipped, as a scan of the store would skip them. Later commits are sent.
    */
   private isCutOff(entry: TailCommit): boolean {
     const { customerId, aggregateType, firstRevision } = entry;
@@ -232,7 +238,10 @@ export class Feed {
     return this.model.aggregates.some(({ type, retain }) => type === aggregateType && retain);
   }
 
-  /** A step moves the position as it goes, so it must find all of its rows loaded. */
+  /**
+   * Prefetches the customer rows that a step through the tail reads. The step moves the position as it goes, so it
+   * cannot be repeated for a missing row.
+   */
   private expectTailRows(hold: RowHold): void {
     const { fromIndex } = this.position;
     if (this.needsScan || fromIndex >= this.beganAtIndex) return;
@@ -241,7 +250,10 @@ export class Feed {
         hold.add(this.scope.keys.customer(addressOf(entry.customerId)));
   }
 
-  /** Restored rows share one index, so an index before theirs says nothing about how many rows follow it. */
+  /**
+   * The index up to which a scan may skip rows. Undefined at the start, and before the restored rows: they all share
+   * one index, so even a few indexes may cover the whole partition.
+   */
   private get passedIndex(): number | undefined {
     const { fromIndex } = this.position;
     return fromIndex > 0 && fromIndex >= this.scope.restoredAtIndex ? fromIndex : undefined;
@@ -322,7 +334,7 @@ export class Feed {
     return step;
   }
 
-  /** The result may leave out rows that have nothing between the position and `toIndex`. */
+  /** Opens a scan, which may leave out rows that have nothing between the position and `toIndex`. */
   private openScan(kind: 'commit' | 'tombstone', range: ByteRange, toIndex: number): RowScan {
     const { scope, passedIndex: afterIndex } = this;
     if (afterIndex === undefined) return scope.scan(range);
@@ -408,7 +420,7 @@ export class Feed {
     this.changed = undefined;
     this.lastKey = undefined;
     this.position = after(toIndex);
-    // The tail has moved on although it was held.
+    // If the tail has moved past the scan's end despite the hold, release it. The next scan holds it again.
     if (this.needsScan) this.close();
   }
 
@@ -422,7 +434,7 @@ export class Feed {
     const holder = await lastRowKey(this.scope, keys.commits(address, aggregateType, 0, revision + 1));
     const start = holder ?? keys.commit(address, aggregateType, revision + 1);
     const all = keys.all('commit');
-    // That event may be of the partition that this one was split off from.
+    // Do not start before this partition's range. After a split, the cursor may name an event of the parent partition.
     return { start: Buffer.compare(start, all.start) < 0 ? all.start : start, end: all.end };
   }
 
@@ -495,7 +507,7 @@ export class Feed {
   }
 }
 
-/** A key or commit that has none of the wanted names anywhere need not be decoded. */
+/** Whether the bytes contain a wanted name, or all names are wanted. If not, the key or commit need not be decoded. */
 function mayName(bytes: Uint8Array, wanted: readonly Buffer[]): boolean {
   return wanted.length === 0 || wanted.some((name) => asBuffer(bytes).includes(name));
 }

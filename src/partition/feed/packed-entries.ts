@@ -10,7 +10,9 @@ export interface TailCommit {
   index: number;
   /** The value of its commit row. */
   row: Uint8Array;
-  /** It came from an export with its own time, so commits before it may have been recorded later. */
+  /**
+   * Whether the commit was restored from an export with its original time. If so, earlier commits may have later times.
+   */
   isHistory?: boolean;
 }
 
@@ -120,7 +122,7 @@ export class PackedEntries {
     const { lastDropped } = this;
     this.dropped = lastDropped && isChanged(lastDropped) ? { ...lastDropped, row } : lastDropped;
     const entries = Array.from({ length: this.size }, (_, place) => this.at(place));
-    // Commits lie in their order, so a row of another size moves all later ones.
+    // Pack all entries again, because a row of another size moves all later commits in the buffer.
     this.items.replace([]);
     this.memory.fill(0);
     [this.end, this.liveBytes] = [0, 0];
@@ -168,7 +170,7 @@ export class PackedEntries {
   private isOfStream(start: number, id: Buffer, aggregate: number): boolean {
     const { memory, fields } = this;
     if (fields.getUint16(start + ID_SIZE, true) !== id.length) return false;
-    // Ids often share their beginning.
+    // Compare from the end, because ids often share a prefix.
     for (let at = id.length - 1; at >= 0; at--)
       if (memory[start + HEADER_BYTES + at] !== id[at]) return false;
     return fields.getUint16(start + AGGREGATE, true) === aggregate;

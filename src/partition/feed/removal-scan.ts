@@ -42,7 +42,7 @@ export function redactionNotice(
   };
 }
 
-/** The redactions of a stream follow its removal. */
+/** Returns the key by which a scan orders removals. The redactions of a stream follow its removal. */
 export function removalKey(removal: StreamRemoval): Uint8Array {
   const { customerHash, customerDigest, aggregateType, isRedaction, lastRevision } = removal;
   const name = isRedaction ? `${aggregateType}\0${String(lastRevision).padStart(16, '0')}` : aggregateType;
@@ -58,7 +58,7 @@ export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): B
   const customer = keys.withRest('tombstone', last.subarray(0, CUSTOMER_BYTES));
   const isPassed = last[CUSTOMER_BYTES] === AFTER_ALL_TYPES[0];
   const next = isPassed ? Buffer.concat([customer, Uint8Array.of(0)]) : customer;
-  // That customer may be of the partition that this one was split off from.
+  // Do not start before this partition's range. After a split, `last` may name a customer of the parent partition.
   return { start: Buffer.compare(next, start) < 0 ? start : next, end };
 }
 

@@ -63,7 +63,8 @@ export function applyRestore(
     const record = completedRecord(append, rows.latestAppend(key), index);
     return record === undefined ? [] : [{ key, record }];
   });
-  // An append looks for its id only if the customer has a row or a tombstone, and an export finds removed ids by the tombstone.
+  // Restored append ids may need an empty tombstone. An append looks for its id only if the customer has a row or a
+  // tombstone, and an export finds removed ids by the tombstone.
   const needsTombstone =
     entry.knownAppends !== undefined &&
     (forgotten.length > 0 || (completed.length > 0 && customer === undefined));
@@ -71,7 +72,7 @@ export function applyRestore(
     withRemovals(known, removedBefore(commit, customer, known)) ??
     (needsTombstone ? { streams: [] } : undefined);
 
-  // This comes first, because it may read a row.
+  // Raise the value version before any other write, because doing so may read a row.
   if (completed.length > 0)
     rows.versions.raise(batch, index, Math.max(...completed.map(({ record }) => record.valueVersion ?? 0)));
   if (tombstone !== undefined && tombstone !== before) rows.putTombstone(batch, address, tombstone);
@@ -115,7 +116,9 @@ function completedRecord(
   return stored.requestDigest.length === 0 && !hasNoEvents ? { ...stored, ...known, index } : undefined;
 }
 
-/** A commit must not take the place of an earlier one that got lost on its way. */
+/**
+ * Whether the commit's predecessor is not stored yet. If so, the commit must wait, or it would take that one's place.
+ */
 function lacksEarlier({ commit }: RestoreEntry, address: CustomerAddress, rows: CustomerRows): boolean {
   if (commit === undefined || commit.afterAppendId.length === 0) return false;
   return rows.latestAppend(rows.appendKey(address, commit.afterAppendId)) === undefined;
@@ -224,8 +227,8 @@ function decideCommit(
 }
 
 /**
- * An event time that equals the time of recording is not stored. The entry loses it on its way to the other replicas
- * too.
+ * Clears `isTimeGiven` if an event's time equals the time of recording. Encoding the entry has the same effect, so all
+ * replicas store the same event.
  */
 function asStored({ commit }: RestoredCommit): (event: StoredEvent) => StoredEvent {
   return (event) => ({

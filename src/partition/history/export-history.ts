@@ -38,7 +38,7 @@ export interface HistorySource {
   digest: Digest;
 }
 
-/** About the size of a message. */
+/** An export is streamed in chunks of about this size. */
 const CHUNK_BYTES_MAX = 256 * 1024;
 const REMOVED_APPEND_BYTES = 50;
 /** The approximate size of a value in a message, besides its bytes. */
@@ -49,9 +49,9 @@ const REMOVED_APPENDS_MAX = 4096;
 const CHECKED_APPENDS_MAX = 64;
 
 export interface ExportOptions {
-  /** Commits after it are left out; values are as the export finds them. */
+  /** Commits after this index are left out; values are as the export finds them. */
   lastIndex: number;
-  /** Undefined: all. */
+  /** The one customer to export. Undefined exports all. */
   customerId: string | undefined;
   /** The position at which an earlier export stopped. */
   start: ExportCursor | undefined;
@@ -123,7 +123,7 @@ export async function* exportHistories(
       position.commit = keys.afterSlot(row.key);
       if (chunks.isFull) yield take();
     }
-    // An import ignores the id of events that it has not stored yet.
+    // Export append ids after their events, because an import ignores an id whose events it has not stored yet.
     for (let row = await appendIds?.peek(); row && isOfHash(row); row = await appendIds!.peek()) {
       const { history, lastKey } = await known.take(appendIds!);
       if (history !== undefined && isWanted(history)) chunks.add(history);
@@ -212,7 +212,7 @@ export function removalsOf(row: Row): StreamRemoval[] {
       ...stream,
     }),
   );
-  // They are sorted by name, because copies may have learnt of the removals in different orders.
+  // Sort by aggregate type, because copies may have learnt of the removals in different orders.
   return removals.sort((a, b) => (a.aggregateType < b.aggregateType ? -1 : 1));
 }
 

@@ -150,7 +150,10 @@ async function livingCustomerOf(
   return (await livingCustomer(source, customerHash, customerDigest))?.customerId ?? '';
 }
 
-/** The cursor of a store with other partitions would leave customers out. */
+/**
+ * Refuses a cursor outside the partition's range, such as one of another cluster, because the export would skip
+ * customers.
+ */
 function checkPlaces(
   { partition, range }: PartitionScope,
   { commit, tombstone, value, appendId }: ExportCursor,

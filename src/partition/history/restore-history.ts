@@ -24,11 +24,11 @@ import { withRows } from '../rows/prefetch-rows.js';
 import type { Outcome } from '../write/outcome.js';
 import { checkStoredEvent } from '../write/prepare-append.js';
 
-/** Each id is looked up when the entry is applied, which blocks the node. */
+/** The most append ids in one log entry. Each id is looked up when the entry is applied, which blocks the node. */
 const REMOVED_APPENDS_PER_ENTRY = 1000;
 const NONE: readonly never[] = [];
 
-/** `index` is that of the last entry. */
+/** What a restore has stored, with the log index of its last entry. */
 export type RestoredCounts = Omit<RestoreResult, 'sessionToken'> & { index: number };
 
 export interface RestoreOptions {
@@ -36,7 +36,7 @@ export interface RestoreOptions {
   digest: Digest;
   context: CallContext;
   stampedAtMs: number;
-  /** What older members would not understand is left out of the entries. */
+  /** The cluster's feature level. What older members would not understand is left out of the entries. */
   featureLevel: number;
 }
 
@@ -77,8 +77,8 @@ export async function restoreHistory(
     const appends = removedAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
     const streams = at === 0 ? lastOfEach(removals) : [];
     const entry = { ...entryOf(), removals: streams, removedAppends: appends };
-    // `knownAppends` makes the ids count even for a customer with no other rows. A removal would do that by its
-    // tombstone.
+    // Append ids are looked up only if the customer has a row or a tombstone. Without a removal, an empty
+    // `knownAppends` makes the entry write that tombstone.
     entries.push(
       options.featureLevel >= FEATURE_LEVELS.keptVersions && removals.length === 0
         ? { ...entry, knownAppends: [] }
@@ -106,7 +106,7 @@ export async function restoreHistory(
     const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
     const contexts = offered.map(() => options.context);
     const outcomes = acceptedOutcomes(await options.copy.log.proposeAll(offered, contexts));
-    // Side by side, so that a remote store fetches the commits together.
+    // Check the outcomes concurrently, so that a remote store fetches the commits together.
     await Promise.all(
       outcomes.map(async (outcome, place) => {
         const { commit } = offered[place]!;
@@ -120,7 +120,10 @@ export async function restoreHistory(
   return result;
 }
 
-/** Older members can remember an id without events as that of a removed append. A retry then changes nothing either. */
+/**
+ * Returns the fields of an entry that restore append ids. At an older feature level, an append without events is stored
+ * as a removed append, which also makes its retry harmless.
+ */
 function appendIdsOf(
   knownAppends: readonly KnownAppend[],
   { featureLevel }: RestoreOptions,
@@ -161,7 +164,10 @@ function count(outcome: Outcome, events: number, result: RestoredCounts): void {
   if (outcome.commit === 'moved') result.movedEvents += events;
 }
 
-/** An append that is there already, but was changed since it was exported, must not seem to be stored. */
+/**
+ * Throws APPEND_ID_REUSED if the append is already stored with other content. Otherwise an edited export would seem to
+ * have been restored.
+ */
 function checkSame(
   { aggregateType, firstRevision, commit }: RestoredCommit,
   outcome: Outcome,

@@ -70,7 +70,10 @@ function isRemoved(
   return removedVersion > 0 && (customer === undefined || version <= removedVersion);
 }
 
-/** The append id is the same each time, so a value that was deleted after one import does not return with the next. */
+/**
+ * Builds the entry that restores a value. Unless `revivesValues` is set, the append id is the same each time, so a
+ * value that was deleted after one import does not return with the next.
+ */
 function entryOf(
   { space, customerId }: CustomerAddress,
   { name, value, version, expiresAtMs }: CustomerValue,

@@ -47,7 +47,9 @@ import {
   removedHistories,
 } from './export-history.js';
 
-/** Small, so that other requests wait for no more than this to be encoded. */
+/**
+ * A snapshot is sent in chunks of about this size. They are small, because other requests wait while one is encoded.
+ */
 const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
 const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);

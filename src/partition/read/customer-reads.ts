@@ -133,7 +133,8 @@ export class CustomerReads {
     );
     if (!(reading instanceof Promise)) return reading;
     const scope = new PartitionScope(copy);
-    // The rows of a customer who has left with a split are cleared, which looks like a removal.
+    // Check that the customer is still in this partition. The rows of a customer who has left with a split are cleared,
+    // which looks like a removal.
     return reading
       .catch((thrown) => Promise.reject(scope.report(thrown)))
       .finally(() => this.checkHere(hash));
@@ -186,7 +187,8 @@ export class CustomerReads {
       }
     } catch (thrown) {
       const error = scope.report(thrown);
-      // The rows of a customer who has left with a split are cleared, which looks like a removal.
+      // Check that the customer is still in this partition. The rows of a customer who has left with a split are
+      // cleared, which looks like a removal.
       this.checkHere(hash);
       throw error;
     } finally {
@@ -230,8 +232,8 @@ export class CustomerReads {
   }
 
   /**
-   * A linearizable lookup may overtake acknowledged writes of other customers. Its token still covers them, because a
-   * caller may keep only its latest token.
+   * Returns a read's session token. A linearizable lookup may overtake acknowledged writes of other customers. Its
+   * token still covers them, because a caller may keep only its latest token.
    */
   #tokenOf({ consistency }: { consistency: Consistency }, hash: number): string {
     return this.positions.sessionToken(
@@ -239,7 +241,7 @@ export class CustomerReads {
     );
   }
 
-  /** The partition may have been split since the request came. */
+  /** Throws if a split has moved the customer away since the request arrived. */
   private checkHere(hash: number): void {
     if (!this.copy.keys.has(hash)) throw movedOn();
   }
@@ -307,7 +309,8 @@ export class CustomerReads {
     return found.then(
       (late) => {
         this.checkHere(hash);
-        // The answer's token would vouch for a state from before the redaction.
+        // If a redaction came during the fold, fold again. Otherwise a state from before the redaction would get a
+        // session token from after it.
         if (this.copy.lastRedactionIndex !== lastRedactionIndex)
           return this.fold(request, aggregate, hash, context);
         return this.result(request, hash, late, context?.room);
@@ -346,7 +349,7 @@ export class CustomerReads {
     return { status: 'found', state, revision, stateVersion, recordedAtMs, sessionToken };
   }
 
-  /** Undefined: the store has a newer value than readers may see yet. */
+  /** Reads a customer's values. Returns undefined if the store has a newer value than readers may see yet. */
   private valuesNow(
     request: GetValuesRequest,
     hash: number,
@@ -386,7 +389,8 @@ export class CustomerReads {
     }
     for (;;) {
       copy.checkServing();
-      // The batch may be published during the await, and no later one may follow.
+      // Take the index before the read. The pending batch may be published during the read, and waiting for a later one
+      // might never end.
       const nextIndex = copy.log.appliedIndex + 1;
       const result = await this.valuesNow(request, hash, context);
       if (result !== undefined) return result;

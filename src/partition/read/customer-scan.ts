@@ -19,7 +19,10 @@ const PAGE_CUSTOMERS = 256;
 /** A page ends early once it has read this much. */
 const PAGE_BYTES_MAX = 2 * 1024 * 1024;
 const ROWS_PER_READ = 256;
-/** A stream within both bounds is folded in about a millisecond. A longer one is better served by its stored state. */
+/**
+ * The scan folds a stream only within these two limits, which takes about a millisecond. A longer stream is left to a
+ * lookup, which starts from a stored state.
+ */
 const STREAM_EVENTS_MAX = 256;
 const STREAM_BYTES_MAX = 128 * 1024;
 
@@ -43,7 +46,9 @@ export async function scanCustomers(scope: PartitionScope, range: KeyRange): Pro
   return { customers: customers.filter(({ hash }) => hash < nextHash), nextHash };
 }
 
-/** Customers with the same hash stay together, so that a hash is enough to continue from. */
+/**
+ * Reads a page of customer rows. Customers with the same hash stay together, so that a hash is enough to continue from.
+ */
 async function customerRows(scope: PartitionScope, range: KeyRange): Promise<{ rows: Row[]; end: number }> {
   for (let limit = PAGE_CUSTOMERS; ; limit *= 2) {
     const rows = await scope.page(scope.keys.ofHashes('customer', range), { limit });
@@ -152,12 +157,12 @@ class CustomerCommits implements ScannedCustomer {
     try {
       let state = aggregate.initial;
       for (const event of events) state = aggregate.fold(state, parsedEvent(event));
-      // An author's fold may set fields to undefined, or give a state that is too large.
+      // Encode the state as a lookup does, because a user's fold may set fields to undefined or exceed the size limit.
       if (hasAuthorCode(aggregate))
         state = parseJsonBytes(encodeState(state, aggregate.type, this.customerId));
       return { state, revision: events.length - 1 };
     } catch {
-      // The lookup that takes its place reports the failure.
+      // The caller falls back to an ordinary lookup, which reports the failure.
       return undefined;
     }
   }

@@ -143,7 +143,7 @@ function newestShape(event: RecordedEvent, aggregate: Aggregate): RecordedEvent 
   return { ...event, version, data: utf8Bytes(JSON.stringify(data)) };
 }
 
-/** Upcasters may have made the events much larger. */
+/** Throws if the events do not fit in one answer. Upcasters may have made the events much larger. */
 function checkSize(events: readonly RecordedEvent[]): void {
   const sizeBytes = events.reduce((sum, event) => sum + messageSizeBytes(event), 0);
   if (sizeBytes <= LIMITS.explainedBytesMax) return;

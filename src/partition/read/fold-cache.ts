@@ -12,7 +12,7 @@ export class CachedState implements FoldedState {
   readonly recordedAtMs: number;
   readonly state: Uint8Array;
   readonly redactedAtIndex: number;
-  /** No event came after it. An outdated state is still useful as the start of a fold. */
+  /** Whether the state includes the stream's last event. An outdated state is still useful as the start of a fold. */
   current: boolean;
   /** This field and the next identify the state, because cache keys can collide. The cache sets them. */
   slot = 0;
@@ -82,21 +82,21 @@ export class SlotFoldCache {
     return state;
   }
 
-  /** As `get`, without counting as a use. */
+  /** As `get`, but it records no hit or miss. */
   peek(customerId: string, aggregateType: string): CachedState | undefined {
     const state = this.states.get(keyOf(customerId, aggregateType));
     return state?.slot === this.slot && state.aggregateType === aggregateType ? state : undefined;
   }
 
   set(customerId: string, aggregateType: string, state: CachedState): void {
-    // The copy lets go of any larger text, such as a URL, that the id was sliced from.
+    // Copy the key. An id that was sliced from a larger string, such as a URL, would keep that string in memory.
     const key = utf8Text(utf8Bytes(keyOf(customerId, aggregateType)));
     state.slot = this.slot;
     state.aggregateType = aggregateType;
     this.states.set(key, state, ENTRY_OVERHEAD_BYTES + key.length + state.state.length);
   }
 
-  /** New events follow the cached state. */
+  /** Marks the cached state as outdated, because new events follow it. */
   outdate(customerId: string, aggregateType: string): void {
     // A node that serves no lookups has nothing cached.
     if (this.states.count === 0) return;

@@ -39,7 +39,7 @@ export class Lookups {
   readonly cache: SlotFoldCache;
   private readonly copy: PartitionCopy;
   private readonly starts: FoldStarts;
-  /** Undefined if no state is stored. */
+  /** The job that stores folded states. Undefined if these lookups must not store any. */
   private readonly foldedStates: FoldedStatesJob | undefined;
 
   constructor(
@@ -116,7 +116,7 @@ export class Lookups {
       folded = this.resultOf(fold, address, aggregate);
       this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
     }
-    // An author's fold may set fields to undefined, which a state that was encoded does not have.
+    // Pass the result of a user's fold through JSON, as a lookup does. That drops fields that are set to undefined.
     return hasAuthorCode(aggregate) ? parseJsonBytes((folded ?? fold.result()).state) : fold.value();
   }
 
@@ -177,7 +177,7 @@ export class Lookups {
 
     const fold = this.startFold(address, aggregate, head, asOf, trace);
     const progress = fold.advance(COMMITS_PER_TURN);
-    // No append or removal can have been published meanwhile.
+    // The fold ran synchronously, so `head` is still current.
     if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, head);
     return this.goOn(address, aggregate, asOf, fold, head, attemptNumber, progress);
   }
@@ -320,7 +320,10 @@ export class Lookups {
     return { status: 'found', folded };
   }
 
-  /** A redaction deletes the cached state, so one that is cached knows the last redaction. */
+  /**
+   * Returns the fold's state, with the index of the stream's last redaction. A cached state can supply that index,
+   * because each redaction deletes the cached state.
+   */
   private resultOf(fold: StreamFold, address: CustomerAddress, { type }: Aggregate): FoldedState {
     const { customers } = this.copy;
     if (!customers.published(address, 'peek')?.hasTombstone) return fold.result();

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 
-/** Numbers, times, append id and the lengths of the fields. */
+/** The estimated size of an event's numbers, times, append id and field lengths in a message. */
 const FIXED_BYTES = 80;
 /** The most UTF-8 bytes that one UTF-16 unit takes. */
 const BYTES_PER_UNIT_MAX = 3;

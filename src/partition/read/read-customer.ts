@@ -22,7 +22,10 @@ import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { keyedEvents, readStream } from './stream-reader.js';
 
-/** The reader may have another model, and it learns of a removal from the heads. */
+/**
+ * After these errors, a stream's content is left out instead of failing the read. The caller may have a model that can
+ * fold the stream, and it learns of a removal from the heads.
+ */
 const OMITTED_AFTER: readonly ErrorCode[] = [
   'FOLD_FAILED',
   'MODEL_OUTDATED',
@@ -35,7 +38,8 @@ const histories = new WeakMap<PartitionCopy, { mark: number; range: KeyRange; te
 type LookUp = (aggregateType: string) => GetResult | Promise<GetResult>;
 
 /**
- * Call it behind a read barrier. It answers synchronously if nothing has to be waited for.
+ * Reads a customer's stream heads, and the wanted states and events. Call it behind a read barrier. It answers
+ * synchronously if nothing has to be waited for.
  * @param lookUp returns the current state of one of the customer's streams
  */
 export function readCustomer(
@@ -82,7 +86,10 @@ function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | P
   return withRows(copy, read, expect);
 }
 
-/** A batch is stored just before it is published. Its token would vouch for a cached state from before a redaction. */
+/**
+ * Whether the stored tombstone comes from a batch that is not published yet. The read must then wait, or it could pair
+ * a token from after a redaction with a cached state from before it.
+ */
 function hasStoredAhead({ customers, log }: PartitionCopy, address: CustomerAddress): boolean {
   if (!customers.hasUnpublishedTombstone(address)) return false;
   const { streams = [], cuts = [], redactions = [] } = customers.tombstone(address) ?? {};
@@ -106,7 +113,10 @@ function headsOf(copy: PartitionCopy, address: CustomerAddress): Head[] {
   return heads;
 }
 
-/** In another history of the partition, the same revision may be another event. Equal texts are shared, and compare fast. */
+/**
+ * Returns a text that identifies the partition's history, because in another history the same revision may be another
+ * event. The text is reused, so that comparing it is fast.
+ */
 function historyOf(copy: PartitionCopy): string {
   const { range } = copy.keys;
   const mark = copy.log.marks.at(copy.log.appliedIndex);
@@ -127,7 +137,7 @@ function contentOf(
 ): StreamContent | Promise<StreamContent> {
   const omitted = (thrown: unknown): StreamContent | Promise<never> => {
     if (thrown instanceof RingfoldError && OMITTED_AFTER.includes(thrown.code)) return { aggregateType };
-    // A throw would leave the promises of the customer's other streams without a handler.
+    // Return a rejected promise. A throw would leave the promises of the customer's other streams without a handler.
     return Promise.reject(thrown);
   };
   try {
@@ -157,7 +167,7 @@ function latestEvents(
   return all?.reverse() ?? firstBatch(copy, address, head, fromRevision);
 }
 
-/** The first batch of a read has a bounded size. */
+/** Returns a stream's latest events, newest first. It reads only one batch, which bounds their size. */
 async function firstBatch(
   copy: PartitionCopy,
   address: CustomerAddress,

@@ -43,7 +43,7 @@ export class StateWatchers {
     }
   }
 
-  /** This copy of the partition applies no more changes. */
+  /** Ends all watchers, because they can no longer rely on this copy of the partition. */
   close(): void {
     const all = [...this.byState.values()];
     this.byState.clear();
@@ -51,7 +51,7 @@ export class StateWatchers {
   }
 }
 
-/** Aggregate types hold no zero byte, so the parts cannot run into each other. */
+/** Returns a unique key for a stream. Aggregate types hold no zero byte, so the parts cannot run into each other. */
 function keyOf(customerId: string, aggregateType: string): string {
   return `${aggregateType}\0${customerId}`;
 }

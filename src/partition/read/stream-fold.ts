@@ -39,7 +39,7 @@ export class StreamFold {
   private readonly target: FoldTarget;
   /** The key of the next commit. One buffer serves all, since each read ends before the key changes. */
   private key: Buffer | undefined;
-  /** Undefined while it is still in `from`: most stored states are answered as they are, without parsing. */
+  /** The parsed state. Undefined until `from` has to be parsed, because most stored states are returned unchanged. */
   private state: unknown;
   private readonly from: FoldedState | undefined;
   private recordedAtMs: number;

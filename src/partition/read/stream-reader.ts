@@ -124,7 +124,7 @@ async function rangeFrom(
   const { keys } = source;
   const upToNext = keys.commits(address, head.aggregateType, head.firstRevision, next + 1);
   if (reverse) return upToNext;
-  // The stream's first revision is where a commit begins.
+  // Find the commit that holds `next`. The stream's first revision needs no search, because a commit begins there.
   const holder = next === head.firstRevision ? undefined : await lastRowKey(source, upToNext);
   const start = holder ?? keys.commit(address, head.aggregateType, next);
   return { start, end: keys.commit(address, head.aggregateType, head.lastRevision + 1) };

@@ -40,7 +40,8 @@ export function applyRedaction(
     redactedAtIndex(tombstone, aggregateType) <= entry.readAtIndex &&
     (stored.length === 0 || head.lastRevision === entry.lastRevision) &&
     stored.every(({ number }) => indexes.some(({ checkpoint }) => checkpoint === number));
-  // Even an entry that does nothing holds a commit, and another redaction may have replaced one of its values.
+  // Request an erasure even if the entry is not applied. The entry holds a copy of the commit, which may contain a
+  // value that another redaction has replaced.
   const putErasure = () =>
     batch.put(
       keys.erasure(address.hash, rows.digestOf(address), ERASED_BY_REDACTION.aggregateType),

@@ -42,7 +42,8 @@ export function checkedReplacement(
       return { path, json };
     }
     const checked = aggregate.check(event.type, event.version, JSON.parse(spliced));
-    // As an append does, this stores the schema's normal form. That of an upcast event may have other paths.
+    // Store the value in the schema's normal form, as an append does. Skip that for an upcast event, whose paths may
+    // differ.
     const normal = checked.version === event.version ? valueAt(checked.data, inner) : undefined;
     return { path, json: normal === undefined ? json : JSON.stringify(normal) };
   } catch (thrown) {

@@ -100,7 +100,7 @@ async function keysUnder(
   }
 
   const keysIn = (checkpoint: number, index: Index | undefined): Uint8Array[] => {
-    // This node's model lacks the index, so nothing says which of its keys come from the old value.
+    // If this node's model lacks the index, drop all the customer's keys, because any may come from the old value.
     if (index === undefined) return [];
     const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
     const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
@@ -175,7 +175,7 @@ function keysOr(keysOf: () => readonly Key[]): Uint8Array[] {
   }
 }
 
-/** @throws any other error */
+/** Returns the error if it is FOLD_FAILED. @throws any other error */
 function foldFailure(thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
   if (error.code !== 'FOLD_FAILED') throw error;

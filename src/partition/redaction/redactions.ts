@@ -41,7 +41,7 @@ import type { CustomerWrites } from '../write/customer-writes.js';
 import { checkedReplacement } from './check-replacement.js';
 import { redactedKeys } from './redacted-keys.js';
 
-/** The customer's new writes wait, so only writes in flight can overtake an attempt. */
+/** Attempts at a redaction. A few suffice: the customer's new writes wait, so only writes in flight can conflict. */
 const ATTEMPTS_MAX = 4;
 const APPEND_IDS_PER_PAGE = 1000;
 
@@ -70,7 +70,8 @@ export class Redactions {
     this.environment.model.aggregate(request.aggregateType);
     const scope = new PartitionScope(copy);
     if (!scope.keys.has(hash)) throw movedOn();
-    // Otherwise a total would depend on whether its projection had reached the event yet.
+    // Let the projections catch up first. Otherwise a total would depend on whether its projection had reached the
+    // event yet.
     await views.countTotals(request.aggregateType, await scope.readIndex(), context.deadlineMs);
     const address = customerAddress('', request.customerId, hash);
     return await writes.alone(request.customerId, async () => {
@@ -140,7 +141,10 @@ export class Redactions {
     };
   }
 
-  /** A write to several streams has an id for each, all with one digest. Only that digest leads from one to the others. */
+  /**
+   * Returns all append ids of one write. A write to several streams has an id for each, and only their common request
+   * digest connects them.
+   */
   private async appendIdsOf(scope: PartitionScope, address: CustomerAddress, appendId: Uint8Array) {
     const { customers } = this.parts.copy;
     const ids = new Set([hexText(appendId)]);

@@ -41,7 +41,8 @@ export function applyRestoration(
     case 'begin': {
       if (phase === undefined) return { kind: 'refused', error: notBegun() };
       if (phase !== 'reserved') break;
-      // Workers and searches may have started consumers and views in the empty cluster. The backup's replace them.
+      // Workers and searches may have started consumers and views in the empty cluster. Drop these, because the backup
+      // brings its own.
       const known = checkpoints.latest();
       rows.versions.raise(batch, index, step.versionsUntil);
       checkpoints.putCheckpoints(batch, { ...known, keepers: [] });

@@ -106,7 +106,10 @@ function demand(condition: boolean, fault: string): void {
   if (!condition) throw new RingfoldError('INVALID_ARGUMENT', fault);
 }
 
-/** Decoders throw all kinds of errors, and their messages may quote customers' data. */
+/**
+ * Runs a check, and turns any error into INVALID_ARGUMENT. A decoder's message is dropped, because it may quote
+ * customers' data.
+ */
 function orInvalid<Result>(check: () => Result): Result {
   try {
     return check();

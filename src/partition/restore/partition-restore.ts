@@ -25,7 +25,7 @@ export class PartitionRestore {
   private readonly model: Model;
   private readonly checkpoints: RestoredCheckpoints;
 
-  /** It takes the copy and not a scope, because its own steps end every scope. */
+  /** Takes the copy instead of a scope, because the steps of a restore end every scope. */
   constructor(copy: PartitionCopy, model: Model) {
     this.copy = copy;
     this.model = model;
@@ -62,7 +62,7 @@ export class PartitionRestore {
         return await this.checkFree(restoreId);
       case 'reserve':
         await propose({ kind: 'reserve' });
-        // An append may have come since the inspection. From now on none can.
+        // Check again, because an append may have come since the inspection. The reservation blocks further ones.
         return await this.checkFree(restoreId);
       case 'release':
         return await propose({ kind: 'release' });
@@ -120,7 +120,7 @@ export class PartitionRestore {
     const outcome = await log.propose({ ...base, kind: 'restoration', restoreId, step }, context);
     if (outcome.kind === 'refused') throw outcome.error;
     assert(outcome.kind === 'restoration', 'a restoration entry becomes a step of a restore');
-    // Rows are safe once the entry is durable. The other steps are followed by reads.
+    // Wait until the step is readable, because reads follow it. A `rows` step only needs to be durable.
     if (step.kind !== 'rows') await log.whenApplied(outcome.index);
   }
 }

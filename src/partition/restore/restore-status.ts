@@ -52,8 +52,8 @@ export class RestoreStatus {
   }
 
   /**
-   * Readers go by the applied state too, since rows are readable in the store a moment before they are published. And a
-   * replica stays closed until its node has the accounts that the restore has brought.
+   * Whether a restore keeps the partition from serving. The unpublished state is checked too, because rows are readable
+   * in the store just before they are published. A replica also stays closed until its node has the restored accounts.
    */
   get isClosed(): boolean {
     const { durable, latest } = this;

@@ -38,7 +38,7 @@ type Propose = (set: RestoredSet) => Promise<void>;
 export class RestoredCheckpoints {
   private readonly copy: PartitionCopy;
   private readonly model: Model;
-  /** A step reads what the steps before it have written. */
+  /** Runs one step at a time, because each reads what the earlier ones have written. */
   private readonly lock = new Semaphore(1);
 
   constructor(copy: PartitionCopy, model: Model) {
@@ -59,7 +59,10 @@ export class RestoredCheckpoints {
     });
   }
 
-  /** Keeps the rows of an earlier attempt, unless the model or the backup's files have changed since. */
+  /**
+   * Creates the listed checkpoints. Keeps the rows of an earlier attempt, unless the model or the backup's files have
+   * changed since.
+   */
   private async list({ keepers }: CheckpointList, propose: Propose): Promise<void> {
     const { keys, restoration } = this.copy;
     const wanted = keepers.map((checkpoint) => ({
@@ -106,7 +109,10 @@ export class RestoredCheckpoints {
     await propose({ keepers: [changeOf(record, { customers, totals })], cursor: record.cursor, dropped: [] });
   }
 
-  /** Undefined if the restore has left the stream out. Then the log must not get its customer's id or keys. */
+  /**
+   * Returns the head of a restored stream. Undefined if the restore has left the stream out. Then the log must not get
+   * its customer's id or keys.
+   */
   private restoredStream(
     customerId: string,
     { aggregateType }: CheckpointRecord,

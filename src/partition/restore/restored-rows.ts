@@ -41,7 +41,10 @@ export interface RestoredRowsOptions {
 /** @limit grpc Rows in one step of a restore. The step is refused. */
 export const RESTORED_ROWS_MAX = 16_384;
 
-/** Revisions, versions and indexes continue from the restored ones, and must stay exact numbers. */
+/**
+ * The highest number that a restore accepts. Revisions, versions and indexes continue from the restored ones, and must
+ * stay exact numbers.
+ */
 export const RESTORED_NUMBER_MAX = 2 ** 52;
 
 /** The range of a `Date`. */
@@ -66,14 +69,15 @@ export function restoredRows(packed: Uint8Array, options: RestoredRowsOptions): 
   } catch (cause) {
     const { code, message } = RingfoldError.from(cause);
     if (code === 'INVALID_MODEL') throw cause;
-    // The parser quotes the text, which is a customer's data.
+    // Leave out the JSON parser's message, because it quotes a customer's data.
     const reason = cause instanceof SyntaxError ? 'an event or a state is not JSON' : message;
     throw new RingfoldError('INVALID_ARGUMENT', `these are not the rows of a backup: ${reason}`, { cause });
   }
 }
 
 /**
- * The events behind the state of a truncated stream are gone, so a node refuses to start with one that it cannot convert.
+ * Refuses a backup whose states the model cannot convert. The events behind the state of a truncated stream are gone,
+ * so a node refuses to start with one that it cannot convert.
  * @throws INVALID_MODEL
  */
 export function checkTruncationVersion(

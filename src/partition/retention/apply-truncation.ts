@@ -37,7 +37,8 @@ export function applyTruncation(
       ? head === undefined && rows.latestAppend(rows.appendKey(address, entry.nextAppendId)) === undefined
       : head !== undefined && isInside(entry, head) && isCounted(entry, checkpoints.latest());
   const refused = { outcome: { kind: 'cut', isApplied: false, index }, commits: [] } as const;
-  // The state may have a value that was redacted since.
+  // Refuse and erase the entry if a redaction came after its state was folded, because the state may hold the old
+  // value.
   if (redactedAtIndex(tombstone, aggregateType) > (entry.foldedAtIndex ?? index))
     return { ...refused, erasures: [ERASED_BY_REDACTION] };
   if (!isWanted) return refused;
@@ -70,7 +71,7 @@ function isInside({ firstRevision, expectedFirstRevision }: TruncationEntry, hea
   );
 }
 
-/** No index or projection of the aggregate still needs the events. */
+/** Whether all views and consumers of the aggregate have passed the events that are to be truncated. */
 function isCounted({ aggregateType, countedIndex }: TruncationEntry, { keepers }: Checkpoints): boolean {
   return keepers.every(
     (checkpoint) =>

@@ -3,7 +3,8 @@
  * proposes the truncation, so all replicas truncate at the same place (`apply-truncation.ts`).
  *
  * A stream is truncated between two appends, and always keeps its newest one. A truncation waits for the views and
- * consumers that still need the events. The erasure job then clears them from disk.
+ * consumers that still need the events, but a view that the model no longer has is eventually dropped instead. The
+ * erasure job then clears the events from disk.
  */
 
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
@@ -112,7 +113,8 @@ export class RetentionJob implements Job {
     this.environment = environment;
     this.lookups = lookups;
     this.views = views;
-    // The previous model could not read the state that a truncation stores, and may retain more.
+    // Truncate nothing during a rollout. The previous model could not read the state that a truncation stores, and may
+    // retain more.
     const aggregates = environment.model.previous === undefined ? environment.model.aggregates : [];
     this.byType = new Map(
       aggregates.flatMap(({ type, retain }) => (retain === undefined ? [] : [[type, retain]])),
@@ -164,7 +166,8 @@ export class RetentionJob implements Job {
         if (!(await this.truncate(scope, address, aggregateType, nowMs))) this.queue(address, aggregateType);
       } catch (thrown) {
         failure = scope.report(thrown);
-        // A stream that cannot be folded or is too large waits for its next event or the sweep, or such streams could fill the queue.
+        // Queue the stream again only after a temporary error. Streams that cannot be folded or are too large could
+        // fill the queue, so they wait for their next event or the sweep.
         if (failure.retryable || failure.code === 'STORAGE_FAILED') this.queue(address, aggregateType);
       }
     }
@@ -239,7 +242,7 @@ export class RetentionJob implements Job {
     );
     // It was removed meanwhile.
     if (found.status !== 'found') return true;
-    // Folding may have taken long.
+    // Check again, because a view's build may have begun during the fold.
     if (this.views.isBuilding(aggregateType)) return false;
     const { folded: before } = found;
     if (before.state.length > LIMITS.requestBytesMax) throw tooLarge(aggregateType, before.state.length);
@@ -330,7 +333,7 @@ export class RetentionJob implements Job {
     const ofType = (one: { aggregateType: string }) => one.aggregateType === aggregateType;
     const checkpoints = scope.checkpoints().keepers.filter(ofType);
     const definitions = [...model.indexes, ...model.projections].filter(ofType);
-    // Built-in views begin only when they are first queried.
+    // Wait for the user's views that have not begun. Do not wait for built-in ones, which begin only when queried.
     const isToBegin = definitions.some(
       (one) =>
         one.version < BUILT_IN_STATE_VERSIONS_FROM &&

@@ -67,7 +67,10 @@ export async function refuseOutdatedTruncations(source: RowReader, model: Model)
   }
 }
 
-/** The last state of this version may have been removed or replaced since the version was recorded. */
+/**
+ * Whether a truncated stream still has a state of this version. The last state of this version may have been removed or
+ * replaced since the version was recorded.
+ */
 async function hasTruncation(
   source: RowReader,
   aggregateType: string,

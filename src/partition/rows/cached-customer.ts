@@ -13,9 +13,14 @@ const NO_VALUES: CustomerRecord['values'] = [];
  * the processor's caches.
  */
 export class CachedCustomer {
-  /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */
+  /**
+   * The slot that the row was read from. Slots are never reused, so a new copy ignores what was cached for an old one.
+   */
   readonly slot: number;
-  /** Kept once computed, because that takes longer than reading the row. Latin1 text is 200 bytes smaller than a buffer. */
+  /**
+   * The customer's digest. It is cached, because computing it takes longer than reading the row. Latin1 text is 200
+   * bytes smaller than a buffer.
+   */
   digest: string | undefined = undefined;
   sizeBytes = 0;
   /** Null: there is no row. Undefined: the fields below are the record. */

@@ -36,7 +36,7 @@ export class CheckpointRows {
     this.keys = keys;
   }
 
-  /** What readers may see. */
+  /** Returns the durable checkpoints, which readers may see. */
   published(): Checkpoints {
     if (this.durable === undefined) {
       const row = this.storage.getSync(this.keys.checkpoints());
@@ -45,7 +45,7 @@ export class CheckpointRows {
     return this.durable;
   }
 
-  /** What the next decision must see. */
+  /** Returns the checkpoints for the next entry, including changes that are not durable yet. */
   latest(): Checkpoints {
     return this.staged.checkpoints ?? this.sealed.checkpoints ?? this.published();
   }

@@ -25,7 +25,7 @@ import { CachedCustomer } from './cached-customer.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
 
-/** Batches copy what they are given, so the rows of an append need no buffers of their own. */
+/** Reusable buffers for keys and values. Reusing them is safe, because a batch copies what it is given. */
 const keyScratch = new Scratch();
 const valueScratch = new Scratch();
 
@@ -45,7 +45,7 @@ export type CacheUse = 'fill' | 'peek';
 /** Rows that were put and are not durable yet. */
 class StagedRows {
   customers = new Map<string, StagedCustomer>();
-  /** By digest, since a restored removal knows its customer by nothing else. */
+  /** Tombstones by customer digest, because a restored removal may lack the customer's id. */
   readonly tombstones = new Map<string, Tombstone>();
   /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
   private appends: { key: Buffer; record: AppendRecord }[] = [];
@@ -119,12 +119,12 @@ export class CustomerRows {
     this.appendIds = new NewAppendIdFilter(appendIdsUntilMs);
   }
 
-  /** As in StateMachine. */
+  /** No stored append id of UUID version 7 has a later time than this. Undefined if that is not known. */
   get appendIdsUntilMs(): number | undefined {
     return this.appendIds.untilMs;
   }
 
-  /** What readers may see: durable rows only. */
+  /** Returns the customer's durable row, which is the one that readers may see. */
   published(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
     const cached = this.cache.get(address.customerId);
     if (cached?.slot === this.keys.slot) {
@@ -137,7 +137,7 @@ export class CustomerRows {
     return record ?? undefined;
   }
 
-  /** What the next decision must see. */
+  /** Returns the customer's row for the next entry, including changes that are not durable yet. */
   latest(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
     const { customerId } = address;
     const known = this.staged.customers.get(customerId) ?? this.sealed.customers.get(customerId);
@@ -337,7 +337,7 @@ export class CustomerRows {
     const sizeBefore = cached.sizeBytes;
     cached.update(customerId, record, digest);
     if (cached.sizeBytes === sizeBefore) return;
-    // The cache keeps the old size of a value that it already holds.
+    // Delete the entry before setting it again. The cache keeps the old size of a value that it already holds.
     if (cached === found) this.cache.delete(customerId);
     this.cache.set(customerId, cached, cached.sizeBytes);
   }

@@ -221,7 +221,7 @@ export class SlotKeys {
     return this.streamKey('cut', address, aggregateType, 0);
   }
 
-  /** The key of the row that records that there may be such states of this version. */
+  /** The key of the row that records that truncated streams may have states of this version. */
   cutVersion(aggregateType: string, stateVersion: number): Buffer {
     const typeEnd = PREFIX_BYTES + Buffer.byteLength(aggregateType);
     const key = this.key('cutVersion', typeEnd - PREFIX_BYTES + VERSION_BYTES);
@@ -415,7 +415,7 @@ export function indexOfEntryKey(key: Uint8Array): number {
   return readRevision(Buffer.from(key.buffer, key.byteOffset, key.byteLength), PREFIX_BYTES);
 }
 
-/** Where the rows of partitions end; batch sequence and founding rows lie before. */
+/** Returns the kind's code and the slot of a key. A part that the key is too short for is 0. */
 export function kindAndSlotOf(key: Uint8Array): { kind: number; slot: number } {
   const view = Buffer.from(key.buffer, key.byteOffset, key.byteLength);
   return { kind: view[1] ?? 0, slot: view.length >= PREFIX_BYTES ? view.readUInt32BE(2) : 0 };

@@ -48,12 +48,15 @@ export class SplitCopyJob implements Job {
     this.machine = machine;
   }
 
-  /** While this is true, a complete copy may not be durable yet. */
+  /** Whether a request is pending or in progress. While this is true, a complete copy may not be durable yet. */
   get isBusy(): boolean {
     return this.current !== undefined;
   }
 
-  /** A request ends with a failure or with the scope. The engine repeats it for as long as it needs the copy. */
+  /**
+   * Asks for a copy. The request is dropped if the job fails or its scope ends, so the engine repeats it for as long as
+   * it needs the copy.
+   */
   request(request: CopyRequest): void {
     this.current ??= request;
     this.requested.ring();
@@ -105,7 +108,7 @@ async function copyRows(scope: PartitionScope, copy: SplitCopy, pace: CopyPace):
       if (rows.length === 0) continue;
       await scope.wait(pace.take(rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0)));
       await scope.write((batch) => {
-        // The rows may have changed or gone since the page was read.
+        // Read each row again, because it may have changed or gone since the page was read.
         for (const { key } of rows) {
           const value = scope.get(key);
           if (value !== undefined) batch.put(copy.keys.moved(key), value);

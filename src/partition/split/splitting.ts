@@ -114,7 +114,7 @@ export class Splitting {
     return this.copy === undefined ? batch : this.copy.mirrored(batch);
   }
 
-  /** What was derived before the last split may be about customers that have left. */
+  /** Whether an entry was derived before the last split, so that it may concern customers who have left. */
   isOfEarlierRange(derivedAtIndex: number): boolean {
     return derivedAtIndex < this.splitIndex;
   }
@@ -165,7 +165,8 @@ export class Splitting {
   async openChild(child: number): Promise<void> {
     const { parent } = this;
     await this.engine.open({ partition: parent.number, child, atHash: parent.keys.range.end });
-    // Work that began after the split was applied has seen the tail and the routes from before it.
+    // End all scopes again. Work that began after the split was applied has seen the tail and the routes from before
+    // it.
     parent.endScopes(movedOn());
     this.endForeignInterests();
     this.isOpeningChild = false;

@@ -17,7 +17,7 @@ const INTERVAL_MS = 500;
 export class ExpiryJob implements Job {
   readonly name = 'expiry';
   readonly on = 'leader';
-  /** No value expires earlier. */
+  /** No value expires before this time. */
   private nextAtMs = 0;
 
   /** Records that a value may expire at this time. */
@@ -26,7 +26,7 @@ export class ExpiryJob implements Job {
   }
 
   async run(scope: PartitionScope): Promise<void> {
-    // The last run may have found values and not deleted them.
+    // Scan from the beginning. The last run may have found values and not deleted them.
     this.expect(0);
     for (;;) {
       await scope.nextRound(INTERVAL_MS);
@@ -63,7 +63,10 @@ export class ExpiryJob implements Job {
   }
 }
 
-/** The entry has no effect if the value is replaced before it is applied. */
+/**
+ * Builds the entry that deletes an expired value. The entry has no effect if the value is replaced before it is
+ * applied.
+ */
 function deletionOf(
   scope: PartitionScope,
   { space, customerId, hash, name, expiresAtMs }: ExpiryKeyParts,

@@ -91,7 +91,10 @@ function storedValue(source: RowReader, address: CustomerAddress, name: string):
   return row === undefined ? undefined : decodeStoredValue(row);
 }
 
-/** Every change of a value changes the customer's row as well, in the same batch. */
+/**
+ * Whether the store has newer values than `record` lists. Every change of a value changes the customer's row as well,
+ * in the same batch.
+ */
 function hasNewer(source: RowReader, address: CustomerAddress, record: CustomerRecord): boolean {
   const row = source.get(source.keys.customer(address));
   const versions = (values: CustomerRecord['values']) =>

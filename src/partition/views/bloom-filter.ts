@@ -21,7 +21,7 @@ export class BloomFilter {
   private capacity = FIRST_LAYER_KEYS;
   private count = 0;
 
-  /** It was given too many keys. It has freed its memory, and denies none any more. */
+  /** Whether the filter was given too many keys. It then frees its memory, and `mayHave` is always true. */
   get isOverfull(): boolean {
     return this.count > FILTERED_KEYS_MAX;
   }

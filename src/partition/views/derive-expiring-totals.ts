@@ -26,7 +26,7 @@ interface Counted {
   readonly key: Uint8Array;
   /** Oldest first. */
   runs: readonly Run[];
-  /** False: the row holds the latest run as a plain total, which expires by itself. */
+  /** Whether the row stores all runs. If not, it holds the latest run as a plain total, which expires by itself. */
   readonly keepsRuns: boolean;
 }
 
@@ -48,11 +48,14 @@ export class ExpiringTotals {
     this.definition = definition;
     this.expiresAfterMs = definition.expiresAfterMs!;
     this.totalRowOf = totalRowOf;
-    // A customer's own total lies in one partition.
+    // A total by customer needs no runs, because all its events are in one partition.
     this.keepsRuns = areRunsKnown && !definition.isByCustomer;
   }
 
-  /** Events come in any order while the past is counted. @throws FOLD_FAILED, and the event does not count */
+  /**
+   * Adds an event to its key's total. During a build, events come in any order.
+   * @throws FOLD_FAILED, and the event is then left out
+   */
   count(event: ProjectedEvent): void {
     const key = this.definition.keyOf(event);
     if (key === undefined) return;

@@ -48,8 +48,9 @@ export class StateKeys {
   }
 
   /**
-   * Applying the entry compares the keys with the stored ones in any case. Comparing them here only keeps the entry
-   * small, which is not worth a read while all customers change: in a build, or in an index by the last order.
+   * Records a customer's keys, unless a comparison shows that they are stored already. Applying the entry compares the
+   * keys with the stored ones in any case. Comparing them here only keeps the entry small, which is not worth a read
+   * while all customers change: in a build, or in an index by the last order.
    */
   private set(customerId: string, keys: readonly Uint8Array[]): void {
     const isCompared = this.streak < STREAK_MIN || this.streak % STREAK_SAMPLE === 0;

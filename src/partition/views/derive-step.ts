@@ -36,10 +36,10 @@ export type Derived = Index | Projection;
 export interface ViewEnvironment {
   model: Model;
   featureLevel: () => number;
-  /** The time between two rounds of counting. */
+  /** The time between two rounds of updating the views. */
   deriveIntervalMs: number;
   timeSlice: SharedTimeSlice;
-  /** Has `SCAN_STEPS_MAX` permits. */
+  /** Limits the steps that scan the store to `SCAN_STEPS_MAX` at a time. */
   scanSteps: Semaphore;
   viewProblems: ViewProblems;
 }
@@ -139,7 +139,10 @@ export class DeriveStep {
     return false;
   }
 
-  /** For a remote store. The keys of totals that customers share are known only once the author's function has run. */
+  /**
+   * Prefetches the rows that these events need from a remote store. Totals that customers share are left out, because
+   * their keys are known only once the projection has run.
+   */
   expectRows(events: readonly { event: RecordedEvent }[], hold: RowHold): void {
     const { keys } = this.context.scope;
     for (const [definition, record] of this.views) {
@@ -171,7 +174,10 @@ export class DeriveStep {
     return waited === undefined ? counted : Promise.all([counted, waited]).then(() => undefined);
   }
 
-  /** Never throws synchronously: the caller may hold another promise, whose rejection would go unhandled. */
+  /**
+   * Updates a customer's keys in the indexes. Never throws synchronously: the caller may hold another promise, whose
+   * rejection would go unhandled.
+   */
   private index(
     { customerId, aggregateType }: RecordedEvent,
     commits: readonly PlacedCommit[],
@@ -215,7 +221,7 @@ export class DeriveStep {
       failure,
     );
     if (spared.length === 0) return;
-    // A lookup by time stays out of the cache.
+    // Look up by time, so that this state, which has only the built-in fields, is not cached.
     const asOf = { kind: 'time', timeMs: Number.POSITIVE_INFINITY } as const;
     try {
       const found = await scope.read(() =>
@@ -268,8 +274,8 @@ export class DeriveStep {
   }
 
   /**
-   * The author's functions ask for the state while they run. If it cannot be folded at once, it is awaited and the
-   * functions, which are pure, run again.
+   * Adds an event to the views. The author's functions ask for the state while they run. If it cannot be folded at
+   * once, it is awaited and the functions, which are pure, run again.
    */
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
     const { scope, model } = this.context;
@@ -293,8 +299,8 @@ export class DeriveStep {
         return late.then(
           (state) => countWith(() => state),
           (thrown) => {
-            // Inside the author's function, a failed query would look like a failure of that function, and the event
-            // would never count.
+            // Throw a temporary error now. Inside the view's function, it would look like that function's failure, and
+            // the event would be left out for good.
             if (RingfoldError.from(thrown).retryable) throw thrown;
             return countWith(() => {
               throw thrown;
@@ -323,7 +329,10 @@ export class DeriveStep {
     return lateState;
   }
 
-  /** An author's function may catch the error that stands for a late state. Its result must not count then. */
+  /**
+   * Wraps a view's functions, to discard their result if they asked for a state that is not folded yet. A function may
+   * have caught the error that reports this.
+   */
   private guarded<View extends Derived>(view: View): View {
     const guard =
       <Given extends unknown[], Result>(derive: (...given: Given) => Result) =>
@@ -344,7 +353,7 @@ export class DeriveStep {
     try {
       derive();
       const durationMs = clock.monotonicMs() - beganAtMs;
-      // The machine may have been busy with something else.
+      // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
       const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, timeSlice.usedMs) : 0;
       if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
     } catch (thrown) {
@@ -364,7 +373,7 @@ export class DeriveStep {
 /** Collects the changes of a view that depends on each event, not only on the newest state. */
 interface EventCounter {
   readonly sizeBytes: number;
-  /** Only an index has it. */
+  /** The number of keys collected. Undefined for a projection. */
   readonly keyCount?: number;
   count(event: ProjectedEvent): void;
   changes(): Partial<CheckpointChange>;

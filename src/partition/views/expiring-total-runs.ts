@@ -10,7 +10,7 @@ import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 export interface Run {
   readonly firstMs: number;
   readonly lastMs: number;
-  /** Undefined: `add` has dropped it. The run's events still keep the key alive. */
+  /** Undefined if the projection's `add` has dropped the total. The run's events still keep the key alive. */
   readonly total: unknown;
 }
 
@@ -42,7 +42,7 @@ export function hasRuns(value: Uint8Array): boolean {
   return value[0] === MARK.charCodeAt(0);
 }
 
-/** @param plainAtMs the time that a plain total counts as */
+/** @param plainAtMs the start and end time to assume for a total that is stored without runs */
 export function decodeRuns(value: Uint8Array, plainAtMs: number): Run[] {
   if (!hasRuns(value)) return [{ firstMs: plainAtMs, lastMs: plainAtMs, total: parseJsonBytes(value) }];
   const lists: [number, number, unknown][] = parseJsonBytes(value.subarray(1));

@@ -83,12 +83,18 @@ class PostingFilter {
     this.close = rows.followPuts((rowKey) => this.add(rowKey));
   }
 
-  /** An index that overfills the filter during the scan is too large, and does without one. */
+  /**
+   * Whether the scan has more rows to add. An index that overfills the filter during the scan is too large, and does
+   * without one.
+   */
   get isFilling(): boolean {
     return !this.isComplete && !this.keys.isOverfull;
   }
 
-  /** It was overfilled later, perhaps with keys that are deleted by now. A new scan leaves those out. */
+  /**
+   * Whether the filter was overfilled after its scan, perhaps with keys that are deleted by now. A new scan leaves
+   * those out.
+   */
   get isWornOut(): boolean {
     return this.isComplete && this.keys.isOverfull;
   }

@@ -142,8 +142,8 @@ async function* totals(scope: PartitionScope, checkpoint: number, query: KeyQuer
 }
 
 /**
- * A key's own row holds one of its customers. The others have rows that follow it, in customer order. This merges the
- * one into that order.
+ * Yields an index's entries in order. A key's own row holds one of its customers, and the others follow in separate
+ * rows, so that customer is merged in at its place.
  */
 async function* postings(scope: PartitionScope, checkpoint: number, query: KeyQuery): AsyncIterable<KeyRow> {
   const { keys } = scope;
@@ -188,7 +188,7 @@ async function* rowsOf(
   query: KeyQuery,
 ): AsyncIterable<Row> {
   const scan = scope.scan(rangeOf(scope.keys, checkpoint, kind, query), { reverse: query.isDescending });
-  // Only the rows of one read are of one moment in a remote store.
+  // Fetch the whole page at once from a remote store, where separate reads may see different moments.
   const rowsMax = scope.remote === undefined ? Math.min(query.limit + 1, PAGE_ROWS) : query.limit + 2;
   try {
     for (;;) {
@@ -201,7 +201,10 @@ async function* rowsOf(
   }
 }
 
-/** Starts at the end of the previous page, not at its key, because a key may have very many customers. */
+/**
+ * Returns the range to scan. It starts at the end of the previous page, not at its key, because a key may have very
+ * many customers.
+ */
 function rangeOf(
   keys: SlotKeys,
   checkpoint: number,

@@ -50,6 +50,6 @@ export class SharedTimeSlice {
   }
 }
 
-/** How long counting delays a lookup or an append on a quiet node, and on a busy one. */
+/** How long the work on views delays a lookup or an append on a quiet node, and on a busy one. */
 const SLICE_MS_MIN = 1;
 const SLICE_MS_MAX = 4;

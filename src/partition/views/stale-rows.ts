@@ -48,7 +48,7 @@ export async function movedCustomers(
   { number, isByCustomer }: CheckpointRecord,
 ): Promise<{ customers: CustomerKeysChange[]; totals: TotalChange[] }> {
   const { keys, range } = scope;
-  // Only a split writes this row. Without it, a new owner need not read all totals.
+  // Without a range row, the partition was never split. That spares a new owner reading all totals from a remote store.
   if (scope.remote !== undefined && scope.get(keys.rangeRow()) === undefined)
     return { customers: [], totals: [] };
   const keyAt = (hash: number) =>

@@ -23,8 +23,9 @@ const RETRY_BEHIND_MS = 500;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 
 /**
- * Counts a partition's events for its views, within one scope. The results become entries of the partition's log, so
- * all replicas hold the same rows and the next leader goes on from there. The job and waiting queries share its steps.
+ * Applies a partition's events to its views ("counts" them), within one scope. The results become entries of the
+ * partition's log, so all replicas hold the same rows and the next leader goes on from there. The job and waiting
+ * queries share its steps.
  */
 export class Deriver {
   /** Some view was loaded, so there may be progress to save. */
@@ -32,10 +33,10 @@ export class Deriver {
   private readonly environment: ViewEnvironment;
   private readonly sources: ViewSources;
   private readonly scope: PartitionScope;
-  /** Undefined: the next step loads them from the checkpoints. */
+  /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
-  /** A built-in view is counted only after the first query for it. */
+  /** The views that were queried. A new built-in view is built only after its first query. */
   private readonly queried = new Set<Derived>();
   private isSettling = false;
   private isClosed = false;
@@ -69,7 +70,7 @@ export class Deriver {
     return progress;
   }
 
-  /** One round of counting what is applied now. Returns false if more of it is left. */
+  /** Brings the views up to the applied index, in at most `STEPS_MAX` steps. Returns false if work may be left. */
   async count(): Promise<boolean> {
     const index = this.scope.appliedIndex;
     for (let steps = 0; steps < STEPS_MAX; steps++) if (!(await this.step(index))) return true;
@@ -102,7 +103,7 @@ export class Deriver {
   async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
     if (!this.queried.has(view)) {
       this.queried.add(view);
-      // A step in progress may load the tracks without this view.
+      // Wait for the step in progress, because it may load the tracks without this view.
       await this.underWay?.catch(() => undefined);
       if (this.trackOf(view) === undefined) this.unload();
     }
@@ -112,7 +113,8 @@ export class Deriver {
       if (!this.isInUse(view)) throw replacedByUpgrade(view);
       const outdated = this.sources.failureOf(view);
       if (outdated !== undefined) throw outdated;
-      // A leader with a newer model has dropped the view meanwhile, so it is counted again.
+      // A leader with a newer model may have dropped the view meanwhile. If so, forget the loaded progress, so that the
+      // view is rebuilt.
       const record = this.trackOf(view)?.views.get(this.definitionOf(view));
       if (record !== undefined && !this.isStored(record)) this.unload();
       if (this.scope.clock.monotonicMs() >= untilMs)
@@ -137,7 +139,7 @@ export class Deriver {
     });
   }
 
-  /** Queries that still wait for this deriver fail with UNAVAILABLE, and are repeated. */
+  /** Stops the deriver. Queries that still wait for this deriver fail with UNAVAILABLE, and are repeated. */
   readonly close = (): void => {
     this.isClosed = true;
     this.scope.signal.removeEventListener('abort', this.close);
@@ -152,7 +154,7 @@ export class Deriver {
   private exclusively(work: () => Promise<boolean>): Promise<boolean> {
     this.underWay = work()
       .catch((thrown: unknown) => {
-        // A feed may have passed events whose changes were not saved.
+        // Start again from the saved checkpoints. A feed may have passed events whose changes were not saved.
         this.unload();
         throw thrown;
       })
@@ -192,10 +194,10 @@ export class Deriver {
       await track.advance();
     } catch (thrown) {
       if (track.unknownEvent === undefined) throw thrown;
-      // The views of other aggregates go on.
+      // The model does not know an event. Stop only the views of that event's aggregate.
       const { aggregateType, error } = track.unknownEvent;
       this.sources.recordOutdated(track.context, aggregateType, error);
-      // The previous model is expected to stop once a node has taken the second step.
+      // Report no failure for the previous model, which is expected to stop at the second step of a rollout.
       if (track.isPrevious) return this.unload();
       for (const view of track.views.keys())
         if (view.aggregateType === aggregateType) this.environment.viewProblems.recordFailure(view, error);

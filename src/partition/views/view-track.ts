@@ -18,7 +18,7 @@ import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from '
 
 /** The checkpoint is saved after this many steps that changed no row. */
 const UNSAVED_STEPS_MAX = 8;
-/** It is also saved after this time without an event, so that a restart need not read the events again. */
+/** The checkpoint is also saved after this time without an event, so that a restart need not read the events again. */
 const IDLE_MS = 1000;
 
 /** Changes to the rows of one view that no event has caused. */
@@ -120,7 +120,7 @@ export class Track {
   async amend(
     amendmentOf: (view: Derived, record: CheckpointRecord) => Promise<Amendment>,
   ): Promise<boolean> {
-    // Keys may be customers that are removed while the rows are read.
+    // Take the index before reading, so that changes for a customer who is removed meanwhile are dropped.
     const derivedAtIndex = this.context.scope.appliedIndex;
     const changes: CheckpointChange[] = [];
     for (const [view, record] of this.views)

@@ -43,7 +43,7 @@ export class ViewsJob implements Job {
   readonly name = 'views';
   readonly on = 'leader';
   readonly retryMs = 100;
-  /** The partition runs it beside this job. */
+  /** The job that keeps the indexes' Bloom filters. The partition runs it beside this one. */
   readonly filters: PostingFiltersJob;
   private readonly copy: PartitionCopy;
   private readonly lookups: Lookups;
@@ -162,7 +162,8 @@ export class ViewsJob implements Job {
     const index = await readIndex;
     const { definition } = query;
     if (definition === undefined) return await listCustomers(scope, query);
-    // A built view lags by a few events under load. Without a wait, its earlier version would answer every time.
+    // Always wait briefly for a view that is built. A built view lags by a few events under load. Without a wait, its
+    // earlier version would answer every time.
     const patienceMs = Math.max(query.patienceMs, isBuilt(scope, definition) ? COUNT_PATIENCE_MS : 0);
     const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + patienceMs);
     const record = await this.deriver.reach(definition, index, untilMs);

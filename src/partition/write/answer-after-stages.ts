@@ -15,7 +15,10 @@ import type { IncomingWrite } from './write-for-stages.js';
 /** One for each stream of a request; undefined where all its events were dropped. */
 type KeptStreams = readonly (AppendedStream | undefined)[];
 
-/** An entry has only the streams that kept events. Its digest records which ones these were, since no row does. */
+/**
+ * Returns the request digest of a write that has passed stages. An entry has only the streams that kept events. Its
+ * digest records which ones these were, since no row does.
+ */
 export function stagedDigest(hidden: WriteRequest, areKept: readonly boolean[], digest: Digest): Uint8Array {
   const ofRequest = requestDigest(hidden, digest);
   if (areKept.every(Boolean)) return ofRequest;

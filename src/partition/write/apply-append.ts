@@ -27,7 +27,7 @@ const NO_VALUES: CustomerRecord['values'] = [];
 /** A removed stream that is to be cleared from disk. */
 export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 
-/** Values have no stream. */
+/** The erasure of a customer's values. Values have no stream, so its aggregate type is empty. */
 export const ERASED_VALUES: Erasure = { aggregateType: '', lastRevision: 0 };
 
 /**
@@ -51,7 +51,7 @@ export interface AppendDecision {
   commits: readonly NewCommit[];
   /** Removals that happened elsewhere and are new here. */
   removals?: readonly RemovedStream[];
-  /** A retry has brought removed data into the log again, where it must not stay. */
+  /** Data to clear from disk, such as removed events that a retry has brought into the log again. */
   erasures?: readonly Erasure[];
   /** The earliest expiry of the values that were put. */
   expiresAtMs?: number | undefined;

@@ -242,7 +242,10 @@ class CheckpointChanges {
     this.changed.set(latin1Text(key), { key, value });
   }
 
-  /** Even a deletion writes its key to the disk, where it would name a customer who was erased. */
+  /**
+   * Deletes a row only if it exists. Even a deletion writes its key to the disk, where it would name a customer who was
+   * erased.
+   */
   deleteIfPresent(key: Buffer): void {
     if (this.read(key) !== undefined) this.put(key, null);
   }

@@ -46,7 +46,8 @@ export async function checkAppends(
   await writes.catchUp(hash);
   const unstaged = await Promise.all(appends.map((append) => prepare(parts, append).catch(preparedFrom)));
   const prepared = await afterStages(parts, unstaged);
-  // A client asks again from the first append that a stage could not answer. Without any progress, it has to back off.
+  // If even the first append fails temporarily, fail the call, so that the client backs off. Otherwise the client asks
+  // again from the first append that a stage could not answer.
   const [first] = prepared;
   if (first !== undefined && 'error' in first && first.error.retryable) throw first.error;
   const entries = prepared.flatMap((one) => ('entry' in one ? one.entry : []));
@@ -104,7 +105,10 @@ function preparedFrom(thrown: unknown): Prepared {
   throw thrown;
 }
 
-/** An append that has stored no events, because filters dropped them all, cannot have lost any. */
+/**
+ * Whether an earlier append's events were removed or truncated since. An append that has stored no events, because
+ * filters dropped them all, cannot have lost any.
+ */
 function isRemoved(
   answer: AppendResult | RingfoldError,
   firstKeptRevision = Number.POSITIVE_INFINITY,

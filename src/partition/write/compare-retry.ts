@@ -102,7 +102,7 @@ function mayHaveBecome(
     if (checked.version !== stored.version) return true;
     return hasFieldsOfEither(storedData, sentData, JSON.parse(JSON.stringify(checked.data)));
   } catch (thrown) {
-    // The model has changed, and no longer says what it made of this event.
+    // The model has changed and now refuses the event, so no comparison is possible. Accept the request as a retry.
     if (thrown instanceof RingfoldError) return true;
     throw thrown;
   }

@@ -19,8 +19,8 @@ interface EncodedStream {
 }
 
 /**
- * The built-in customer of an older member lacks some events. A `customer` from a model file means the same to all members,
- * so it may have such events of its own.
+ * Refuses events that the built-in `customer` of an older node does not know. A `customer` from a model file means the
+ * same to all members, so it may have such events of its own.
  *
  * @throws INVALID_ARGUMENT for an event that needs a higher feature level
  */

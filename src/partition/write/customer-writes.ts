@@ -2,9 +2,9 @@
  * The write path. The owner checks a request against the limits and the model (`prepare-append.ts`), and proposes it as
  * an entry (`entry-runs.ts`). Every replica then applies the entry to its rows (`state-machine.ts`).
  *
- * The model runs only before the log. The append id and the expected revision are decided after it, from replicated
- * rows alone, so all replicas agree. A repeated append id gets its first answer. A customer's writes keep their order,
- * and none is acknowledged before it is durable.
+ * Applying an entry never runs the model. The append id and the expected revision are decided at that point, from
+ * replicated rows alone, so all replicas agree. A repeated append id gets its first answer. A customer's writes keep
+ * their order, and none is acknowledged before it is durable.
  */
 
 import type {
@@ -119,7 +119,8 @@ export class CustomerWrites {
       actor: featureLevel >= FEATURE_LEVELS.accounts ? call.context.principal : '',
       aggregateType,
       expectedRevision,
-      // An identity must stay if a concurrent call has written events, or nobody could find them.
+      // For the identity stream, this flag refuses the removal if the customer has other data. Without the identity,
+      // nobody could find the events that a concurrent call has written.
       isOfCustomer:
         aggregateType === undefined
           ? featureLevel >= FEATURE_LEVELS.customerValues
@@ -154,7 +155,10 @@ export class CustomerWrites {
     return incoming.hidden;
   }
 
-  /** Resolves when the rows here have all that was answered before. @throws NOT_OWNER unless this replica leads */
+  /**
+   * Resolves when this copy's rows include every write that was acknowledged before the call.
+   * @throws NOT_OWNER unless this replica leads
+   */
   async catchUp(hash: number): Promise<void> {
     this.checkHere(hash);
     await this.copy.log.readBarrier();
@@ -365,7 +369,9 @@ export class CustomerWrites {
     };
   }
 
-  /** False also if the customer's row is not loaded. */
+  /**
+   * Whether the write keeps the customer within the limit on values. Also false if the customer's row is not loaded.
+   */
   private seemsToHaveRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): boolean {
     const { copy } = this;
     const address = customerAddress('', request.customerId, hash);
@@ -376,7 +382,11 @@ export class CustomerWrites {
     );
   }
 
-  /** A follower that is behind must not refuse what the leader has room for. @throws REQUEST_TOO_LARGE */
+  /**
+   * Refuses a write that exceeds the limit on values. It waits for a read barrier first, so that stale rows cause no
+   * refusal.
+   * @throws REQUEST_TOO_LARGE
+   */
   private async refuseWithoutRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): Promise<void> {
     await this.copy.log.readBarrier();
     const latest = await this.latestCustomer(customerAddress('', request.customerId, hash));

@@ -26,7 +26,7 @@ interface Proposal<Request = unknown, Result = unknown> {
   readonly answer: Answerer<Request, Result>;
 }
 
-/** Its callbacks are microtasks. `queueMicrotask` would make an async resource for each. */
+/** A resolved promise, used to schedule microtasks. `queueMicrotask` would make an async resource for each. */
 const AFTER_RUNNING_CODE = Promise.resolve();
 
 /**
@@ -115,7 +115,7 @@ export class EntryRuns {
   private readonly propose = (): void => {
     const run = this.waiting!;
     this.waiting = undefined;
-    // A refusal must not wait for the entries that found room.
+    // Offer the entries that the log has no room for separately, so that their refusal does not wait for the others.
     const excess = run.length > this.copy.log.roomCount ? run.splice(this.copy.log.roomCount) : undefined;
     this.offer(run);
     if (excess !== undefined) this.offer(excess);

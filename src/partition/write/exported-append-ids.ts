@@ -12,7 +12,7 @@ import type { RowReader } from '../rows/row-reader.js';
 const IDS_PER_HISTORY = 1000;
 
 interface KnownAppendsOptions {
-  /** Appends after it are left out. */
+  /** Appends after this index are left out. */
   lastIndex: number;
   intake: readonly Stage[];
 }

@@ -27,7 +27,7 @@ interface Filter {
 export class NewAppendIdFilter {
   /** No id of version 7 that was put is later; undefined when that is not known. */
   private knownUntilMs: number | undefined;
-  /** No such id is later, except for the ids in the filters. */
+  /** No stored id of version 7 is later than this, except for the ids in the filters. */
   private forgottenUntilMs: number;
   private newer: Filter | undefined;
   private older: Filter | undefined;

@@ -9,7 +9,7 @@ export type RestoredAs = 'none' | 'written' | 'moved' | 'repeated' | 'removed';
 export interface AppendedStream {
   firstRevision: number;
   lastRevision: number;
-  /** It had no events before. */
+  /** Whether the stream had no events before this append. */
   beganStream: boolean;
 }
 
@@ -36,10 +36,10 @@ export type Outcome =
    * events.
    */
   | { kind: 'cut'; isApplied: boolean; index: number }
-  /** It is not applied if the rows that it was made from have changed since. */
+  /** A redaction. It is not applied if the rows that it was made from have changed since. */
   | { kind: 'redacted'; isApplied: boolean; index: number }
   | { kind: 'removed'; removedStreams: number; removedValues: number; index: number }
-  /** Not applied when it was done before, or a replica is not ready. */
+  /** A split. It is not applied if it was done before, or a replica is not ready. */
   | { kind: 'split'; isApplied: boolean; index: number }
   /** The step of a restore is done, now or before. */
   | { kind: 'restoration'; index: number }

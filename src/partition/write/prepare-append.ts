@@ -118,7 +118,10 @@ function valueWrites(values: readonly ValueChange[], nowMs: number): ValueWrite[
 
 const EXPECTED_KINDS: readonly string[] = ['any', 'no_stream', 'stream_exists', 'exact'];
 
-/** Also checks the types, which an embedded caller may get wrong, since every entry must be applicable. */
+/**
+ * Checks a write against the limits. Also checks its types, which an embedded caller may get wrong, because every
+ * replica must be able to apply the entry.
+ */
 export function checkBounds(request: WriteRequest): void {
   const { appendId, streams, values } = request;
   if (appendId.length !== 0 && appendId.length !== APPEND_ID_BYTES) {

@@ -20,7 +20,10 @@ import { movedOn } from '../split/moved-customer-error.js';
 import { advance, firstRefusal, type NewCommit, newCommit } from './apply-append.js';
 import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
 
-/** The customer's other writes wait, so only a restored history or another leader can overtake an attempt. */
+/**
+ * Attempts at a write with rules. The customer's other writes wait, so only a restored history or another leader can
+ * overtake an attempt.
+ */
 const ATTEMPTS_MAX = 4;
 
 /**
@@ -143,7 +146,8 @@ export class RuleCheckedWrites {
       const { tenure } = copy.log;
       const states = await this.#statesOf(entry, call.hash, call.context.trace);
       const decided = await withRows(copy, () => copy.guard(() => this.#decide(entry, address, states)));
-      // Another leader may have redacted an event, which changes the state and keeps the revision.
+      // Try again if the state is outdated or the leadership has changed. Another leader may have redacted an event,
+      // which changes the state and keeps the revision.
       if (decided === undefined || copy.log.tenure !== tenure) continue;
       try {
         return await this.#runs.addInTurn(decided, call, answer);
@@ -155,7 +159,11 @@ export class RuleCheckedWrites {
     throw new RingfoldError('UNAVAILABLE', 'the stream kept changing while its rules ran; try again');
   }
 
-  /** The reads are linearizable, because the log never confirms a refusal. @throws NOT_OWNER, UNAVAILABLE */
+  /**
+   * Reads the states that the rules need. The reads are linearizable, because a refused write never reaches the log,
+   * which would detect a stale state.
+   * @throws NOT_OWNER, UNAVAILABLE
+   */
   async #statesOf(
     { customerId, streams }: AppendEntry,
     hash: number,
@@ -170,7 +178,7 @@ export class RuleCheckedWrites {
         states.push(rules && (await this.#reads.get(request, hash, { trace })));
       } catch (thrown) {
         const error = rules!.withoutState(thrown, stream.events);
-        // A repeat needs no state.
+        // Keep the model's error for later, because the write may be a retry, which needs no state.
         if (error.code !== 'RULE_FAILED' && error.code !== 'MODEL_OUTDATED') throw thrown;
         states.push(error);
       }

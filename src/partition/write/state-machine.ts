@@ -131,11 +131,12 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       if (entry.kind === 'set') {
         // To drop an index or projection, nothing needs to be derived.
         if (entry.keepers.length > 0 && splitting.isOfEarlierRange(entry.derivedAtIndex)) {
-          // It may hold keys of customers who have left.
+          // The entry predates a split and may hold keys of customers who have left, so it must be cleared from the
+          // log.
           this.applied.push({ kind: 'leftover' });
           return { kind: 'set', isApplied: false, index };
         }
-        // It was derived from the empty partition, for views that the restore has replaced.
+        // Ignore an entry that was derived before a restore, because the restore has replaced its views.
         if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
           return { kind: 'set', isApplied: false, index };
         const { rows: customers, checkpoints, keys } = this.target;
@@ -169,7 +170,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     } catch (error) {
       if (!(error instanceof RingfoldError)) throw error;
       const reported = this.copy.report(error);
-      // Only this copy could not read, and the others have applied the entry. It must not go on as if it had too.
+      // A read has failed without damage. Throw instead of refusing the entry, because the other replicas apply it.
       if (this.copy.quarantine === undefined) throw reported;
       // A damaged row: nothing was put yet. This copy can decide nothing any more.
       return { kind: 'refused', error: reported };
@@ -211,7 +212,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const changed = this.copy.checkpoints.publish();
     const hasRestoreMoved = this.copy.restoration.publish();
     if (hasRestoreMoved) this.skipRestoredRows();
-    // This happens on every replica, since any of them may lead next.
+    // Keep the tail entries that views and consumers still need. Every replica does so, since any may lead next.
     if (changed !== undefined) this.copy.tail.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied);

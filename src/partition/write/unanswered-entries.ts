@@ -22,7 +22,10 @@ export class UnansweredEntries {
     wake();
   }
 
-  /** Undefined if the customer has none now. Only the holder of the customer's turn may wait. */
+  /**
+   * Resolves when all the customer's entries are answered. Undefined if they are already. Only the holder of the
+   * customer's turn may wait.
+   */
   whenNone(customerId: string): Promise<void> | undefined {
     if (!this.#counts.has(customerId)) return undefined;
     return new Promise((resolve) => this.#waiters.set(customerId, resolve));

@@ -24,7 +24,9 @@ import { checkBounds, checkTime, parseJson } from './prepare-append.js';
 export interface Arrival {
   readonly stages: readonly Stage[];
   readonly event: IncomingEvent;
-  /** The payment or refund that a correction of zero quotes. It may count later, so it must pass its own filters. */
+  /**
+   * The payment or refund that a correction of zero quotes. It may take effect later, so it must pass its own filters.
+   */
   readonly quoted: { readonly event: IncomingEvent; readonly filters: readonly Stage[] } | undefined;
   /** The version of `event`. Undefined stands for the newest. */
   readonly version: number | undefined;
@@ -162,7 +164,7 @@ function arrivalOf(
   return { stages, event: deepFreeze(event), quoted: quotedOf(intake, aggregate.type, event), version, sent };
 }
 
-/** The parser's own messages quote the text. */
+/** Parses an event's JSON. It replaces the parser's error message, which could quote fields that a stage must hide. */
 function parsed(bytes: Uint8Array, what: string): unknown {
   try {
     return toJson(parseJson(bytes, what));
@@ -204,7 +206,7 @@ function withoutQuotedSecrets(
   );
   return {
     ...event,
-    // This event is not valid without its list.
+    // If a sanitizer has removed `items`, put an empty list there, because `order-itemized` is invalid without one.
     data: event.type === 'order-itemized' && data !== event.data ? { items: [], ...Object(data) } : data,
     metadata: { ...metadata, [CORRECTED_TO_FIELD]: hidden },
   };

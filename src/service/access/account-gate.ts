@@ -1,8 +1,8 @@
 /**
  * Access control. The accounts are part of the cluster's record, so each node identifies callers without asking
- * another. A cluster without accounts admits everybody, but a node that does not know the record yet admits nobody. The
- * gate never goes back to an older record. It says who a caller is, and the table of calls says which right a call
- * needs.
+ * another. A cluster without accounts admits everybody, but a node that does not know the record yet refuses calls that
+ * need a right. The gate never goes back to an older record. It says who a caller is, and the table of calls says which
+ * right a call needs.
  */
 import { type Account, isExpired } from '../../core/access/account.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/authentication-gate.js';
@@ -40,7 +40,7 @@ interface TokenPass extends Pass {
 interface WatchedStream {
   readonly credentials: Credentials;
   readonly end: (reason: RingfoldError) => void;
-  /** Undefined: it expired between `admit` and `watch`. */
+  /** Undefined if the credentials became invalid between `admit` and `watch`. */
   pass: Pass | undefined;
 }
 
@@ -51,7 +51,7 @@ const FREE_PASS: Pass = { caller: undefined, expiresAtMs: 0 };
 /** Identifies callers by the accounts in the cluster's record. */
 export class AccountGate implements Gate {
   private readonly options: AccountGateOptions;
-  /** Kept here, since the node has no record while its copy is replaced. */
+  /** The latest cluster record. The gate keeps it, because the node has none while its replica is being replaced. */
   private record: ClusterRecord | undefined;
   private readonly callers = new Map<string, Caller>();
   private readonly byTokenHash = new Map<string, TokenPass>();
@@ -97,7 +97,10 @@ export class AccountGate implements Gate {
       );
   }
 
-  /** A copy of the record that catches up passes through old states. Those must not open the gate. */
+  /**
+   * Adopts a cluster record, unless it is older than the current one or predates this node's joining. A replica that
+   * catches up passes through such records, and they must not grant access.
+   */
   learn(record: ClusterRecord): void {
     const isBeforeJoining = !record.members.some(({ nodeId }) => nodeId === this.options.ownNodeId);
     if (isBeforeJoining || record.index < (this.record?.index ?? 0)) return;

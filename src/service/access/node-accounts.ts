@@ -53,7 +53,10 @@ export class NodeAccounts implements AccessAdmin {
   }
 }
 
-/** Catches typing errors, and a `*` that the shell has expanded. */
+/**
+ * Refuses rights that name something the model lacks. This catches typing errors, and a `*` that the shell has
+ * expanded.
+ */
 function checkRightsKnown(rights: Rights, model: Model): void {
   for (const type of [...rights.read, ...rights.remove]) if (type !== ALL) model.aggregate(type);
   for (const name of rights.append) if (name !== ALL) checkAppendRight(name, model);

@@ -59,7 +59,7 @@ export class NodeSessions {
     return session;
   }
 
-  /** Also ends every copy of the session. @throws RESOURCE_EXHAUSTED, UNAVAILABLE */
+  /** Signs out. Every copy of the session's cookie becomes invalid too. @throws RESOURCE_EXHAUSTED, UNAVAILABLE */
   async end(text: string): Promise<void> {
     const { gate, catalog, clock } = this.#options;
     const atMs = Math.floor(clock.nowMs());

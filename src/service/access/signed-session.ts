@@ -12,7 +12,7 @@ export type SessionBasis =
 
 export type Session = SessionBasis & { readonly id: string; readonly expiresAtMs: number };
 
-/** The first session creates the key, and may reach another node before the key does. */
+/** Time for a new signing key to reach all nodes. The first session creates the key, and may reach a node before it. */
 const KEY_SPREAD_MS = 5000;
 
 export function signSession(basis: SessionBasis, id: string, key: string, nowMs: number): string {
@@ -20,7 +20,7 @@ export function signSession(basis: SessionBasis, id: string, key: string, nowMs:
   return signed(`${nowMs}.${Buffer.from(JSON.stringify(session)).toString('base64url')}`, key);
 }
 
-/** Checks everything but the session's basis. */
+/** Checks a session's signature, expiry and sign-out. The caller checks the token or account that it is based on. */
 export function verifySession(
   text: string,
   record: SessionRecord | undefined,

@@ -40,7 +40,7 @@ interface HeldPartition {
 interface Moment {
   digestsOnly: boolean;
   held: HeldPartition[];
-  /** By partition, until a part has been read. */
+  /** The open snapshots, by partition. Each is dropped once it has been read. */
   parts: Map<number, PartitionSnapshot>;
   cancelExpiry: Cancel;
 }
@@ -135,7 +135,8 @@ export class LocalMoments {
       for (const { partition } of held)
         if (!parts.has(partition.number)) parts.set(partition.number, new PartitionSnapshot(partition));
     };
-    // After each missing row, the remaining scans would be opened at another moment, with another connection.
+    // Prefetch the rows that the snapshots read. After each missing row, the remaining scans would be opened at another
+    // moment, with another connection.
     const expect: ExpectRows = (hold) => {
       for (const { partition } of held)
         expectNamedCustomers(partition.keys, partition.copy.checkpoints.published(), hold);
@@ -146,7 +147,10 @@ export class LocalMoments {
     return [...parts].map(([partition, { position }]) => ({ partition, nodeId, ...position }));
   }
 
-  /** A new leader, or a partition that was split off, has not held its effects. */
+  /**
+   * Lets the consumers write again. Fails if a hold has ended early or a partition has changed its leader or range,
+   * because writes may then have gone out.
+   */
   private async release(momentId: string): Promise<void> {
     const moment = this.get(momentId);
     await Promise.all(moment.held.map(async ({ partition }) => partition.copy.log.readBarrier()));
@@ -188,7 +192,10 @@ export class LocalMoments {
   }
 }
 
-/** A restore takes too long to wait for. Its partitions are closed, but their digests can be taken. */
+/**
+ * Throws unless the partition can be backed up. During a restore, only digests can be taken. A backup then fails
+ * without a retry, because the restore takes too long to wait for.
+ */
 function checkReadable(partition: Partition, digestsOnly: boolean): void {
   try {
     partition.checkServing();
@@ -205,7 +212,10 @@ function disturbed(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', message);
 }
 
-/** CLOSED is transient: the store is reopened after a full disk. For NOT_OWNER, the caller must begin a new moment. */
+/**
+ * Turns CLOSED and NOT_OWNER into UNAVAILABLE. CLOSED is transient: the store is reopened after a full disk. For
+ * NOT_OWNER, the caller must begin a new moment.
+ */
 function asRetryable(thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
   if (error.code === 'CLOSED') return new RingfoldError('UNAVAILABLE', error.message, { cause: error });

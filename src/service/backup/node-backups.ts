@@ -76,7 +76,7 @@ export class NodeBackups implements BackupAdmin {
       const { foundedPartitionCount, accounts, origins = [] } = this.recordOf(clusterId);
       return { momentId, foundedPartitionCount, model, accounts, origins, parts: inOrder(parts, fromHash) };
     } catch (thrown) {
-      // A node that has just failed to answer must not delay the next attempt.
+      // End the moment without waiting. A node that has just failed to answer must not delay the next attempt.
       void this.end({ momentId, nodeIds: [...owned.keys()] }, context);
       throw thrown;
     }
@@ -185,7 +185,7 @@ export class NodeBackups implements BackupAdmin {
   }
 }
 
-/** A split that the directing node has not heard of yet leaves a gap. */
+/** Sorts the parts, and throws if they leave a gap. That happens after a split that this node has not heard of yet. */
 function inOrder(parts: readonly OpenPart[], fromHash: number): OpenPart[] {
   const sorted = parts.filter(({ end }) => end > fromHash).sort((a, b) => a.start - b.start);
   const isWhole =

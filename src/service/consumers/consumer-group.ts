@@ -38,13 +38,13 @@ export interface ConsumerGroupOptions {
  * @limit consumer Time that a node waits to hear from a consumer's process. The process's events go to other processes.
  */
 const SILENCE_MS_MAX = 4_000;
-/** The limit after a call was aborted, since the process may have ended. */
+/** A shorter `SILENCE_MS_MAX` for a process whose call was aborted, since that process may have ended. */
 const SILENCE_AFTER_ABORT_MS_MAX = 1_000;
 const WAIT_MS_MAX = 2_000;
 const GATHER_MS = 2;
 /** The approximate size of the deliveries in one answer. */
 const ANSWER_BYTES_MAX = 1024 * 1024;
-/** Calls fail with a partition's refusal for this long. */
+/** After a partition has refused the consumer's options, calls for events fail with that error for this long. */
 const REFUSAL_MS = 2_000;
 /** The deadline of one attempt at a handler's write. */
 const WRITE_DEADLINE_MS = 10_000;
@@ -78,7 +78,10 @@ export class ConsumerGroup implements Consumer {
   readonly filters: ProcessFilters;
   private readonly options: ConsumerGroupOptions;
   private readonly sessions = new Map<string, Session>();
-  /** Their last ids, oldest first. A late call may bring one back, and its old results must not fit new deliveries. */
+  /**
+   * The last delivery id of each ended session, oldest first. A late call may revive a session. Its ids then continue
+   * from there, so that an old result cannot match a new delivery.
+   */
   private readonly endedSessions = new Map<string, number>();
   private readonly served = new Map<Partition, ServedConsumer>();
   /** The start that the first of the running processes asked for. */
@@ -151,7 +154,7 @@ export class ConsumerGroup implements Consumer {
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + Math.min(request.waitMs, WAIT_MS_MAX));
     session.capacity = Math.min(request.capacity, LIMITS.consumerCapacityMax);
     for (const id of request.doneIds) finishUnanswered(session, id);
-    // An answer may have been lost on its way.
+    // Send the deliveries again that the process has not received, because an answer may have been lost.
     const missed = [...session.held].filter(([id]) => id > request.receivedId);
     if (missed.length > 0) return missed.map(([id, { task }]) => ({ id, ...task.delivery }));
     for (;;) {
@@ -162,7 +165,8 @@ export class ConsumerGroup implements Consumer {
       }
       const deliveries = this.handOut(session);
       if (deliveries.length > 0) {
-        // Sessions are woken in the order of the map: without this, the oldest would get all of a light load.
+        // Move the session to the end of the map. Sessions are woken in that order, so the oldest would otherwise get
+        // all of a light load.
         this.sessions.delete(request.sessionId);
         this.sessions.set(request.sessionId, session);
         return deliveries;
@@ -264,7 +268,10 @@ export class ConsumerGroup implements Consumer {
     return [...this.served.values()].flatMap(({ job }) => job.consumption ?? []);
   }
 
-  /** Timers and writes go on without a process, wherever the consumer has begun. */
+  /**
+   * Whether the consumer needs a job in the partition. Where it has begun, it needs one even without a process, so that
+   * pending writes go on.
+   */
   private hasWorkIn(partition: Partition): boolean {
     return this.sessions.size > 0 || partition.consumers.settings.some(({ name }) => name === this.name);
   }
@@ -286,7 +293,7 @@ export class ConsumerGroup implements Consumer {
   private sessionOf({ sessionId: id, receivedId, consumer, start }: TakeRequest): Session {
     const known = this.sessions.get(id);
     if (known !== undefined && areAlike(known.filter, consumer)) return known;
-    // Deliveries that it holds may not pass its new filter.
+    // The process has changed its filter. End its old session, whose deliveries may not pass the new filter.
     if (known !== undefined) this.end(id, known, false);
     if (this.sessions.size >= SESSIONS_MAX) {
       const message = `the consumer '${this.settings.name}' has ${SESSIONS_MAX} processes already; raise their concurrency instead`;
@@ -354,7 +361,10 @@ export class ConsumerGroup implements Consumer {
     return true;
   }
 
-  /** A busy process gets many events together, because a call for each would cost more than most handlers do. */
+  /**
+   * Wakes the sessions after a short delay. A busy process gets many events together, because a call for each would
+   * cost more than most handlers do.
+   */
   private wakeLater(): void {
     if (this.isGathering) return;
     this.isGathering = true;

@@ -44,7 +44,7 @@ export class Consumers implements EventConsumers {
   private readonly options: ConsumersOptions;
   private readonly engine: ConsumersOptions['engine'];
   private readonly groups = new Map<string, ConsumerGroup>();
-  /** Their records are being dropped, and must not be served meanwhile. */
+  /** The consumers that are being forgotten, by name. They must not be served meanwhile. */
   private readonly forgetting = new Map<string, Promise<void>>();
   private isClosed = false;
 
@@ -58,7 +58,7 @@ export class Consumers implements EventConsumers {
     this.engine.ownership.follow(() => this.poll());
   }
 
-  /** Sorted by name. It reads no rows, so status and metrics can ask at any time. */
+  /** The progress of each consumer, sorted by name. This reads no rows, so status and metrics can ask at any time. */
   get progress(): ConsumerProgress[] {
     return [...this.groups.values()].map((group) => group.progress).sort(byName);
   }
@@ -84,7 +84,7 @@ export class Consumers implements EventConsumers {
     const isNew = known?.filters.has(request.consumer) !== true;
     const group = isNew ? this.admit(request.consumer) : known;
     const taken = group.take(request, context);
-    // The first call need not wait for the next poll.
+    // Start the jobs now, so that the first call need not wait for the next poll.
     if (isNew) group.serve(new Set(this.options.partitions.owned()));
     return await taken;
   }
@@ -264,7 +264,10 @@ export class Consumers implements EventConsumers {
     return this.engine.catalog.featureLevel >= FEATURE_LEVELS.consumerFilters;
   }
 
-  /** Only the recorded filter says which process is wrong: the first one to call a node need not be right. */
+  /**
+   * Refuses a changed filter. Until a filter is recorded, a disagreement is only a temporary error, because the first
+   * process to call this node may be the wrong one.
+   */
   private checkUnchanged(settings: ConsumerSettings, recorded: ConsumerSettings | undefined): void {
     const known = this.groups.get(settings.name);
     if (recorded !== undefined) checkAlike(settings, recorded);
@@ -275,7 +278,10 @@ export class Consumers implements EventConsumers {
       );
   }
 
-  /** While filters cannot change, it replaces a group with another filter. */
+  /**
+   * Finds or creates the consumer's group. If the cluster cannot change filters yet, a group with another filter is
+   * replaced.
+   */
   private groupOf(settings: ConsumerSettings): ConsumerGroup {
     const known = this.groups.get(settings.name);
     if (known !== undefined && (this.canChangeFilters || areAlike(known.settings, settings))) return known;
@@ -290,8 +296,9 @@ export class Consumers implements EventConsumers {
   }
 
   /**
-   * Leaves out nodes that do not answer, because others soon lead their partitions.
-   * @param needsAllPartitions gets the answers. If it returns true, the call fails unless each partition's owner has answered
+   * Sends a call to all nodes. Leaves out nodes that do not answer, because others soon lead their partitions.
+   * @param needsAllPartitions gets the answers. If it returns true, the call fails unless each partition's owner has
+   * answered
    */
   private async askAll<Name extends 'listConsumers' | 'changeConsumer'>(
     name: Name,
@@ -302,7 +309,7 @@ export class Consumers implements EventConsumers {
     const ask = this[name] as (request: unknown, context: CallContext) => ReturnType<Consumers[Name]>;
     const { nodeId, peers, ownership } = this.engine;
     const nodeIds = [nodeId, ...peers.otherNodeIds()];
-    // Read before the calls: a successor may answer before it takes over.
+    // Note the leaders before asking, because a node that leads afterwards may have answered before it took over.
     const leaderIds = new Set(ownership.map.inOrder.map((number) => ownership.ownerOf(number)));
     const asked = nodeIds.map((nodeId) => ask.call(this, { ...request, nodeId }, context));
     const outcomes = await Promise.allSettled(asked);

@@ -10,7 +10,7 @@ const SETTLE_MS = 5_000;
 
 /** Counts the processes of a consumer by their filters. */
 export class ProcessFilters {
-  /** Replaced with every change. */
+  /** What the running processes ask for. Every change makes a new object. */
   demand: Demand = NO_DEMAND;
   private readonly clock: Clock;
   private readonly byText = new Map<string, { filter: ProcessFilter; processes: number }>();
@@ -38,7 +38,7 @@ export class ProcessFilters {
     this.unsettle();
   }
 
-  /** Call it often. */
+  /** Marks the demand as settled once the filters have not changed for `SETTLE_MS`. Call it often. */
   poll(): void {
     const { filters, isSettled } = this.demand;
     if (isSettled || filters.length === 0 || this.clock.monotonicMs() - this.changedAtMs < SETTLE_MS) return;

@@ -82,7 +82,8 @@ export class ErasureReports {
     const { customerHashes, marks } = question;
     const { database } = engine.admin;
     const members = engine.admin.members();
-    // A node on PostgreSQL has no files. A node with files may keep a replica that it no longer serves.
+    // On PostgreSQL, ask only the owners, because nodes have no files. Otherwise ask every member, because it may keep
+    // a replica that it no longer serves.
     const owners = this.ownersOf(customerHashes);
     const asked = members.filter(({ nodeId, status }) =>
       database === undefined ? status !== 'removed' : owners.includes(nodeId),
@@ -93,7 +94,7 @@ export class ErasureReports {
     const unmarked = outside(marks, customerHashes);
     const confirmed = answers.flatMap(({ copies }) => copies);
     const unconfirmedPartitions = this.partitionsOf([...unmarked, ...outside(confirmed, customerHashes)]);
-    // Without a mark, a copy cannot know whether it has all removals.
+    // Without the leader's committed index, a copy cannot know whether it has all removals.
     const [leaderless] = this.partitionsOf(unmarked);
     const unknown = leaderless === undefined ? '' : `partition ${leaderless} has no leader that answers`;
     const nodes = asked.map(({ nodeId, addresses }, at) => {
@@ -112,7 +113,7 @@ export class ErasureReports {
     };
   }
 
-  /** Never rejects: a failure is the node's obstacle. */
+  /** Asks one node. Never rejects: a failure is returned in the answer's `obstacle`. */
   private async ask(
     nodeId: string,
     kind: Question,

@@ -86,7 +86,7 @@ function stepAfter(earlier: Promise<void> | undefined): { promise: Promise<void>
   return { promise, done };
 }
 
-/** The request will be sent again, so the requests behind it would overtake it. */
+/** Whether the requests behind a failed one must fail too. Otherwise they would overtake it when it is sent again. */
 function holdsUpOthers({ code }: RingfoldError): boolean {
   return code === 'STAGE_UNAVAILABLE' || code === 'UNAVAILABLE' || code === 'RESOURCE_EXHAUSTED';
 }

@@ -1,7 +1,8 @@
 /**
  * Runs the model's stages on events before they are stored. Stages run only on the customer's owner. A customer's
  * requests may pass them at the same time, but reach the log in the order of their arrival (customer-order.ts). The
- * number of waiting events is bounded, and a stage that is down delays only the customers whose events need it.
+ * number of waiting events is bounded, and all stages share that bound. A stage that is down does not delay customers
+ * whose writes need no stage.
  */
 import type { OrError } from '../../codec/method.js';
 import type {
@@ -111,7 +112,10 @@ export class Intake {
     for (const runner of this.runners.values()) runner.abort(this.closedBy);
   }
 
-  /** Finds the partition anew each time, because it may split while a request is in a stage. */
+  /**
+   * Runs a write in the customer's partition. Finds the partition anew each time, because it may split while a request
+   * is in a stage.
+   */
   private run<Request extends Addressed, Result>(
     write: Write<Request, Result>,
     request: Request,
@@ -123,7 +127,10 @@ export class Intake {
     );
   }
 
-  /** It takes room only if it may have to wait: a stage that is down does not stop other customers. */
+  /**
+   * Runs a write that needs no stage. The limit on waiting events applies only if its customer has earlier requests, so
+   * a stage that is down does not stop other customers.
+   */
   private unstaged<Request extends Addressed, Result>(
     write: Write<Request, Result>,
     request: Request,
@@ -185,7 +192,10 @@ export class Intake {
     );
   }
 
-  /** Waits for all stage calls, so that the events count against the limit for as long as they are held. */
+  /**
+   * Runs the stages. Even after a failure it waits for all their calls, so that the events count against the limit for
+   * as long as they are held.
+   */
   private async passStages(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> {
     const results = new Map<Arrival, IncomingEvent | undefined>();
     let failure: unknown;
@@ -224,7 +234,10 @@ interface Addressed {
   appendId?: Uint8Array;
 }
 
-/** A request with too many events is refused for good later, so it must not get an error that invites a retry. */
+/**
+ * Returns the number of events to reserve room for. It is capped, so that an oversized request gets its final refusal
+ * later, instead of an error that invites a retry.
+ */
 function eventCountOf({ streams }: WriteRequest): number {
   const count = streams.reduce((sum, { events }) => sum + events.length, 0);
   return Math.min(count, LIMITS.eventsPerAppendMax);

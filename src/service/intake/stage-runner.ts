@@ -72,7 +72,8 @@ export class StageRunner {
   }
 
   private async call(stage: EnrichStage, event: IncomingEvent): Promise<IncomingEvent> {
-    // Otherwise the queue would drain one timeout at a time, and calls that ignore their signal would pile up.
+    // While the stage keeps timing out, allow one call at a time and fail the others at once. Otherwise the queue would
+    // drain one timeout at a time, and calls that ignore their signal would pile up.
     if (this.timeoutsInARow >= stage.concurrency && this.calls.size > 0)
       throw stageUnavailable(stage, event, `its last ${this.timeoutsInARow} calls took too long`);
     let giveUp!: (error: RingfoldError) => void;

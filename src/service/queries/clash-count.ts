@@ -96,7 +96,8 @@ export class ClashCount {
     let open = new Map<string, number>();
     for (;;) {
       await Promise.all(sources.map((source) => source.fill()));
-      // The next page of a partition may go on with the last key of this one.
+      // Count only up to the lowest key at which a page ends. That key's count is carried over, because the next page
+      // may have more customers with it.
       const ends = sources.flatMap((source) => source.end ?? []);
       const end = ends.length === 0 ? undefined : ends.reduce((a, b) => (compareBytes(a, b) <= 0 ? a : b));
       for (const source of sources) {

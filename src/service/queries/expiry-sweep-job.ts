@@ -9,7 +9,10 @@ import type { Clock } from '../../ports/clock.js';
 import type { KeyQueries } from './key-queries.js';
 
 const POLL_MS = 200;
-/** An append gets its time before it is committed, so a recent pause between events may yet be filled. */
+/**
+ * A sweep judges expiry as of this long ago. An append gets its time before it is committed, so a more recent pause
+ * between events may yet be filled.
+ */
 const COMMIT_MARGIN_MS = 5000;
 
 /**
@@ -48,8 +51,8 @@ export class ExpirySweepJob implements Job {
   }
 
   /**
-   * Errors of the partitions are dropped: their own scopes have reported any damage, which must not count against this
-   * one. Reads leave expired runs out anyway, so a failure only delays their deletion.
+   * Deletes a projection's expired runs. Errors are ignored, so that another partition's damage does not quarantine
+   * this one. Reads leave expired runs out anyway, so a failure only delays their deletion.
    */
   private async sweep(scope: PartitionScope, projection: Projection): Promise<void> {
     for (let after: KeyPlace | undefined; ; ) {
@@ -73,7 +76,10 @@ export class ExpirySweepJob implements Job {
   }
 }
 
-/** Once a minute or ten times in a key's life, and more often where a key can gather dozens of runs within a minute. */
+/**
+ * Returns the time between sweeps: a minute, or a tenth of `expiresAfterMs` if that is longer. It is shorter where a
+ * key can gather dozens of runs within a minute.
+ */
 function intervalMsOf({ expiresAfterMs = 0 }: Projection): number {
   return Math.max(1000, expiresAfterMs / 10, Math.min(60_000, 32 * expiresAfterMs));
 }

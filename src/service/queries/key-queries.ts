@@ -347,7 +347,10 @@ export class KeyQueries implements CustomerQueries {
 const EVERYTHING: EncodedKeyRange = { start: NO_BYTES, end: undefined };
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
 
-/** The other node asks for a model file, which does not help with a view that comes with a newer release. */
+/**
+ * Rewords another node's error about an unknown built-in view. That error asks for a model file, but such a view comes
+ * with a release.
+ */
 function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError): RingfoldError {
   if (version < BUILT_IN_STATE_VERSIONS_FROM) return error;
   const message = `another node lacks the built-in ${kind} '${name}': give all nodes the same release and model`;
@@ -359,7 +362,10 @@ function dividedOtherwise(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
 }
 
-/** The built-in customer's indexes have texts. While one is empty, asking for its first key would scan at every search. */
+/**
+ * Whether a view's keys may be lists. The built-in customer's indexes have text keys, so they skip the check, which
+ * would scan at every search while an index is empty.
+ */
 function mayHaveLists({ kind, name, version }: Derived): boolean {
   return kind !== 'index' || version < BUILT_IN_STATE_VERSIONS_FROM || isReserved(name);
 }
@@ -372,7 +378,9 @@ function areListItems(keys: KeySelection): boolean {
 
 const CUSTOMERS = 'customers';
 
-/** Each customer is in one partition, but one that has just moved may be found twice. */
+/**
+ * Keeps one of several equal rows. Each customer is in one partition, but one that has just moved may be found twice.
+ */
 function firstRow(rows: readonly KeyRow[]): KeyRow {
   return rows[0]!;
 }

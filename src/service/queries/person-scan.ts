@@ -18,7 +18,7 @@ import type { OwnerWatch } from '../routing/owner-watch.js';
 
 /** Its request and answer are JSON. */
 const METHOD = 'ScanPersons';
-/** Each takes a time slice in every turn of its owner, which lookups have to wait for. */
+/** Ranges scanned at a time. Each takes a time slice in every turn of its owner's event loop, which delays lookups. */
 const RANGES_AT_ONCE = 4;
 const CUSTOMERS_AT_ONCE = 16;
 
@@ -66,14 +66,14 @@ export class PersonScan {
     );
   }
 
-  /** Undefined until all nodes know the call. */
+  /** Reads the pages of the scan. Undefined until this node has joined and all nodes support the scan. */
   get source(): IdSource | undefined {
     const { catalog, ownership } = this.#engine;
     if (catalog.featureLevel < FEATURE_LEVELS.personScans || ownership.map.isEmpty) return undefined;
     return (pageToken, context) => this.#page(pageToken, context);
   }
 
-  /** The token lists the ranges that are left. It stays in this node. */
+  /** Reads the next page. Its token lists the remaining hash ranges, and never leaves this node. */
   async #page(pageToken: string, context: CallContext) {
     const { map } = this.#engine.ownership;
     const ranges: KeyRange[] =

@@ -81,7 +81,10 @@ export class NodeRestores implements BackupRestores {
     }
   }
 
-  /** Call periodically: the command, or the node that it asked, may have died between the finish and the opening. */
+  /**
+   * Opens the partitions of a finished restore. Call periodically: the command, or the node that it asked, may have
+   * died between the finish and the opening.
+   */
   openFinished(): void {
     const { gate, partitions, engine, clock } = this.options;
     const restoreId = gate.restore?.restoreId;
@@ -91,7 +94,7 @@ export class NodeRestores implements BackupRestores {
       if (!engine.ownership.owns(partition.number)) continue;
       const { latest } = partition.restoration;
       if (latest.phase !== 'filling' || latest.restoreId !== restoreId) continue;
-      // The next call tries again.
+      // Ignore a failure, because the next call tries again.
       partition
         .restoreBackup({ kind: 'open', restoreId, hash: partition.range.start }, context)
         .catch(() => undefined);
@@ -143,7 +146,8 @@ export class NodeRestores implements BackupRestores {
   private async finish(step: StepOf<'finish'>, context: CallContext): Promise<RestoreAnswer> {
     const { engine, clock, logger } = this.options;
     const { restoreId, accounts } = step;
-    // Accounts come in at this port only together with a restore, which only an empty cluster takes.
+    // Check that the restore has begun in every partition, which only an empty cluster allows. Otherwise this step
+    // could install accounts in a cluster that is in use.
     const partitions = await this.atAll('inspect', restoreId, context);
     if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
     if (this.options.gate.accounts.length === 0 && accounts.some(({ rights }) => hasNarrowRights(rights)))
@@ -166,7 +170,10 @@ export class NodeRestores implements BackupRestores {
     throw notYet('this node has not yet learned that the restore is finished');
   }
 
-  /** Waits for all partitions even if one fails, so that no step is still running afterwards. A refusal takes precedence. */
+  /**
+   * Runs a step in every partition. Waits for all partitions even if one fails, so that no step is still running
+   * afterwards. A refusal takes precedence.
+   */
   private async atAll(
     what: PartitionAction | RestoreBases,
     restoreId: string,

@@ -50,7 +50,8 @@ export class RestoreRouting {
         ? routes.ownerOf(step.hash)
         : undefined;
       if (nodeId === undefined) throw thrown;
-      // Rights were checked here, and the caller may have no account by the time that the partition opens.
+      // Send no principal. Rights were checked here, and the caller may have no account by the time that the partition
+      // opens.
       const answer = await ownerWatch.answer(nodeId, step.hash, context, ({ deadlineMs, signal }) =>
         peers.call(nodeId, RESTORE_METHOD, encodeRestoreStep(step), { principal: '', deadlineMs, signal }),
       );

@@ -33,7 +33,7 @@ interface RunMethod {
   readonly codec: ListCodec<unknown, unknown>;
 }
 
-/** By the method's name of a single lookup. */
+/** The batch method for each kind of lookup, by the name of the single lookup's method. */
 const RUN_METHODS: Readonly<Record<string, RunMethod>> = {
   [CALLS.get.methodName]: { name: 'GetRun', codec: batchGetCodec },
   [PEER_CALLS.readCustomer.methodName]: { name: 'ReadCustomers', codec: readCustomersCodec },
@@ -108,12 +108,12 @@ export class LookupRuns {
       else run[at]!.settle(result);
     }
     if (leftOut.length === 0) return;
-    // A busy owner leaves out many lookups, and a call for each would add to its load.
+    // Repeat the unanswered lookups together once. A busy owner leaves out many, and a call for each would add load.
     if (!isRepeat && leftOut.length < run.length) return await this.#send(owner, leftOut, true);
     for (const lookup of leftOut) lookup.settle(undefined);
   }
 
-  /** The call ends as soon as any of its lookups would. */
+  /** Sends the lookups in one call. It has their earliest deadline, and is cancelled if any of them is. */
   async #ask(owner: string, run: readonly RunLookup[]) {
     const cancellation = new Cancellation();
     const cancel = () => cancellation.cancel();
@@ -163,14 +163,14 @@ export function serveLookupRuns(
         if (result instanceof Promise) pending.push(result.then((late) => keep(at, late)));
         else keep(at, result);
       } catch {
-        // The lookup reports its error when it comes alone.
+        // Leave the lookup out. The sender then repeats it, in the end as a single call, which gets the error.
       }
     }
     if (pending.length > 0) {
-      // A slow lookup delays nobody until another one has ended.
+      // Start the time limit only once some lookup has ended. Until then, there is no answer for a slow one to delay.
       if (pending.length === requests.length) await Promise.race(pending).catch(() => undefined);
       const ended = await within(clock, RUN_WAIT_MS_MAX, Promise.allSettled(pending));
-      // On a busy node, the timer fires before the messages that have arrived are read.
+      // Wait one more turn. On a busy node, the timer fires before the messages that have arrived are read.
       if (ended === undefined) await new Promise<void>((resolve) => clock.defer(resolve));
     }
     return codec.response.encode(results);

@@ -33,7 +33,7 @@ export class ModelFailures {
   }
 
   record({ code, details }: RingfoldError, result: 'answered' | 'failed'): void {
-    // An unknown aggregate may be a caller's typo.
+    // Do not record an unknown aggregate, which may be a caller's typo.
     if (code !== 'MODEL_OUTDATED') return;
     this.counts[result]++;
     if (details.aggregate === undefined) return;

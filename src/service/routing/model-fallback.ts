@@ -48,7 +48,10 @@ export class ModelFallback implements Fallback {
     return Boolean(request.needsOwnModel || request.isMasked);
   }
 
-  /** A request for the node's own model is part of another call, and would count that one twice. */
+  /**
+   * Records a lookup that met an outdated model. A request with `needsOwnModel` is skipped, because it is part of
+   * another call, which would then be recorded twice.
+   */
   #record({ request }: FailedCall, lack: RingfoldError, result: 'answered' | 'failed'): void {
     if (!request.needsOwnModel) this.#parts.failures.record(lack, result);
   }
@@ -63,7 +66,7 @@ export class ModelFallback implements Fallback {
     if (lacksModel(failure) && needsOwnModel) throw failure;
     if (lacksModel(failure) || call.route === 'any_node' || !this.#isAvailable)
       return await failed.askOwner();
-    // An explanation does not say which model it comes from.
+    // Compute an explanation on this node, because the owner's answer would not say which model it comes from.
     if (needsOwnModel && call.methodName === CALLS.explain.methodName) return await this.#refold(failed);
     try {
       const answer = await failed.askOwner();

@@ -9,8 +9,8 @@ import type { Engine, NodeCallOptions } from '../../ports/engine.js';
 import { Routes } from './routes.js';
 
 /**
- * An owner that steps down answers everybody who waits, and this gives those answers time to arrive. Giving up too
- * soon costs only a retry, but everybody waits this long when no answer comes.
+ * How long a call still waits after its owner seems to have failed or changed. An owner that steps down answers all
+ * waiting calls, and those answers need time to arrive. Giving up too soon costs only a retry.
  */
 const ANSWER_GRACE_MS = 50;
 /** The failure detector is not believed about a node that has sent a message this recently. */

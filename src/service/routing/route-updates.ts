@@ -41,7 +41,7 @@ async function* changesOf(
   ownership: Pick<Ownership, 'map'>,
 ): AsyncGenerator<RouteUpdate> {
   const known = new Map<string, string>();
-  /** By the number of the founded partition, then by where they start. */
+  /** The current partitions, by the number of the founding partition that they descend from, then by first hash. */
   const parts = new Map<number, Map<number, RoutePartition>>();
   const isNew = (key: string, value: object) => {
     const text = JSON.stringify(value);

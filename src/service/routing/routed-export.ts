@@ -43,7 +43,10 @@ export function routedExport(
   };
 }
 
-/** All customers with lower hashes are done. Removals, values and append ids may be further. */
+/**
+ * Returns the hash at which an export resumes. All customers with lower hashes are done. Removals, values and append
+ * ids may be further.
+ */
 function hashReached({ partition, commit }: ExportCursor, { ranges }: PartitionMap): number {
   const hash = commit.length === 0 ? ranges[partition]?.start : hashAfterSlot(commit);
   if (hash !== undefined) return hash;

@@ -1,8 +1,8 @@
 /**
- * Routing takes a call to a node that can answer it. The row's `effect` decides after which local failures the call may
- * still be forwarded: a write that is not idempotent goes on only if it has provably done nothing here. The receiver of
- * a forwarded call does not route it again, so there are no loops. While the nodes' models differ, model-fallback.ts
- * decides whose model answers a read.
+ * Routing takes a call to a node that can answer it. The `effect` in the table of calls decides after which local
+ * failures the call may still be forwarded: a write that is not idempotent goes on only if it has provably done nothing
+ * here. The receiver of a forwarded call does not route it again, so there are no loops. While the nodes' models
+ * differ, model-fallback.ts decides whose model answers a read.
  */
 import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '../../api/call.js';
 import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
@@ -51,7 +51,7 @@ export interface FailedCall {
   askOwner(): Promise<unknown>;
 }
 
-/** Decides whose model answers such a call. */
+/** Decides which node's model answers a `FailedCall`. */
 export interface Fallback {
   recover(failed: FailedCall): Promise<unknown>;
   /** Whether `recover` may replace an answer that the owner has given. */
@@ -144,7 +144,8 @@ export class Router {
           reply,
         );
       };
-      // Past states are not cached, so a slow one would be folded twice.
+      // Send a lookup of a past state alone. A batch repeats slow lookups, and past states are not cached, so it would
+      // be folded twice.
       if (request.asOf !== undefined || this.engine.catalog.featureLevel < FEATURE_LEVELS.lookupRuns)
         alone(request, context, reply);
       else this.#runs.add(owner, { call, request, context, settle });

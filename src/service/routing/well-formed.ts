@@ -6,8 +6,9 @@ import { checkBounds, checkTime } from '../../partition/write/prepare-append.js'
 export type CustomerRequest = AppendRequest | WriteRequest | { customerId: string };
 
 /**
- * Whether a request passes the checks that need no model. Otherwise the local handler must see it. Encoding rounds
- * numbers and repairs Unicode, so the owner might accept it, and even for another customer.
+ * Whether a request passes the checks that need no model. If not, it must go to the local handler, which refuses it.
+ * Encoding it for another node rounds numbers and repairs Unicode, so the owner might accept it, and even for another
+ * customer.
  */
 export function isWellFormed(request: CustomerRequest): boolean {
   try {

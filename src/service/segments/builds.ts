@@ -8,7 +8,10 @@ import type { Build, Gap, Progress } from './segments-checkpoint.js';
 
 /** A partition learns of a definition within this time, unless it has no leader. */
 const NOTICE_MS = 2000;
-/** An idle partition saves nothing, so an old `asOfMs` does not show that its lists were behind. */
+/**
+ * The furthest that a partition's member lists are assumed to lag. An older `asOfMs` proves no lag, because an idle
+ * partition saves nothing.
+ */
 const BEHIND_MS_MAX = 60_000;
 
 /**
@@ -34,7 +37,8 @@ export function withNeededBuild(progress: Progress, definitions: Definitions, no
       if (hasFailed(segment)) return open;
       return isResumed(segment) ? { ...open, toMs: nowMs } : (known ?? []);
     });
-    // Half-built lists match no model, not even the earlier one if it comes back.
+    // Clear the fingerprint when a build starts over. Half-built lists match no model, not even the earlier one if it
+    // comes back.
     built = { ...built, modelFingerprint: isVoid ? '' : built.modelFingerprint, gaps };
   }
   const revision = Math.max(...segments.map((segment) => segment.revision));
@@ -73,8 +77,9 @@ export function withFinishedBuild(progress: Progress): Progress {
 }
 
 /**
- * A stored membership may be the answer of another condition or model. Whatever the present ones say about the last
- * moment that this answer covers is a backfill. Undefined if the membership is already their own answer.
+ * Returns the time up to which a change of a membership is a backfill. The stored membership may come from an earlier
+ * condition or model, and a different result for the time that it covers is not the person's doing. Undefined if it
+ * already comes from the current ones.
  */
 export function buildBackfill(
   segment: Definition,

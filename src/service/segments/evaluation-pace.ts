@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.js';
 
 /** Evaluations wait for the disk and for other nodes, so a node runs many at once. */
 const AT_ONCE_MAX = 64;
-/** About a millisecond of work, which lookups and appends have to wait for. */
+/** Evaluations started per turn of the event loop. They delay lookups and appends by about a millisecond. */
 const STARTS_PER_TURN = 4;
 
 /** Shares a node's time between the evaluations of all its partitions and its other work. */

@@ -9,7 +9,10 @@ import type { HomeRouter } from './home-router.js';
 
 export const EVALUATION_MS_MAX = 120_000;
 const RETRY_MS = 200;
-/** After reading more events than this, a person rests, so that one busy customer cannot occupy the node. */
+/**
+ * If an evaluation reads more events than this, the customer's next one is delayed, so that one busy customer cannot
+ * occupy the node.
+ */
 const LIGHT_EVENTS_MAX = 2000;
 const REST_MS_PER_EVENT = 0.05;
 
@@ -112,7 +115,10 @@ export class Evaluations {
   }
 }
 
-/** Damage may belong to another partition, which has reported it. It must not count against this one. */
+/**
+ * Turns STORAGE_DAMAGED into UNAVAILABLE. The damage may belong to another partition, which has reported it, and must
+ * not quarantine this one.
+ */
 export function failed(thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
   return error.code === 'STORAGE_DAMAGED'

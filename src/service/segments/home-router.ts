@@ -42,7 +42,7 @@ export class HomeRouter {
   readonly #homes: ReadonlyMap<number, Home>;
   readonly #pace: EvaluationPace;
   readonly #running = new KeyedQueue();
-  /** By node, so that a silent one does not hold up the others. */
+  /** Limits the evaluations in flight to each node separately, so that a silent node does not hold up the others. */
   readonly #sent = new Map<string, Semaphore>();
 
   /** @param homes by partition: the runs of the job on this node */
@@ -91,7 +91,10 @@ export class HomeRouter {
     return { readEvents: evaluationCodec.response.decode(answer) };
   }
 
-  /** Several partitions may ask for one person. Their evaluations would make each other's appends fail. */
+  /**
+   * Runs one evaluation per person at a time. Several partitions may ask for the same person, and concurrent
+   * evaluations would make each other's appends fail.
+   */
   #inTurn<Result>(customerId: string, evaluation: () => Promise<Result>): Promise<Result> {
     const personId = lastPersonIdOf(this.#parts.services.readings, customerId);
     return this.#running.run(personId, () => this.#pace.run(evaluation));

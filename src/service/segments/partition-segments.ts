@@ -67,14 +67,14 @@ export class PartitionSegments implements Home {
   private readonly scanned: ScannedBuild;
   private readonly steps = new Queue<Step>();
   private progress: Progress;
-  /** All events before it are evaluated. */
+  /** All events before this cursor are evaluated. */
   private position: Cursor;
   /** When the feed had last read everything. */
   private caughtUpAtMs: number;
   private rounds = 0;
   private finishedRound = 0;
   private readonly saved = { index: -1, atMs: Number.NEGATIVE_INFINITY, asOfMs: 0 };
-  /** Persons may be evaluated by this model, because the next owner would find it in the checkpoint. */
+  /** The model that may evaluate persons. A change of model is saved first, so that the next owner knows of it. */
   private modelFingerprint: string | undefined;
   /** When the last evaluation began here. Its trigger may lie in another partition. */
   private admittedAtMs = 0;
@@ -188,7 +188,7 @@ export class PartitionSegments implements Home {
     const reached = { round: ++this.rounds, timeMs: scope.clock.nowMs() };
     const index = await scope.readIndex();
     const step = this.hasRoom && feed.isBehind ? await feed.step() : undefined;
-    // They are read after the step: a later definition begins a build, which sees the step's events.
+    // Read the definitions after the step: a later definition begins a build, which sees the step's events.
     const definitions = await scope.wait(this.environment.definitions.upgraded().catch(rethrowAsOthers));
     if (definitions.segments.length === 0) return 'end';
 
@@ -279,7 +279,7 @@ export class PartitionSegments implements Home {
         this.scanned.evaluatePage({ start, end }, { sinceMs: this.progress.asOfMs, backfill: undefined }),
       );
       if (this.isEnded) return;
-      // The page does not count for a definition or model that has arrived meanwhile.
+      // Record no progress if a definition or model has arrived meanwhile, because the page was evaluated without it.
       if (this.progress.building !== building) continue;
       this.progress =
         nextHash < end

@@ -19,15 +19,15 @@ import { scanCustomers } from '../../partition/read/customer-scan.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { EVALUATION_MS_MAX, type Evaluations } from './evaluations.js';
 
-/** Most plans wait for nothing. Those that must read a long stream share the wait. */
+/** Customers evaluated at a time. Most need no further read, and those with a long stream wait for theirs together. */
 const PLANS_AT_ONCE = 8;
-/** Further appends that the feed has not reached yet are followed by an evaluation, like any other. */
+/** The build remembers this many of its own appends, so that they trigger no second evaluation. Further ones do. */
 const REMEMBERED_APPENDS_MAX = 2048;
 
 /** What an append rests on, besides the streams that its guards cover. */
 interface Basis {
   readonly definitions: Definitions;
-  /** A redaction changes an event and keeps its revision. */
+  /** Detects a later redaction. The guards would miss it, because it keeps the event's revision. */
   readonly lastRedactionIndex: number;
 }
 
@@ -40,7 +40,7 @@ export class ScannedBuild {
   readonly #scope: PartitionScope;
   readonly #home: Home;
   readonly #evaluations: Evaluations;
-  /** By customer. */
+  /** The build's own appends that the feed has not reached yet, by customer. */
   readonly #appends = new Map<string, { basis: Basis; appendId: Uint8Array; eventsLeft: number }>();
 
   constructor(parts: ReconcileParts, scope: PartitionScope, home: Home, evaluations: Evaluations) {

@@ -53,7 +53,7 @@ export class SegmentService {
   private readonly sources: FactSources;
   private readonly definitions: DefinitionStore;
   readonly #router: HomeRouter;
-  /** By partition. */
+  /** The current run of the segments job on each partition. */
   private readonly running = new Map<number, PartitionSegments>();
   /** The applied index at which the definitions' partition last had no segments. */
   private emptyAtIndex: number | undefined;
@@ -90,7 +90,8 @@ export class SegmentService {
    * has to ask, and a cluster without segments sends nothing.
    */
   poll(): void {
-    // Nobody announces that the last segment is deleted, and a failed one would be reported for ever.
+    // Read the definitions again while a segment has failed. Nobody announces that the last segment is deleted, and a
+    // failed one would be reported for ever.
     if (this.failedSegments.length > 0) this.definitions.current().catch(() => undefined);
     const partition = this.partitions.ofCustomer(DEFINITIONS_ID);
     const { catalog, ownership } = this.engine;
@@ -98,7 +99,7 @@ export class SegmentService {
       return;
     if (!ownership.owns(partition.number)) return;
     this.isAnnouncing = true;
-    // The next poll tries again.
+    // Ignore a failure, because the next poll tries again.
     this.announce(partition)
       .catch(() => undefined)
       .finally(() => {
@@ -183,7 +184,7 @@ export class SegmentService {
     const untilMs = clock.monotonicMs() + SETTLE_MS_MAX;
     const { segments } = await this.definitions.current();
     const owned = this.partitions.owned();
-    // The jobs begin now if these are the first segments.
+    // Wait for the partitions' jobs, which start only now if these are the first segments.
     while (owned.some(({ number }) => !running.has(number)) && clock.monotonicMs() < untilMs)
       await sleep(clock, RETRY_MS / 5);
     await Promise.all(owned.map(({ number }) => running.get(number)?.settle(untilMs)));

@@ -7,7 +7,7 @@ import { saveCheckpoints } from '../../partition/write/save-checkpoints.js';
 
 /** How far a partition has come. It is stored as the checkpoint's fingerprint. */
 export interface Progress {
-  /** A checkpoint that a restore has brought from another cluster does not count. */
+  /** The cluster that saved the checkpoint. One that a restore has brought from another cluster is ignored. */
   readonly clusterId: string;
   /** All persons were evaluated with this revision of the definitions, and this model. */
   readonly built: BuildTarget & { readonly gaps?: readonly Gap[] | undefined };
@@ -19,7 +19,7 @@ export interface Progress {
 /** The build that is under way. Earlier releases ignore `endHash` and `next`, and only evaluate more. */
 export interface Build extends BuildTarget {
   readonly beganAtMs: number;
-  /** It has passed all hashes before this one. */
+  /** The build has passed all hashes before this one. */
   readonly nextHash: number;
   /** The previous build has covered the hashes from this one on. */
   readonly endHash?: number | undefined;

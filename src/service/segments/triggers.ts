@@ -16,7 +16,11 @@ export interface Concerned extends Trigger {
   readonly customerId: string;
 }
 
-/** @param afterMs the event was appended after this time. A restored history is older, so it counts by then */
+/**
+ * Returns the customers to evaluate after an event.
+ * @param afterMs the event was appended after this time. If it was recorded much earlier, it comes from a restored
+ * history, and its changes are backfills
+ */
 export function concernedBy(
   event: RecordedEvent,
   definitions: Definitions,
@@ -59,7 +63,10 @@ function leavingsIn(event: RecordedEvent): Leaving[] | undefined {
   return data.backfills.map((backfill) => ({ ...backfill, atMs: event.recordedAtMs }));
 }
 
-/** After a removal or redaction, which changes the past too. The id is empty if nothing of the customer is left. */
+/**
+ * Returns the customer to evaluate after a removal or redaction. That changes the past, so it causes backfills. The id
+ * is empty if nothing of the customer is left.
+ */
 export function afterRemoval(customerId: string, afterMs: number): Concerned[] {
   return customerId === ''
     ? []

@@ -53,7 +53,10 @@ export class AvoidedServers {
     return failure;
   }
 
-  /** The timer decides, not the clock: it may fire a moment early, and it fires only once. */
+  /**
+   * Stops avoiding the node after the delay. The timer does not check the clock, because it may fire slightly early,
+   * and fires only once.
+   */
   private endAfter(delayMs: number, failures: readonly Failure[]): void {
     const cancel = this.clock.schedule(delayMs, () => {
       this.timers.delete(cancel);

@@ -1,6 +1,6 @@
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 
-/** The name of the detail, which travels between nodes as text. */
+/** The error detail that lists the failed partitions. It travels between nodes as text. */
 const DETAIL = 'partitions';
 /** This many partition numbers fit in an error's details, however high they are. */
 const NAMED_MAX = 256;

@@ -40,10 +40,13 @@ interface Share {
 const REASONS = ['otherHistory', 'newerThanBackup', 'restoredUntil', 'tooOld'] as const;
 type Reason = (typeof REASONS)[number];
 
-/** The ranges of a checkpoint's cursors do not overlap, nor do those of the parts. */
+/** The most shares that a valid checkpoint can have, since neither its cursors nor the backup's parts overlap. */
 const SHARES_MAX = 2 * LIMITS.partitionCountMax;
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
-/** An error has limited room on the wire, and a truncated checkpoint is useless. */
+/**
+ * The longest checkpoint that an error offers. An error has limited room on the wire, and a truncated checkpoint is
+ * useless.
+ */
 const OFFER_LENGTH_MAX = 1450;
 const QUOTED_OFFER_LENGTH_MAX = 500;
 
@@ -117,14 +120,20 @@ function forAllHashes(cursor: Cursor): Cursors {
   return new Map([[0, encodeCursor({ ...cursor, range: ALL_HASHES })]]);
 }
 
-/** Later indexes are not in the backup. A cluster that was restored from it uses them for other events. */
+/**
+ * Limits a cursor to `index`. Later indexes are not in the backup. A cluster that was restored from it uses them for
+ * other events.
+ */
 function endingAt(cursor: Cursor, index: number): Cursor {
   const { fromIndex, scan } = cursor;
   if (fromIndex >= index) return { ...cursor, fromIndex: index, sentEvents: 0, scan: undefined };
   return { ...cursor, scan: scan && { ...scan, toIndex: Math.min(scan.toIndex, index) } };
 }
 
-/** With another number of partitions, the same partition numbers name other customers. */
+/**
+ * Refuses a subscription whose named partitions hold other customers since the restore. That happens if the cluster has
+ * another number of partitions.
+ */
 function checkSameCustomers(
   named: readonly number[],
   cursors: Cursors,

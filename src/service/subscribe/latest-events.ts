@@ -23,13 +23,19 @@ import { TimeSlice } from '../../ports/time-slice.js';
 export const SEARCHED_ENTRIES_MAX = 262_144;
 /** @limit http Time for which `/v1/feed/latest` searches. The answer has `isComplete: false`. */
 export const SEARCH_MS_MAX = 3000;
-/** Each round reads everything again, so the rounds grow fast. The first is short, so that even a busy node finishes it. */
+/**
+ * Log entries searched in each round. Each round reads everything again, so the rounds grow fast. The first is short,
+ * so that even a busy node finishes it.
+ */
 const ROUND_ENTRIES = [64, 512, 4096, 32_768, SEARCHED_ENTRIES_MAX];
 /** A round of this size that passes few events shows that the log ends in other entries, such as a segment's backfill. */
 const PROBE_ENTRIES = 4096;
 /** After this time, the last round would only add work for a node that is busy already. */
 const BEFORE_LAST_ROUND_MS_MAX = SEARCH_MS_MAX / 8;
-/** A node below feature level 7 refuses a cursor without its term mark. */
+/**
+ * Errors that end the search with a partial answer. A node below feature level 7 refuses a cursor without its term
+ * mark.
+ */
 const ENDS_OF_SEARCH = new Set(['DEADLINE_EXCEEDED', 'INVALID_CHECKPOINT']);
 
 export interface LatestRequest extends Pick<SubscribeRequest, 'aggregateTypes' | 'eventTypes'> {
@@ -157,7 +163,10 @@ class Round {
     throw callerHasGone();
   }
 
-  /** Ends an unfinished round. A feed cannot go on from the middle of a partition's past, so there the earlier round counts. */
+  /**
+   * Ends an unfinished round. A feed cannot go on from the middle of a partition's past, so unfinished partitions keep
+   * the earlier round's result.
+   */
   completedBy(earlier: Found): Found {
     if (this.#checkpoint === undefined) return earlier;
     const { cursors: own } = decodeCheckpoint(this.#checkpoint);
@@ -187,7 +196,10 @@ class Round {
     if (event.recordedAtMs >= this.#cutoffMs && this.#request.matches(event)) this.#events.unshift(item);
   }
 
-  /** The sort is stable, so a stream's events of one millisecond stay in order. */
+  /**
+   * Keeps the newest events within the limits. The sort is stable, so a stream's events of one millisecond stay in
+   * order.
+   */
   #trim(): void {
     const { limit, sizeBytesMax } = this.#request;
     this.#events.sort((one, other) => other.event.recordedAtMs - one.event.recordedAtMs);

@@ -90,7 +90,7 @@ export class LeaderIndexes {
   private ask(numbers: readonly number[]): void {
     const { ownership, nodeId: ownNodeId } = this.routes.engine;
     for (const [nodeId, led] of groupBy(numbers, (number) => ownership.ownerOf(number)!)) {
-      // Local requests cost nothing, and a slow partition then delays no other.
+      // Ask local partitions one by one. That costs nothing, and a slow one then delays no other.
       const requests = nodeId === ownNodeId ? led.map((number) => [number]) : [led];
       for (const request of requests) this.askOne(nodeId, request);
     }
@@ -142,7 +142,7 @@ export class LeaderIndexes {
     }
   }
 
-  /** The first answer counts. An earlier leader's answer may still arrive. */
+  /** Records the first answer for a partition, and ignores later ones. An earlier leader's answer may still arrive. */
   private recordIndex(number: number, index: number, cursor: Uint8Array): void {
     if (this.found.has(number)) return;
     // After a split, this index says nothing about the customers that have left.

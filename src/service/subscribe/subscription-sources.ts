@@ -49,7 +49,10 @@ export class SubscriptionSources {
   private sources: SubscriptionSource[] = [];
   /** The cursors of the partitions that no source serves at the moment. */
   private readonly resting = new Map<number, Uint8Array>();
-  /** An entry stays while a node is being asked: only the node's first step shows that it serves. */
+  /**
+   * The partitions that wait to be served. An entry stays while a node is being asked: only the node's first step shows
+   * that it serves.
+   */
   private readonly unserved = new Map<number, Unserved>();
   /** The committed indexes that owners reported. A copy must have applied as much, or it could send removed events. */
   private committed: ReadonlyMap<number, number> = new Map();
@@ -212,7 +215,7 @@ export class SubscriptionSources {
     for (const one of this.unserved.values()) one.sinceMs = Math.min(nowMs, one.sinceMs + missedMs);
   }
 
-  /** Gives up only when there is no node to ask, however long the partition has been unserved. */
+  /** Throws if a partition has been unserved for too long, but only when there is no node to ask. */
   private recordUnserved(number: number, isAsked: boolean): void {
     const { sinceMs, lastError: cause } = this.unservedOf(number);
     if (isAsked || this.routes.clock.monotonicMs() - sinceMs < UNSERVED_MAX_MS) return;

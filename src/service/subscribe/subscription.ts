@@ -224,7 +224,7 @@ async function ownedIndexes(
       errors.push(RingfoldError.from(thrown));
     }
   });
-  // The answer must reach the caller before its deadline.
+  // Wait for only half the remaining time, so that the answer reaches the caller before its deadline.
   await within(clock, (context.deadlineMs - clock.monotonicMs()) / 2, Promise.all(answers));
   if (found.size === 0) throw errors.find(({ code }) => DAMAGE_CODES.has(code)) ?? errors[0] ?? noAnswer();
   // A copy, because late answers still change the map.

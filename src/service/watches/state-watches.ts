@@ -216,7 +216,7 @@ class StreamStateWatch implements StateWatch {
     return epoch;
   }
 
-  /** The client finds out at its next `confirm`. */
+  /** Drops an epoch and its watches. The client finds out at its next `confirm`. */
   private lose(epoch: Epoch): void {
     this.epochs.delete(epoch.number);
     if (this.byPartition.get(epoch.partition.number) === epoch)
