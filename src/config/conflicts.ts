@@ -9,7 +9,7 @@ export interface Conflict {
 
 /** Two lost heartbeats must not cause an election. */
 const HEARTBEATS_PER_ELECTION_TIMEOUT_MIN = 3;
-/** In the order of their offsets from the port of `listen`: 1, 2, 3, 4. */
+/** The options whose default ports are the port of `listen` plus 1, 2, 3 and 4, in that order. */
 const DERIVED = ['controlListen', 'peerListen', 'gossipListen', 'metricsListen'] as const;
 
 export function conflictsOf(config: Config): Conflict[] {
@@ -35,7 +35,7 @@ function signIn(config: Config): Conflict[] {
   return [{ option: given, message }];
 }
 
-/** A file that was edited in place is no longer the previous model. */
+/** Refuses the same files for both models. A file that was edited in place is no longer the previous model. */
 function rollout({ model, previousModel }: Config): Conflict[] {
   if (model.length === 0 || model.join() !== previousModel.join()) return [];
   const message =
@@ -44,7 +44,8 @@ function rollout({ model, previousModel }: Config): Conflict[] {
 }
 
 /**
- * Refuses the embedded engine's options that would mislead the user together with `--postgres`. Its others are ignored.
+ * Refuses the embedded engine's options that would mislead the user together with `--postgres`. That engine's other
+ * options are ignored.
  */
 function engine({ postgres, ephemeral, join, gossipKey }: Config): Conflict[] {
   if (postgres === '') return [];

@@ -17,14 +17,14 @@ export interface OptionKind<Schema extends ZodType = ZodType> {
   readonly default: string;
   /** The default, if it depends on the machine. */
   readonly memoryShare?: MemoryShare;
-  /** A sentence or two. */
+  /** What the option does, in a sentence or two. */
   readonly meaning: string;
 }
 
 /** A share of the machine's memory. */
 export interface MemoryShare {
   readonly divisor: number;
-  /** `512MiB` */
+  /** The upper bound of the share, such as `512MiB`. */
   readonly atMost: string;
 }
 
@@ -92,7 +92,7 @@ export function originList(meaning: string) {
   });
 }
 
-/** Secrets are sent to it, so plain HTTP must stay on this machine. */
+/** A URL that secrets are sent to. It must use HTTPS, unless its host is this machine. */
 const secureUrl = z.string().refine((given) => {
   if (!URL.canParse(given) || /[?#@]/.test(given)) return false;
   const { protocol, hostname } = new URL(given);
@@ -108,7 +108,7 @@ export function optionalSecureUrl(meaning: string) {
   });
 }
 
-/** Each gets a final slash, as in a browser's address bar. */
+/** A list of secure URLs. Each gets a final slash, as in a browser's address bar. */
 export function secureDirectoryUrlList(meaning: string) {
   return option(listOf(secureUrl.transform((given) => new URL(given).href.replace(/\/?$/, '/'))), {
     kind: 'list',
@@ -240,7 +240,7 @@ export function addressList(meaning: string) {
   });
 }
 
-/** One text is split at its commas, so that the environment can name several. */
+/** Parses a list. A single text is split at its commas, so that an environment variable can hold several items. */
 function listOf<Item extends ZodType>(item: Item) {
   const split = (given: unknown) =>
     typeof given === 'string'

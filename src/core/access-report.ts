@@ -6,7 +6,7 @@ export interface CustomerRequest {
 }
 
 export interface AccessReport {
-  /** A whole document, which loads nothing from elsewhere. */
+  /** The report as a complete HTML document, which loads nothing from elsewhere. */
   readonly html: string;
   /** The parts that could not be read, each with its reason. The document names them too. */
   readonly warnings: readonly string[];

@@ -1,11 +1,14 @@
-/** What appends would do, asked without writing. See docs/internals/decisions/0065-the-import-asks-the-node.md. */
+/**
+ * Asks a node what some appends would do, without storing them. See
+ * docs/internals/decisions/0065-the-import-asks-the-node.md.
+ */
 import type { AppendRequest, AppendResult } from './customer-store.js';
 import type { RingfoldError } from './errors.js';
 
 export interface CheckAppendsRequest {
   readonly customerId: string;
   readonly aggregateType: string;
-  /** All go to that stream. Their expected revisions and guards are ignored. */
+  /** The appends to check, all for this customer and aggregate. Their expected revisions and guards are ignored. */
   readonly appends: readonly AppendRequest[];
 }
 
@@ -20,9 +23,12 @@ export interface CheckAppendsResult {
 export type AppendCheck =
   /** A right, a schema, a stage, a limit or the feature level refuses the append, whatever the stream holds. */
   | { readonly status: 'refused'; readonly error: RingfoldError }
-  /** The append is valid, and its id is unused. Its rules have seen the earlier appends that they allowed. */
+  /**
+   * The append is valid, and its id is unused. Rules ran on a state that includes the request's earlier appends, except
+   * the refused ones.
+   */
   | { readonly status: 'new'; readonly hasRules: boolean; readonly ruleError: RingfoldError | undefined }
-  /** The id is used. `removed`: a removal or retention has dropped its events since. */
+  /** The append id was used before. `removed` means that a removal or retention has since dropped its events. */
   | {
       readonly status: 'stored' | 'removed';
       /** What the append would get: the first answer again, or APPEND_ID_REUSED. */

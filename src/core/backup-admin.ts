@@ -13,15 +13,15 @@ export interface BeginBackupRequest {
   readonly clusterId: string;
   /** Partitions that end at or before this hash are left out. */
   readonly fromHash: number;
-  /** The parts leave out the customers' rows. This also works during a restore. */
+  /** If true, the parts have their digests, but not the customers' rows. This also works during a restore. */
   readonly digestsOnly?: boolean;
 }
 
-/** The moment of one partition, which a node keeps open until it is read. */
+/** A snapshot of one partition, which a node keeps open until the backup has read it. */
 export interface OpenPart extends KeyRange, MarkedPosition {
   readonly partition: number;
   readonly nodeId: string;
-  /** By that node's clock. */
+  /** When the snapshot was taken, by the clock of the node `nodeId`. */
   readonly takenAtMs: number;
   /**
    * If true, the part must be of the same moment as all others, because a consumer's write may be in flight between
@@ -47,7 +47,7 @@ export interface ReadBackupRequest {
   /** `partition` and the next field are copied from the part. */
   readonly partition: number;
   readonly nodeId: string;
-  /** Sends only what is new since then. */
+  /** If set, the node sends only what has changed since this position. */
   readonly since?: MarkedPosition;
 }
 
@@ -59,7 +59,7 @@ export interface RowChunk {
   readonly firstHash: number;
   readonly lastHash: number;
   readonly events: number;
-  /** Includes the values that are left out because they have not changed. */
+  /** The number of values, including those that the chunk leaves out because they have not changed. */
   readonly values: number;
   readonly removals: number;
 }
@@ -73,7 +73,7 @@ export interface PartSummary {
   readonly indexBase: number;
   /** No value has ever had a higher version. */
   readonly versionsUntil: number;
-  /** By row kind. */
+  /** The number of rows and their checksum, for each kind of row. */
   readonly digests: Readonly<Record<string, { readonly rows: number; readonly checksum: number }>>;
   /** When the oldest event was recorded; undefined without events. */
   readonly firstEventAtMs: number | undefined;
@@ -91,12 +91,12 @@ export interface OpenMoment {
 /** All methods fail with RingfoldError and nothing else. */
 export interface BackupAdmin {
   /**
-   * Fixes one moment of all partitions.
+   * Opens a snapshot of each partition, which together form one moment of the cluster.
    * @throws INVALID_ARGUMENT (another cluster, a feature level below 7, or a restore in progress), UNAVAILABLE
    */
   begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment>;
   /**
-   * Reads a part, which is possible once.
+   * Streams the contents of a part. Each part can be read only once.
    * @throws INVALID_ARGUMENT (another cluster, or `since` is of another history), STORAGE_DAMAGED, UNAVAILABLE
    */
   read(request: ReadBackupRequest, context: CallContext): AsyncIterable<BackupItem>;

@@ -29,7 +29,7 @@ export type ClusterRestoreStep = StepBase &
     | { readonly kind: 'finish'; readonly accounts: readonly Account[]; readonly origins: readonly Origin[] }
   );
 
-/** For the partition that has `hash`. Callers send `rows` and `keepers`; nodes send each other the rest. */
+/** A step for the partition that covers `hash`. Callers send `rows` and `keepers`. Only nodes send the other kinds. */
 export type PartitionRestoreStep = StepBase & { readonly hash: number } & (
     | { readonly kind: 'rows'; readonly rows: Uint8Array; readonly sourceIndexBase: number }
     | { readonly kind: 'keepers'; readonly content: Uint8Array }
@@ -59,7 +59,7 @@ export interface RestoreAnswer {
   readonly partitions: readonly RestoredPartition[];
   /** The answering node's model; empty except for `check`. */
   readonly model: ModelSummary;
-  /** Its indexes and projections, encoded. Also only for `check`. */
+  /** The answering node's indexes and projections, encoded. Only the answer to `check` has them. */
   readonly views?: Uint8Array;
   /** Undefined: the restore is not complete. */
   readonly finished: FinishedRestore | undefined;

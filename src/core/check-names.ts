@@ -36,7 +36,7 @@ export function checkConsumerName(name: string): void {
 function checkName(name: string, what: string, bytesMax: number): void {
   if (typeof name !== 'string') throw new RingfoldError('INVALID_ARGUMENT', `${what} must be text`);
   if (name === '') throw new RingfoldError('INVALID_ARGUMENT', `${what} is empty`);
-  // Two texts that UTF-8 makes equal would be two customers in memory and one on disk.
+  // UTF-8 replaces lone surrogates, so two such ids could be two customers in memory but one on disk.
   if (!name.isWellFormed()) {
     const message = `${what} has half a surrogate pair, which UTF-8 cannot express`;
     throw new RingfoldError('INVALID_ARGUMENT', message);

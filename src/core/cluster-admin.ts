@@ -15,7 +15,7 @@ export interface MemberView {
   readonly zone: string;
   /** The status that the cluster has agreed on. */
   readonly status: MemberStatus;
-  /** The current view of the node that answers. */
+  /** The member's health, as the answering node sees it now. */
   readonly health: MemberHealth;
   /** How many partitions it leads and holds. `replicas` includes the partitions that it leads. */
   readonly leaders: number;
@@ -43,7 +43,7 @@ export interface PartitionView {
   readonly term: number;
   readonly configurationIndex: number;
   readonly replicas: readonly ReplicaView[];
-  /** In order of preference; the first one should lead. */
+  /** The nodes that should hold the partition, in order of preference. The first one should lead. */
   readonly placement: readonly string[];
 }
 
@@ -57,7 +57,7 @@ export interface ReplicaStatus {
   readonly appliedIndex: number;
   /** On a leader, the entries by which its slowest replica trails. Otherwise 0. */
   readonly lagEntries: number;
-  /** Why it does not serve; empty when it does. */
+  /** Why the replica serves no requests. Empty if it works. */
   readonly problem: string;
   /** Its approximate size on disk. 0 if the node is too old to report it. */
   readonly sizeBytes: number;
@@ -83,7 +83,7 @@ export interface ClusterView {
 }
 
 export interface LastBackup extends RecordedBackup {
-  /** By the clock of the node that answers. */
+  /** The backup's age, by the clock of the node that answers. */
   readonly ageMs: number;
 }
 
@@ -151,10 +151,10 @@ export interface ModelFault {
   readonly isBrowser: boolean;
   /** What has failed. It quotes no customer's data. */
   readonly cause: string;
-  /** Each repeat of a message counts. */
+  /** The number of failures. A message that is sent again and fails again is counted again. */
   readonly failures: number;
   readonly lastAtMs: number;
-  /** If the sender never repeats: the earliest of its changes that was not stored. Otherwise 0. */
+  /** If the sender never retries, the time of its earliest change that was not stored. Otherwise 0. */
   readonly lostSinceMs: number;
 }
 
@@ -201,9 +201,9 @@ export interface DerivedStatus {
   readonly countedPercent: number;
   /** Events or customers for which a function of the definition failed since the node started. */
   readonly failures: number;
-  /** Empty if there was none. */
+  /** The message of the last failure. Empty if there was none. */
   readonly lastFailure: string;
-  /** Its functions have changed since it was started, but its version has not. */
+  /** The definition's functions have changed since the view was first built, but its version has not. */
   readonly isChanged: boolean;
   /** The longest that a function of the definition took for one event; 0 while that is within the limit. */
   readonly slowestMs: number;
@@ -248,7 +248,7 @@ export interface SplitRequest {
   readonly atHash?: number;
 }
 
-/** The other partition keeps its number and the hashes before `atHash`. */
+/** The result of a split. The original partition keeps its number and the hashes before `atHash`. */
 export interface SplitView {
   /** The number of the new partition. */
   readonly child: number;
@@ -293,7 +293,7 @@ export interface SnapshotChunk {
   /** The range of its customers' hashes, with both ends included. */
   readonly firstHash: number;
   readonly lastHash: number;
-  /** Counts of its contents. */
+  /** This field and the next two are the numbers of events, values and removals in the chunk. */
   readonly events: number;
   readonly values: number;
   readonly removals: number;

@@ -43,7 +43,7 @@ export function areAlike(one: ConsumerFilter, other: ConsumerFilter): boolean {
   return one === other || filterText(one) === filterText(other);
 }
 
-/** For messages. Filters that accept the same events have the same text. */
+/** Describes a filter for messages. Filters that accept the same events have the same text. */
 export function filterText({ aggregateTypes, eventTypes, skipsImported }: ConsumerFilter): string {
   const events = eventTypes.length === 0 ? 'all events' : `the events ${eventTypes.toSorted().join(', ')}`;
   return `${events} of ${aggregateTypes.toSorted().join(', ')}${skipsImported ? ' (unless imported)' : ''}`;

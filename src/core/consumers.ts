@@ -34,7 +34,7 @@ export interface TakeRequest {
   readonly receivedId: number;
   /** The process is ending, so its unfinished deliveries go to other processes at once. */
   readonly isLeaving: boolean;
-  /** Deliveries that are done without effects. This saves a call of `finishEvents`. */
+  /** Deliveries that the process has finished without effects. Listing them here saves a call of `finishEvents`. */
   readonly doneIds: readonly number[];
 }
 
@@ -46,7 +46,7 @@ export interface Delivery {
   readonly key: string;
   /** Starts at 1. */
   readonly attempt: number;
-  /** The processes in a row that ended or fell silent while handling it. */
+  /** How many processes in a row ended or fell silent while handling this delivery. */
   readonly losses: number;
   /** The consumer's state for the stream, as JSON. Empty if there is none. */
   readonly state: Uint8Array;
@@ -85,7 +85,7 @@ export interface DeliveryDone {
   readonly state: Uint8Array | undefined;
   readonly writes: readonly WriteRequest[];
   readonly later: readonly TimerRequest[];
-  /** Names of timers. */
+  /** The names of the timers to cancel. */
   readonly cancelled: readonly string[];
 }
 
@@ -135,7 +135,7 @@ export interface ListConsumersRequest {
 export interface ConsumerInventory {
   readonly states: number;
   readonly timers: number;
-  /** Returned by handlers, and not done yet. */
+  /** Writes that handlers have returned, and that are not stored yet. */
   readonly writes: number;
   /** Events and timers that wait for another attempt, or are parked. */
   readonly failures: number;
@@ -151,7 +151,7 @@ export interface ConsumerView extends ConsumerSettings {
   readonly waitingCount: number;
   readonly parkedCount: number;
   readonly events: readonly TroubledEvent[];
-  /** Absent: it was not asked for, or a node is too old to count. */
+  /** What the consumer keeps. Absent without `withInventory`, or if a node is too old to count it. */
   readonly inventory?: ConsumerInventory;
 }
 

@@ -1,11 +1,14 @@
-/** One customer as its owner has it at one moment. docs/internals/decisions/0063-readings.md has the design. */
+/**
+ * A reading holds the heads, states and latest events of one customer, as its owner has them at one moment.
+ * docs/internals/decisions/0063-readings.md has the design.
+ */
 import type { CallContext, RecordedEvent } from './customer-store.js';
 import type { StreamHead } from './stream/records.js';
 
 /** The events that a reading carries for one stream. Older ones are read in pages. */
 export const LATEST_EVENTS_MAX = 64;
 
-/** How far a stream has come. After a removal, `lastRevision` is below `firstRevision`. */
+/** The range of revisions that a stream holds. After a removal, `lastRevision` is below `firstRevision`. */
 export interface Head extends Readonly<StreamHead> {
   /** Stays the same while the stream only grows. A removal, truncation, redaction, split or election changes it. */
   readonly token: string;
@@ -27,13 +30,16 @@ export interface WantedCustomer {
   readonly streams: readonly WantedStream[];
 }
 
-/** What a stream has at its head. The owner may leave out a part, which ordinary calls then give or refuse. */
+/**
+ * A stream's state and latest events. The owner may leave out either, and the caller must then ask for it with an
+ * ordinary call.
+ */
 export interface StreamContent {
   readonly aggregateType: string;
   /** JSON in UTF-8, as the owner's model folds it. It is shared: never write into it. */
   readonly state?: Uint8Array | undefined;
   readonly stateVersion?: number | undefined;
-  /** As they are stored, newest first. */
+  /** The latest events, newest first and not upcast. */
   readonly events?: readonly RecordedEvent[] | undefined;
 }
 
@@ -44,9 +50,12 @@ export interface CustomerReading {
 }
 
 export interface CustomerReader {
-  /** If true, a reading has the heads of all streams. Otherwise ask for one stream at a time, which is all that it has. */
+  /**
+   * If true, a reading has the heads of all the customer's streams. If false, it covers only one stream, so ask for one
+   * at a time.
+   */
   readonly readsAllStreams: boolean;
-  /** The read is linearizable. The calls of one turn go to each owner together. */
+  /** Reads a customer linearizably. Calls in the same turn of the event loop are sent to each owner together. */
   read(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading>;
 }
 

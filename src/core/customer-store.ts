@@ -2,7 +2,8 @@
  * The contract of the data plane. A customer has streams of events, and named values. A write changes one customer
  * atomically. Revisions have no gaps and are never reused, and an append id takes effect at most once.
  *
- * Everything in `core` is pure: it has no I/O, clock or random numbers, so nodes, clients and the simulator share it.
+ * Everything in `core` is pure: it has no I/O, clock or unseeded random numbers, so nodes, clients and the simulator
+ * share it.
  */
 
 import type { CancelSignal } from '../lib/async/cancellation.js';
@@ -83,7 +84,7 @@ export interface CallContext extends Budgeted {
    * The caller does its own routing, so a request for another owner fails with NOT_OWNER instead of being forwarded.
    */
   isForOwner?: boolean;
-  /** Absent: the caller has room for any answer. */
+  /** Limits the memory that answers may take. If it is absent, there is no limit. */
   room?: AnswerRoom;
   /** Collects times for the log of slow requests. It may be created on demand, so a cached lookup does not read it. */
   trace?: RequestTrace;
@@ -94,7 +95,7 @@ export interface CallContext extends Budgeted {
  * barrier are answered in one turn, before a port sees the first answer. Both methods throw RESOURCE_EXHAUSTED.
  */
 export interface AnswerRoom {
-  /** Call it before building an answer. That work is wasted if the caller was just refused another one. */
+  /** Call this before building an answer, so that no work is wasted on a caller who was just refused another one. */
   check(): void;
   charge(sizeBytes: number): void;
 }
@@ -112,7 +113,10 @@ export interface AppendRequest extends StreamEvents, RemovalGuarded {
   appendId: Uint8Array;
   /** Marks the events as imported, from feature level 7 on. The mark is not part of the request's digest. */
   isImported?: boolean;
-  /** Only for Ringfold's own appends to reserved aggregates. The append fails like one with a wrong revision. */
+  /**
+   * Expected revisions of the customer's other streams. If one does not hold, the append fails like one with a wrong
+   * revision. Only Ringfold's own appends to reserved aggregates use this.
+   */
   guards?: readonly StreamGuard[];
 }
 
@@ -241,7 +245,10 @@ export type GetResult =
       stateVersion: number;
       recordedAtMs: number;
       sessionToken: string;
-      /** Another node than the owner has folded it, and has ignored `notModifiedSince`. No codec carries it. */
+      /**
+       * A node other than the owner has folded the state, and has ignored `notModifiedSince`. This flag is never
+       * encoded.
+       */
       isRefolded?: boolean;
     };
 
@@ -300,7 +307,10 @@ export interface StreamRemoval {
   lastRecordedAtMs: number;
   /** Absent: access control was off. */
   audit?: RemovalAudit;
-  /** Only in feeds that ask for it. Nothing is gone: the event `lastRevision` was redacted at `lastRecordedAtMs`. */
+  /**
+   * Marks a redaction instead of a removal: the event `lastRevision` was redacted at `lastRecordedAtMs`. Only feeds
+   * that ask for redactions get these.
+   */
   isRedaction?: boolean;
 }
 
@@ -315,7 +325,7 @@ export interface SubscribedRemoval {
   partition: number;
   /** As in SubscribedEvent. */
   cursor: Uint8Array;
-  /** The next removal of the step is another stream that the same entry has removed. */
+  /** The step's next removal comes from the same log entry, which removed several streams. */
   continues?: true;
 }
 
@@ -397,7 +407,7 @@ export interface CustomerHistory extends RemovalGuarded {
   removedValueVersion?: number;
   /** For streams whose oldest events were not retained. Absent: none. */
   earlierStates?: readonly EarlierState[];
-  /** They follow the customer's events. Absent: none. */
+  /** Appends whose retries must still be recognized. An export lists them after the customer's events. */
   knownAppends?: readonly KnownAppend[];
   /** Also store values that were deleted or removed here. From feature level 7 on. */
   revivesValues?: boolean;
@@ -409,9 +419,9 @@ export interface CustomerHistory extends RemovalGuarded {
 export interface KnownAppend {
   appendId: Uint8Array;
   requestDigest: Uint8Array;
-  /** The version that it gave to its values, if it had any. */
+  /** The version that the write gave to its values, if it had any. */
   valueVersion: number;
-  /** It had only values, or filters dropped all its events. */
+  /** The write had only values, or filters dropped all its events. */
   hasNoEvents: boolean;
 }
 
@@ -468,7 +478,7 @@ export interface CustomerStore {
   remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult>;
   /** @throws FOLD_FAILED, MODEL_OUTDATED, REVISION_NOT_REACHED, REQUEST_TOO_LARGE when there are too many events */
   explain(request: ExplainRequest, context: CallContext): Promise<Explanation>;
-  /** The order depends only on the customers. */
+  /** Exports customers' histories in chunks, in an order that depends only on the customers. */
   export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk>;
   /** Stores one customer's history unchanged. It is safe to repeat. */
   restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult>;

@@ -67,7 +67,7 @@ export function currencyOf({ path, value, parent }: Field): string | undefined {
   return [valueAt(parent, 'currency'), path.at(-2)].map(rawText).find((code) => /^[A-Z]{3}$/.test(code));
 }
 
-/** The name of a field, without a unit that its text no longer has. */
+/** Returns a field's name for display. Times and amounts are shown formatted, so their names lose `Ms` or `Minor`. */
 export function fieldLabel(field: Field): string {
   const name = printable(field.path.at(-1) ?? 'value');
   if (currencyOf(field) !== undefined) return name.replace(/Minor$/, '');

@@ -1,7 +1,7 @@
 const EMAIL = /^[^\s@]+@[^\s@]+$/;
 /** What clerks type when a form demands an address. */
 const PLACEHOLDER = /^(?:no-?reply|no-?e?mail|none|null|undefined|unknown)@|^test@test\./;
-/** WooCommerce writes it into every order whose buyer it has erased. */
+/** WooCommerce writes this address into every order whose buyer it has erased. */
 const ERASED_BUYER = 'deleted@site.invalid';
 
 export function isEmail(text: string): boolean {

@@ -3,7 +3,7 @@ import { RingfoldError } from './errors.js';
 import type { KeyRange } from './key-range.js';
 
 export interface AwaitErasureRequest {
-  /** As `customerHash` makes them. The ids of removed customers need not travel again. Empty: all customers. */
+  /** The `customerHash` of each customer, so that removed ids need not be sent again. Empty means all customers. */
   readonly customerHashes: readonly number[];
   /** The answer comes after this time at the latest, complete or not. 0: ask each node once. */
   readonly waitMs: number;
@@ -12,11 +12,11 @@ export interface AwaitErasureRequest {
 /** What one node said when it was last asked. */
 export interface NodeErasure {
   readonly nodeId: string;
-  /** Where clients reach it. */
+  /** The node's address for clients. */
   readonly address: string;
-  /** Its copies of the customers' partitions that it has checked. */
+  /** How many copies of the customers' partitions the node has checked. */
   readonly copies: number;
-  /** Why it may still have the data. Empty: it has confirmed that it has none. */
+  /** Why the node may still have the data. Empty if it has confirmed that the data is gone. */
   readonly obstacle: string;
 }
 

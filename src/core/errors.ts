@@ -81,7 +81,7 @@ export class RingfoldError extends Error {
     return ERROR_CODES[this.code];
   }
 
-  /** Without it, JSON would have everything but the message. */
+  /** Includes `message`, which `JSON.stringify` would leave out of an error. */
   toJSON(): object {
     const { name, code, message, retryable, retryAfterMs, details } = this;
     return { name, code, message, retryable, retryAfterMs, details };

@@ -53,9 +53,15 @@ export const FEATURE_LEVELS = {
   removalGuards: 8,
   /** The record of the last backup names the other clusters in its repository. */
   sharedRepositories: 8,
-  /** The removal of a person is recorded until it is finished, so that each of the person's names leads to the rest. */
+  /**
+   * The removal of a person is recorded until it is finished, so that a retry finds the remaining customers by any id
+   * or identifier of the person.
+   */
   removalRecords: 8,
-  /** A link that only a browser has claimed is marked. Older software would neither confirm it nor let it yield. */
+  /**
+   * A link that only a browser has claimed is marked. Older software would neither confirm it nor let another link
+   * replace it.
+   */
   unconfirmedLinks: 8,
   /** A segment's definition records its paths in `initial`, and one node evaluates all customers of a person. */
   segmentModels: 8,
@@ -99,7 +105,10 @@ export const FEATURE_LEVELS = {
   reversals: 9,
   /** An owner returns the heads of all streams of a customer in one call. */
   readings: 9,
-  /** A claim can begin a customer that a caller has named. Older software would complete it after that customer's removal. */
+  /**
+   * A claim on an identifier can create a customer whose id the caller chose. Older software would complete the claim
+   * even after that customer's removal.
+   */
   namedClaims: 9,
   /** An owner says what appends would do, without storing them. */
   appendChecks: 9,

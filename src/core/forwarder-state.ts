@@ -1,6 +1,9 @@
 /** Where a forwarder keeps its state. The console reads it too, so this module has no imports. */
 
-/** Begins the ids under which `ringfold forward` keeps its values. Callers can use these ids, but lists omit them. */
+/**
+ * The prefix of the customer ids under which `ringfold forward` keeps its values. Callers can use these ids, but lists
+ * omit them.
+ */
 export const FORWARDER_ID_PREFIX = 'ringfold-forward/';
 
 export const CHECKPOINT_VALUE = 'forward-removals';

@@ -23,7 +23,7 @@ export interface Recipient extends RemovalGuarded {
 export interface RemovalGuards {
   /** Returns `notRemovedAfter` for a write, or undefined if the cluster has no guards yet. */
   of(customerId: string): number | undefined;
-  /** Returns whether a write has failed because of its guard. The next attempt's guard then lets that removal pass. */
+  /** Returns whether a write has failed because of its guard. The next attempt's guard then ignores that removal. */
   record(customerId: string, failure: unknown): boolean;
 }
 
@@ -32,8 +32,9 @@ export function hasGuards({ featureLevel }: { readonly featureLevel: number }): 
 }
 
 /**
- * Repeats `attempt` until it returns a result. An attempt checks for suppression, and then writes with its guards. They
- * let only those removals pass that an earlier attempt has met. A removal suppresses first, so the check cannot miss them.
+ * Repeats `attempt` until it returns a result. An attempt checks for suppression, and then writes with its guards. A
+ * guard fails the write if the customer was removed, unless an earlier attempt has already failed on that removal. A
+ * removal stores its suppression first, so the next attempt's check sees it.
  * @throws as `untilDecided`
  */
 export function writeGuarded<Result>(

@@ -53,7 +53,7 @@ export function mergePages(
   if (filled.length < 2) return filled[0] ?? NO_PAGE;
   const order = (one: KeyPlace, other: KeyPlace) =>
     isDescending ? comparePlaces(other, one) : comparePlaces(one, other);
-  // Rows after the end of an incomplete page may still lack that page's part.
+  // Stop where the first incomplete page ends: beyond that position, its rows are still missing from the merge.
   const ends = filled.flatMap(({ rows, hasMore }) => (hasMore ? rows.slice(-1) : []));
   const end =
     ends.length === 0 ? undefined : ends.reduce((one, other) => (order(other, one) < 0 ? other : one));
@@ -72,7 +72,10 @@ export function mergePages(
 
 export const NO_PAGE: KeyPage = { rows: [], hasMore: false };
 
-/** A projection has the same keys in many partitions, so there are far fewer positions to sort than rows. */
+/**
+ * Groups the rows by position. A projection has the same keys in many partitions, so there are far fewer positions to
+ * sort than rows.
+ */
 function byPlace(pages: readonly KeyPage[]): [KeyRow, ...KeyRow[]][] {
   const places = new Map<string, [KeyRow, ...KeyRow[]]>();
   for (const { rows } of pages) {

@@ -16,7 +16,7 @@ export const LIMITS = {
   /** Commits of a history proposed at a time, so that other requests still fit into the partition's mailbox. */
   restoredAtATimeMax: 256,
   /**
-   * Appends never get this far, and the revisions that follow must stay exact numbers.
+   * Appends never reach this revision. The bound keeps the revisions after a restored one exact as numbers.
    * @limit grpc Highest revision in a `Restore` request. The history is refused.
    */
   restoredRevisionMax: 2 ** 48,
@@ -66,7 +66,7 @@ export const LIMITS = {
   /** @limit write Size of the replacement in a redaction, as JSON. `REQUEST_TOO_LARGE`. */
   replacementBytesMax: 16 * 1024,
   /**
-   * They are in the customer's tombstone, which is read and written whole.
+   * Redactions are stored in the customer's tombstone, which is read and written whole.
    * @limit write Total size of the paths and replacements in a customer's redactions (enough for about 1,000 short
    * ones). `REQUEST_TOO_LARGE`.
    */

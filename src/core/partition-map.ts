@@ -75,7 +75,7 @@ export class PartitionMap {
   split({ partition, child, atHash }: { partition: number; child: number; atHash: number }): PartitionMap {
     const { start, end } = this.ranges[partition]!;
     const ranges = [...this.ranges];
-    // This node may not have heard of other splits that are under way.
+    // Fill the gap with empty ranges: lower numbers may belong to splits that this node has not heard of yet.
     while (ranges.length < child) ranges.push({ start: 0, end: 0 });
     ranges[partition] = { start, end: atHash };
     ranges[child] = { start: atHash, end };

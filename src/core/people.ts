@@ -23,7 +23,10 @@ export interface IdentifyRequest {
   readonly customerId?: string | undefined;
   /** Each kind at most once. */
   readonly identifiers: readonly Identifier[];
-  /** An email address that is only written on a sale. It stands in while the account has no own address. */
+  /**
+   * An email address that is only written on a sale. It is used for the account only while that has no address of its
+   * own.
+   */
   readonly contact?: string | undefined;
   /** A sale that names this customer but is stored under another one. Removing either customer then reports the other. */
   readonly namedSale?: string | undefined;
@@ -35,7 +38,9 @@ export interface IdentifyRequest {
   readonly isPassive?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
   readonly isDryRun?: boolean;
-  /** The links that it makes are marked as imported, so the changes of segments that they cause are backfills. */
+  /**
+   * The links that this call makes are marked as imported, so the changes of segments that they cause are backfills.
+   */
   readonly isImported?: boolean;
   /** Anybody may have sent the ids, so the link of the device is unconfirmed. Only the node itself sets it. */
   readonly isFromBrowser?: boolean;
@@ -55,13 +60,13 @@ export interface IdentifyResult {
   readonly removedAtMs: number;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   readonly hasIdentities: boolean;
-  /** The request's contact stands in for the customer's address. It stays on the node. */
+  /** The request's contact is used as the customer's email address. This field is not sent to clients. */
   readonly usesContact?: boolean | undefined;
 }
 
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
 
-/** An identifier that a guard did not let claim or link anything. */
+/** An identifier that a guard has refused, so that it was neither claimed nor used for a link. */
 export interface Refusal extends Identifier {
   readonly reason: RefusalReason;
 }
@@ -83,7 +88,7 @@ export interface LinkRequest {
   readonly otherId: string;
   /** Why the two are one person, or are not. It may be empty. */
   readonly evidence: string;
-  /** For links that a message asks for: an earlier unlink refuses them. Only the node itself sets it. */
+  /** If true, the link is refused if the two were unlinked before. Only the node sets it, for tracked messages. */
   readonly yieldsToUnlink?: boolean;
 }
 
@@ -109,7 +114,7 @@ export interface PersonRequest extends FoldedRequest {
 }
 
 export interface Person {
-  /** The id of its oldest known customer. Empty if there is no such person. */
+  /** The id of the person's oldest known customer. Empty if there is no such person. */
   readonly personId: string;
   /** Known customers first, each group by age. */
   readonly customers: readonly PersonCustomer[];
@@ -119,7 +124,7 @@ export interface Person {
   /** JSON in UTF-8. Empty if no customer has events, or the aggregate is not merged. */
   readonly state: Uint8Array;
   readonly stateVersion: number;
-  /** Other customers who have paid or held one of its sales, or have one of its vendors' numbers. */
+  /** Other customers who have paid or held one of the person's sales, or share a vendor's customer number with it. */
   readonly relatedIds?: readonly string[] | undefined;
 }
 
@@ -138,10 +143,10 @@ export interface PersonCustomer {
 export interface Link {
   readonly customerId: string;
   readonly otherId: string;
-  /** The account that made it. Empty if access control was off. */
+  /** The account that made the link. Empty if access control was off. */
   readonly actor: string;
   readonly atMs: number;
-  /** The kind of identifier by which `identify` made it. Empty for a link by `link`. */
+  /** The kind of identifier by which `identify` made the link. Empty if the call `link` made it. */
   readonly by: string;
   /** The text that was given to `link`. Empty for a caller who may not see it. */
   readonly evidence: string;
@@ -161,7 +166,7 @@ export interface RemovePersonRequest {
   readonly customerId: string;
   /** All customers of the person, as the caller has seen them. */
   readonly expectedCustomerIds: readonly string[];
-  /** The number of their identifiers, as the caller has seen it. */
+  /** The number of the person's identifiers, as the caller has seen it. */
   readonly expectedIdentifiers: number;
 }
 

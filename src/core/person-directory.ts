@@ -16,7 +16,7 @@ export interface ListPersonsRequest {
   readonly currency?: string;
   /** Counts again, even if the last count is recent. */
   readonly recount: boolean;
-  /** During the first count, the answer has the persons so far. Otherwise the call fails with UNAVAILABLE. */
+  /** If true, a call during the first count returns the persons found so far. Otherwise it fails with UNAVAILABLE. */
   readonly partial: boolean;
   readonly limit: number;
   /** Undefined for the first page. */
@@ -25,9 +25,9 @@ export interface ListPersonsRequest {
 
 export interface ListedSpend {
   readonly currency: string;
-  /** Without cancellations. */
+  /** The total of the orders, less cancellations. */
   readonly orderedMinor: number;
-  /** After refunds. */
+  /** The payments, less refunds. */
   readonly paidMinor: number;
   /** The net sales of all orders. Absent if the person has refunds and the orders cannot be read in full. */
   readonly netSalesMinor?: number;
@@ -60,11 +60,11 @@ export interface PersonPage {
   readonly nextPageToken?: string;
   /** The persons in all pages. */
   readonly count: number;
-  /** The time of the count and the order. Undefined on a partial page. */
+  /** When the persons were counted and sorted. Undefined on a partial page. */
   readonly countedAtMs?: number;
   /** The progress of a count that is running. */
   readonly countingPercent?: number;
-  /** The most frequent first. */
+  /** The currencies of the persons' amounts, the most frequent first. */
   readonly currencies: readonly string[];
   /** The currency that amounts are sorted by. */
   readonly currency?: string;

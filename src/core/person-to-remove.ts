@@ -2,7 +2,10 @@ import { CUSTOMER } from './access/caller.js';
 import { RingfoldError } from './errors.js';
 import { IDENTITY_AGGREGATE } from './reserved-names.js';
 
-/** Lists a person before its removal. That needs no state, so a model that cannot fold one does not prevent it. */
+/**
+ * Looks up a person before its removal. If the model cannot fold `customer`, it asks for `$identity` instead, because a
+ * removal needs no state.
+ */
 export async function personToRemove<Person>(
   lookUp: (aggregateType: string) => Person | Promise<Person>,
 ): Promise<Person> {

@@ -5,7 +5,7 @@ import { normalEmail } from './model/normal-forms.js';
 import type { Identifier, PersonCustomer } from './people.js';
 import { hasStandIn } from './provisional-link-evidence.js';
 
-/** The caller's own calls, so that its rights apply. */
+/** The lookups that the search needs. The caller supplies them, so that its own rights apply. */
 export interface CustomerSearch {
   /** Returns the state of the aggregate `customer`. */
   stateOf(customerId: string): Promise<unknown>;
@@ -24,7 +24,8 @@ export interface DoubtfulCustomers {
 }
 
 /**
- * Never fails, because a failed search must not stop an export or a removal.
+ * Finds customers outside a person who share an email address, a phone number, a sale or a vendor's number with it. It
+ * never fails, because a failed search must not stop an export or a removal.
  * @param asked the identifier by which the person was looked up
  */
 export async function doubtfulCustomers(
@@ -65,8 +66,9 @@ export async function doubtfulCustomers(
 }
 
 /**
- * A person can hold somebody else's address: a former one, or a contact that an earlier release has stored. Returns the person's
- * other addresses, and if there are any, the other customers whose own address this one is.
+ * Checks whether an email address that leads to a person may be somebody else's, as a former address or a sale's
+ * contact can be. Returns the person's other addresses. If there are any, it also returns the other customers who have
+ * this address as their own.
  */
 export async function addressRivalry(
   search: CustomerSearch,

@@ -1,4 +1,7 @@
-/** A provisional link's evidence marks it, so these texts must never change. docs/reference/people.md has the rules. */
+/**
+ * A provisional link is recognised by these texts in its `evidence`, so they must never change.
+ * docs/reference/people.md has the rules.
+ */
 
 import type { Link, PersonCustomer } from './people.js';
 import { UNDATED_AT_MS } from './undated-time.js';
@@ -8,12 +11,19 @@ export const DEVICE_EVIDENCE = 'both have used the device';
 
 type Grounds = Partial<Pick<Link, 'by' | 'evidence'>>;
 
-/** Ringfold has inferred such a link between two known customers, and ends it if their own addresses differ. */
+/**
+ * Whether a link rests only on a sale's contact or a shared device. Ringfold infers such links between known customers,
+ * and ends them if the customers' own email addresses differ.
+ */
 export function isProvisional(grounds: Grounds): boolean {
   return isByContact(grounds) || (grounds.by === 'anonymous' && grounds.evidence === DEVICE_EVIDENCE);
 }
 
-/** Whether an undated address in the customer's profile is somebody's contact. @param links the customer's own */
+/**
+ * Whether a customer has no email address of its own, but is linked by a sale's contact. An undated address in its
+ * profile is then only a contact.
+ * @param links the customer's own
+ */
 export function hasOnlyContact(
   { customerId, identifiers }: Pick<PersonCustomer, 'customerId' | 'identifiers'>,
   links: readonly Grounds[],
@@ -26,7 +36,7 @@ export function isByContact({ by, evidence }: Grounds): boolean {
   return by === 'email' && evidence === CONTACT_EVIDENCE;
 }
 
-/** Whether the profile's address has only completed a profile without one. It may then be a contact. */
+/** Whether the profile's email address is undated, so that it only filled a gap. It may then be a sale's contact. */
 export function hasStandIn(customerState: unknown): boolean {
   return Object(customerState).changedAtMs?.email === UNDATED_AT_MS;
 }

@@ -8,7 +8,7 @@ export interface RedactRequest {
   readonly customerId: string;
   readonly aggregateType: string;
   readonly revision: number;
-  /** As `eventPath` takes it. */
+  /** The path of the value to replace. It is in the event's data, unless it begins with `metadata`. */
   readonly path: ValuePath;
   /** JSON in UTF-8. Empty: `REDACTED`. */
   readonly replacement: Uint8Array;
@@ -57,7 +57,10 @@ export function eventPath(path: ValuePath): ValuePath {
   return path[0] === 'data' || path[0] === 'metadata' ? path : ['data', ...path];
 }
 
-/** After a restore, a revision may belong to another event than before. */
+/**
+ * Whether two redactions concern one event. It compares append ids too, because after a restore a revision may belong
+ * to another event.
+ */
 export function isOfSameEvent(one: Redaction, other: Redaction): boolean {
   const isSamePlace = one.aggregateType === other.aggregateType && one.revision === other.revision;
   return isSamePlace && one.appendIds[0] === other.appendIds[0];
@@ -83,7 +86,9 @@ export function joinRedactions(one: Redaction, other: Redaction): Redaction {
   };
 }
 
-/** An earlier replacement may itself be what has to go, so nothing of it stays beside the new one. */
+/**
+ * Adds a replacement, and overwrites earlier ones where the paths overlap: their values may be what is now redacted.
+ */
 function withReplacement(earlier: readonly Replacement[], next: Replacement): readonly Replacement[] {
   const outer = earlier.find(({ path }) => beginsWith(next.path, path));
   if (outer === undefined) return [...earlier.filter(({ path }) => !beginsWith(path, next.path)), next];

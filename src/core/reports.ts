@@ -23,7 +23,10 @@ export interface ReportResult {
 }
 
 export interface NodeReportResult extends ReportResult {
-  /** The customer that the report names. It stays on the node, for callers who may not learn of another one. */
+  /**
+   * The customer that the report names, for callers who may not learn that another one has the sale. This field is not
+   * sent to clients.
+   */
   readonly namedId?: string;
 }
 
@@ -36,7 +39,7 @@ export interface OrdersRequest extends Pick<PersonRequest, 'who'> {
 
 /** An order in one currency. Amounts are in its minor unit. */
 export interface ListedOrder {
-  /** Empty, like `currency`, if a user's own model keeps it in another field. */
+  /** The order's id. Empty, like `currency`, if a user's own model keeps it in another field. */
   readonly id: string;
   readonly shop?: string | undefined;
   readonly customerId: string;
@@ -52,7 +55,7 @@ export interface ListedOrder {
   readonly itemCount: number;
   /** The named sources, and `append` or `file` for the others. Empty for a masked account. */
   readonly sources: readonly string[];
-  /** A part of it may belong to another order with the same number. */
+  /** A part of this order may belong to another order with the same number. */
   readonly isDoubtful: boolean;
 }
 
@@ -64,13 +67,16 @@ export interface OrdersPage {
   /** The number of orders on all pages. `netSales` covers all pages too. */
   readonly orderCount: number;
   readonly netSales: readonly { readonly currency: string; readonly amountMinor: number }[];
-  /** On the first page: events that do not count, because they were taken back or another customer has the same. */
+  /**
+   * The events that the sums leave out, because they were reversed or another customer has the same. Only the first
+   * page lists them.
+   */
   readonly copies: readonly { readonly customerId: string; readonly revision: number }[];
   /** Retention has dropped events, so orders or parts of their sums may be missing. */
   readonly isPartial: boolean;
   /** Empty on the last page. */
   readonly nextPageToken: string;
-  /** The customers that were read. It stays on the node, for the read log. */
+  /** The customers that were read, for the read log. This field is not sent to clients. */
   readonly customerIds?: readonly string[];
 }
 

@@ -12,25 +12,28 @@ export const IDENTITY_AGGREGATE = '$identity';
 /** The events of `$identity` that change which customers are one person. */
 export const LINK_EVENTS: readonly string[] = ['linked', 'unlinked', 'link-dropped'];
 
-/** It holds the times at which the fields of a profile were last stated, and is removed with the stream `customer`. */
+/**
+ * This aggregate holds the times at which the fields of a profile were last stated, and is removed with the stream
+ * `customer`.
+ */
 export const PROFILE_AGGREGATE = '$profile';
 
-/** Its events are a person's entering and leaving of segments. */
+/** The aggregate whose events record that a person has entered or left a segment. */
 export const SEGMENTS_AGGREGATE = '$segments';
 
-/** It holds the conditions of all segments. */
+/** The aggregate that holds the conditions of all segments. */
 export const SEGMENT_DEFINITIONS_AGGREGATE = '$segment-definitions';
 
-/** In an identifier's hidden customer, it says whether the identifier is suppressed or blocked. */
+/** The aggregate that says whether an identifier is suppressed or blocked. The identifier's hidden customer has it. */
 export const RESTRICTION_AGGREGATE = '$rule';
 
-/** It holds the keys of the digests that name hidden customers. */
+/** The aggregate that holds the keys for the digests from which hidden customers get their ids. */
 export const DIGEST_KEYS_AGGREGATE = '$digest-keys';
 
 /** The aggregates that keep removed persons out. */
 export const SUPPRESSION_AGGREGATES: readonly string[] = [RESTRICTION_AGGREGATE, DIGEST_KEYS_AGGREGATE];
 
-/** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
+/** The prefix of the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';
 
 /**
@@ -54,7 +57,10 @@ export function checkOrdinaryAppend({ customerId, aggregateType, guards }: Appen
     throw new RingfoldError('INVALID_ARGUMENT', 'only Ringfold can append with guards: leave them out');
 }
 
-/** Rights do not reach into the reserved indexes. @throws INVALID_ARGUMENT */
+/**
+ * Refuses a search of a reserved index, whatever the caller's rights.
+ * @throws INVALID_ARGUMENT
+ */
 export function checkOrdinaryIndex(name: string | undefined): void {
   if (typeof name === 'string' && isReserved(name))
     throw new RingfoldError('INVALID_ARGUMENT', 'an index whose name begins with $ is reserved for Ringfold');

@@ -1,4 +1,7 @@
-/** A write that loses to another call starts over. All loops of a call share one budget, so nested ones do not multiply. */
+/**
+ * A write that conflicts with another call starts over. All retry loops of a call share one budget, so that nested
+ * loops do not multiply the attempts.
+ */
 import { RingfoldError } from './errors.js';
 
 /**
@@ -29,7 +32,8 @@ export interface Budgeted {
 }
 
 /**
- * Repeats `attempt` until it returns a result. It returns undefined if another call has changed what it has read.
+ * Repeats `attempt` until it returns a result. An attempt returns undefined if another call has changed the data that
+ * the attempt read.
  * @param what names the contested data in the error
  * @throws UNAVAILABLE when the budget is spent
  */
@@ -45,7 +49,10 @@ export async function untilDecided<Result>(
   throw new RingfoldError('UNAVAILABLE', `other calls keep changing ${what}; try again`);
 }
 
-/** Turns the store's conflict into the undefined by which an attempt starts over. @throws any other failure */
+/**
+ * Returns undefined for a REVISION_CONFLICT, which makes `untilDecided` try again.
+ * @throws any other failure
+ */
 export function unlessConflict(thrown: unknown): undefined {
   if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
 }

@@ -29,6 +29,6 @@ export interface RoutePartition {
   readonly end: number;
   /** Empty: none is known at the moment. */
   readonly leaderNodeId: string;
-  /** The leader included. */
+  /** The nodes that have a replica, including the leader. */
   readonly replicaNodeIds: readonly string[];
 }

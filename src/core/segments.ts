@@ -92,11 +92,11 @@ export const SAMPLED_CUSTOMERS_MAX = 2000;
 
 /** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */
 export interface Viewed {
-  /** Absent: access control is off. It is never sent. */
+  /** The caller, absent if access control is off. This field is never sent over the network. */
   readonly viewer?: Caller;
 }
 
-/** How far some partitions have come with the segments. */
+/** The progress of building segments in some partitions, and the numbers of members there. */
 export interface SegmentProgress {
   readonly parts: readonly PartProgress[];
   /** One for each segment that was asked about. */
@@ -117,7 +117,7 @@ export interface PartProgress {
   readonly end: number;
   /** The segments that were defined up to this revision of the definitions are built. -1: none is. */
   readonly builtRevision: number;
-  /** The progress of building the later segments: the distance from the range's start is the number of hashes covered. */
+  /** Segments that were defined after `builtRevision` are built for the hashes from `start` up to this one. */
   readonly nextHash: number;
   /** The segments that were defined up to this revision began earlier, and have come to `earlierNextHash`. */
   readonly earlierRevision?: number;

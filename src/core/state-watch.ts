@@ -12,7 +12,7 @@ export interface StateWatches {
   open(onEnded: () => void): StateWatch;
 }
 
-/** The watches of one stream. An ended watch reaches the client before any later answer. */
+/** The watches of one stream. The client learns that a watch has ended before it gets any later answer. */
 export interface StateWatch {
   /**
    * Starts to watch a state. Call it before the state is read.

@@ -51,7 +51,7 @@ export interface DeletionRequest {
 
 export interface WriteKey {
   readonly name: string;
-  /** The key is public, so it can only add activity. */
+  /** A browser's key is public, so it can only add activity and make unconfirmed links. */
   readonly isBrowser: boolean;
   /** The text of a browser's key. Empty for a server's key, because only its digest is stored. */
   readonly key: string;
@@ -67,7 +67,10 @@ export interface WriteKey {
 export interface NewWriteKey {
   readonly name: string;
   readonly isBrowser: boolean;
-  /** The caller makes it with `newWriteKey`, so that a retry creates the same key. Empty for a webhook key. */
+  /**
+   * The key's text. The caller makes it with `newWriteKey`, so that a retry creates the same key. Empty for a webhook
+   * key.
+   */
   readonly key: string;
   /** 0 means the default. */
   readonly rate: number;
@@ -85,7 +88,7 @@ export const TRACKING_REJECTION_REASONS = [
   'refused-request',
 ] as const;
 
-/** Only webhooks have the further reasons. */
+/** All reasons for a rejection. `api-version` and `test-mode` apply only to webhooks. */
 export const REJECTION_REASONS = [...TRACKING_REJECTION_REASONS, 'api-version', 'test-mode'] as const;
 
 export type RejectionReason = (typeof REJECTION_REASONS)[number];
@@ -103,7 +106,7 @@ export interface MessageNotice<Reason extends string> {
 /** A tracked message that was not stored. */
 export type RejectedMessage = MessageNotice<RejectionReason>;
 
-/** A tracked message that was accepted, but may not count as its sender expects. */
+/** A tracked message that was accepted, but may not have the effect that its sender expects. */
 export type MessageWarning = MessageNotice<string>;
 
 /** All methods fail with RingfoldError. None checks rights, and each can be repeated. */

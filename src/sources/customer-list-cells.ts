@@ -79,7 +79,7 @@ function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'r
   return { refusals, refusedAtMs };
 }
 
-/** Returns undefined for an unreadable date, because a refused consent must count even without one. */
+/** Returns undefined for an unreadable date, because a refused consent must take effect even without one. */
 function readableDate(record: MappedRecord, columns: string | string[]): Date | undefined {
   try {
     return record.date(columns);

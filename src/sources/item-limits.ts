@@ -4,7 +4,10 @@ import { utf8Bytes } from '../lib/binary/bytes.js';
 import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 
-/** Leaves room in a request for the rest of the order and its metadata. */
+/**
+ * The largest size of an order's items, as JSON. It leaves room in a request for the rest of the order and its
+ * metadata.
+ */
 const ITEMS_BYTES_MAX = LIMITS.requestBytesMax - 64 * 1024;
 
 /** Whether an order has to be stored without its items. */

@@ -74,7 +74,8 @@ function timeOf({ time, timeOfDay }: MappedEvent, record: MappedRecord): Date | 
 }
 
 /**
- * An unreadable registration time counts as undated. The time of the import would make it override newer contact data.
+ * Reads a registration's time. An unreadable one becomes `UNDATED_AT_MS`, because with the time of the import the row
+ * would override newer contact data.
  */
 function registrationTime(event: MappedEvent, record: MappedRecord): Date | undefined {
   const read = sideField(record, 'registeredAt', () => ({ time: timeOf(event, record) }));

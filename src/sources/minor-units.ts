@@ -19,7 +19,7 @@ export function roundedMoneyOf(amount: Big, currency: string): Money {
   return money(minorOf(amount, currency).round(0, Big.roundHalfUp), currency);
 }
 
-/** The price of one unit may be a fraction of the minor unit. */
+/** Converts a unit price to money. Unlike other amounts, it may keep a fraction of the minor unit. */
 export function priceOf(amount: Big, currency: string): Money {
   return money(minorOf(amount, currency).round(FRACTION_DIGITS_MAX, Big.roundHalfUp), currency);
 }

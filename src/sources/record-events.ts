@@ -7,9 +7,9 @@
  * - The code does no I/O. The events depend only on the record, the mapping and the file's formats.
  * - Every event has a key, from which its append id is derived. A released key must never change, or the next import
  *   would store the event again.
- * - Amounts are calculated with decimals, never with floating-point numbers.
- * - An unreadable total or customer id refuses the record (`BadLine`). An unreadable optional field is left out with a
- *   remark.
+ * - Amounts are calculated with exact decimals or in whole minor units.
+ * - An unreadable total or customer id refuses the record (`BadLine`). An unreadable side field (`optional-fields.ts`)
+ *   is left out with a remark.
  */
 import { isOfErasedBuyer } from '../core/email-address.js';
 import { normalEmail } from '../core/model/normal-forms.js';
@@ -50,7 +50,7 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
   if (customerId === '') return { leftOut: NO_CUSTOMER, events: readableEventsOf(scope, chosen) };
   checkConsentWords(record, chosen);
   const events = eventsOf(scope, chosen).map((event) => withWholeCharacters(event, record));
-  // A list row without events still counts, because it may refuse every consent.
+  // A list row without events is not left out, because it may refuse every consent.
   const isRowOfList = sales === undefined && isList(mapping);
   if (events.length === 0 && !isRowOfList)
     return { leftOut: reasonForNoEvent(scope, mapping.events), events };

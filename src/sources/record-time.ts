@@ -7,8 +7,8 @@ export interface Occurrence {
 }
 
 /**
- * Returns the time of a record, for comparison with a removal. The order's time counts, so a later refund does not make
- * an old order new.
+ * Returns the time of a record, for comparison with a removal. It is the order's own time, so a later refund does not
+ * make an old order new.
  */
 export function occurrenceIn(
   events: readonly { type: string; occurredAt?: Date | string | number }[],

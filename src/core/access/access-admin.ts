@@ -1,15 +1,18 @@
 import type { CallContext } from '../customer-store.js';
 import type { Account, PeopleEntry, Rights } from './account.js';
 
-/** The caller makes the token and sends only its hash. So a change can be repeated, and no node has a token to lose. */
+/**
+ * A token to add to an account. The caller generates it and sends only its hash, so the change is safe to repeat, and
+ * no node stores the token itself.
+ */
 export interface NewToken {
   readonly hash: string;
-  /** 0: for ever. */
+  /** How long the token is valid. 0 means for ever. */
   readonly validMs: number;
 }
 
 export type AccessChange =
-  /** Adds rights. Only an account that this creates gets the token. */
+  /** Adds rights, and creates the account if it is new. An existing account ignores `token`. */
   | {
       readonly kind: 'grant';
       readonly name: string;
@@ -17,18 +20,18 @@ export type AccessChange =
       /** Lifts the mask of a masked account. */
       readonly unmasks: boolean;
       readonly token: NewToken | undefined;
-      /** Empty: as before. */
+      /** The common name of the account's client certificates. Empty keeps the current one. */
       readonly commonName: string;
       readonly people?: readonly PeopleEntry[];
     }
-  /** Without rights and people: deletes the account. */
+  /** Takes rights or people from the account. If it names neither, it deletes the account. */
   | {
       readonly kind: 'revoke';
       readonly name: string;
       readonly rights: Rights | undefined;
       readonly people?: readonly PeopleEntry[];
     }
-  /** The account's other tokens expire within `graceMs`. */
+  /** Adds a new token. The account's other tokens expire within `graceMs`. */
   | { readonly kind: 'rotate'; readonly name: string; readonly token: NewToken; readonly graceMs: number }
   /** Deletes all accounts. */
   | { readonly kind: 'turn_off' };

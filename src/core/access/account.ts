@@ -1,6 +1,6 @@
 /** Who may do what (docs/reference/access.md). */
 
-/** In a list of names, it stands for all names, present and future. */
+/** The wildcard in a list of rights. It stands for all names, present and future. */
 export const ALL = '*';
 
 export const ACCESS_LIMITS = {
@@ -19,26 +19,32 @@ export const ACCESS_LIMITS = {
 } as const;
 
 export interface Rights {
-  /** Aggregates whose states and events it may read. */
+  /** Aggregates whose states and events the account may read. */
   readonly read: readonly string[];
-  /** Aggregates, or single event types as `AGGREGATE:TYPE`. `customer` includes `writeValues`, `links` and `segments`. */
+  /**
+   * What the account may append to: aggregates, or single event types as `AGGREGATE:TYPE`. The right for the aggregate
+   * `customer` also includes the rights `writeValues`, `links` and `segments`.
+   */
   readonly append: readonly string[];
   readonly remove: readonly string[];
-  /** It may use the control plane, and so grant itself everything else. */
+  /** The account may use the control plane, and so grant itself everything else. */
   readonly operate: boolean;
-  /** It does not see the fields that models list under `mask`. */
+  /** The account does not see the fields that models list under `mask`. */
   readonly masked: boolean;
-  /** Indexes, projections and values that it may read although the rights above do not cover them. */
+  /** Indexes, projections and values that the account may read although the rights above do not cover them. */
   readonly indexes: readonly string[];
   readonly projections: readonly string[];
   readonly values: readonly string[];
-  /** Consumers whose events it may take. Reading is not enough: what one process takes, no other gets. */
+  /**
+   * Consumers whose events the account may take. The right to read is not enough, because an event that one process
+   * takes is withheld from the consumer's other processes.
+   */
   readonly consumers: readonly string[];
-  /** Values that it may write and delete. */
+  /** Values that the account may write and delete. */
   readonly writeValues: readonly string[];
-  /** It may identify, link and unlink customers, and release and block identifiers. */
+  /** The account may identify, link and unlink customers, and release and block identifiers. */
   readonly links: boolean;
-  /** It may define and delete segments. */
+  /** The account may define and delete segments. */
   readonly segments: boolean;
 }
 
@@ -57,7 +63,7 @@ export const RIGHT_FLAGS = {
 export type ListedRight = keyof typeof RIGHT_FLAGS;
 export const LISTED_RIGHTS = Object.keys(RIGHT_FLAGS) as readonly ListedRight[];
 
-/** Makes each list of `Rights`. */
+/** Builds the fields of `Rights` that are lists, by calling `namesOf` for each. */
 export function rightLists(
   namesOf: (right: ListedRight) => readonly string[],
 ): Record<ListedRight, string[]> {
@@ -99,7 +105,10 @@ export function isExpired({ expiresAtMs }: Pick<StoredToken, 'expiresAtMs'>, now
   return expiresAtMs !== 0 && expiresAtMs <= nowMs;
 }
 
-/** Narrowest first. Each is also an option of `ringfold access grant`. */
+/**
+ * The ways in which an account can list the people who may sign in, narrowest first. Each is also an option of
+ * `ringfold access grant`.
+ */
 export const PEOPLE_KINDS = ['email', 'group', 'domain'] as const;
 
 /** One address, the members of a group, or all addresses of a domain. */

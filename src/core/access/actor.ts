@@ -1,7 +1,7 @@
 import type { RemovalAudit } from '../customer-store.js';
 import { ANONYMOUS } from './authentication-gate.js';
 
-/** An entry's principal may also be `anonymous` or empty. Readers are not shown those. */
+/** Whether a log entry's principal is shown to readers as the actor. An empty or `anonymous` one is not. */
 export function isActor(principal: string): boolean {
   return principal !== '' && principal !== ANONYMOUS;
 }

@@ -14,7 +14,10 @@ import type { Caller } from './caller.js';
 /** The principal of every caller while there are no accounts. */
 export const ANONYMOUS = 'anonymous';
 
-/** A token takes precedence over a session, and a valid session over a certificate. */
+/**
+ * What a caller presents to identify itself. A token takes precedence over a session, and a valid session over a
+ * certificate.
+ */
 export interface Credentials {
   /** The `authorization` header as it came: `Bearer TOKEN`. */
   readonly authorization?: string;
@@ -40,24 +43,25 @@ export interface GateState {
 /** Identifies the callers of every port. The dispatcher checks what they may do. */
 export interface Gate extends GateState {
   /**
-   * Returns the principal for the contexts of the caller's calls.
+   * Checks the credentials, and returns the principal to put into the `CallContext` of each call.
    * @throws UNAUTHENTICATED
    */
   admit(credentials: Credentials): string;
   /**
-   * For the stream of a caller that was admitted. Calls `end` once: with UNAUTHENTICATED when the credentials stop being
-   * valid, with UNAVAILABLE when the caller's rights change. Returns a function that ends the watch.
+   * Watches the credentials of an admitted caller during a streaming call. Calls `end` once: with UNAUTHENTICATED when
+   * the credentials stop being valid, with UNAVAILABLE when the caller's rights change. Returns a function that ends
+   * the watch.
    */
   watch(credentials: Credentials, end: (reason: RingfoldError) => void): () => void;
   /**
-   * Undefined: access control is off.
+   * Returns the principal's account with its rights, or undefined if access control is off.
    * @throws UNAUTHENTICATED when there is no such account any more; UNAVAILABLE while the node is joining, and for a
    * call that was admitted before access control was turned on
    */
   callerOf(principal: string): Caller | undefined;
 }
 
-/** For a server without accounts. */
+/** The gate of a server without accounts. It admits every caller as `anonymous`. */
 export const OPEN_GATE: Gate = {
   isJoining: false,
   restore: undefined,

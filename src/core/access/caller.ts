@@ -50,7 +50,7 @@ export class Caller {
     return model[kind].every((view) => view.name !== name || this.seesAllOf(view.aggregateType));
   }
 
-  /** An empty list asks for everything. It becomes the list of grants, unless they cover everything. */
+  /** Limits a request for all names, which is an empty list, to the granted names. Other lists stay unchanged. */
   narrow(right: ListedRight, names: readonly string[]): readonly string[] {
     const granted = this.rights[right];
     return names.length > 0 || granted.includes(ALL) ? names : granted;
@@ -58,17 +58,23 @@ export class Caller {
 
   need(right: ListedRight, name: string): void {
     if (!this.has(right, name)) throw this.lacks(rightOption(right, name));
-    // Even the times of these events show who matches a condition on a masked field.
+    // A masked account may not read segment events: even their times show who matches a condition on a masked field.
     if (this.rights.masked && right === 'read' && name === SEGMENTS_AGGREGATE) throw this.lacks('--unmasked');
   }
 
-  /** An empty list needs at least one grant, because `narrow` would leave it asking for everything. */
+  /**
+   * Requires the right for each name. An empty list means all names, and requires at least one grant: without any,
+   * `narrow` would return an empty list again.
+   */
   needEach(right: ListedRight, names: readonly string[]): void {
     for (const name of names) this.need(right, name);
     if (this.rights[right].length === 0) this.need(right, ALL);
   }
 
-  /** Masks do not reach into keys and totals, so a masked account needs a grant for each view. */
+  /**
+   * Requires the right to read a view. Keys and totals are never masked, so a masked account needs a grant for each
+   * view.
+   */
   needView(kind: ViewKind, name: string, model: Model): void {
     if (!this.seesSourcesOf(kind, name, model)) this.need(kind, name);
   }
@@ -82,7 +88,7 @@ export class Caller {
     if (!this.rights.operate) throw this.lacks('--operate');
   }
 
-  /** Without events, the right for any type of the aggregate is enough. */
+  /** Requires the right to append these events. If none are given, the right for any one event type is enough. */
   needToAppend(aggregateType: string, events: readonly { readonly type: string }[] = []): void {
     if (this.has('append', aggregateType)) return;
     if (!allowsSomeEvent(this.rights, aggregateType)) throw this.lacks(rightOption('append', aggregateType));
@@ -98,7 +104,7 @@ export class Caller {
     if (streams.length === 0 && values.length === 0) this.need('append', CUSTOMER);
   }
 
-  /** As `needAny`, for events or values. */
+  /** Requires the right to append some event or to write some value. See `needAny`. */
   needAnyWrite(): void {
     if (this.rights.writeValues.length === 0) this.needAny('append');
   }

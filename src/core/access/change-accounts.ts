@@ -23,7 +23,7 @@ import { TOKEN_PREFIX } from './token-text.js';
 
 type Change<Kind> = Extract<AccessChange, { kind: Kind }>;
 
-/** A hundred years, so that every expiry is a date. */
+/** The longest lifetime of a token that expires: a hundred years, so that every expiry is a valid date. */
 const DURATION_MS_MAX = 36_525 * 86_400_000;
 
 /**
@@ -32,7 +32,8 @@ const DURATION_MS_MAX = 36_525 * 86_400_000;
  */
 export function changedAccounts(accounts: readonly Account[], command: AccessCommand): readonly Account[] {
   const { change, by, atMs } = command;
-  // The node that took the call may not have heard of the latest change, such as somebody else's first account.
+  // Check the caller's right again. The node that took the call may not have known the latest accounts, such as a first
+  // account that somebody else has just created.
   const isAllowed =
     accounts.length === 0 || by === '' || accounts.some((one) => one.name === by && one.rights.operate);
   if (!isAllowed)
@@ -57,8 +58,8 @@ export function changedAccounts(accounts: readonly Account[], command: AccessCom
 }
 
 /**
- * Returns the accounts of a backup as a record keeps them.
- * @throws INVALID_ARGUMENT unless changes could have led to them
+ * Checks the accounts of a backup, and returns them sorted by name for the cluster record.
+ * @throws INVALID_ARGUMENT if they break a rule that `changedAccounts` enforces
  */
 export function restoredAccounts(given: readonly Account[]): readonly Account[] {
   const accounts: Account[] = [];
@@ -122,7 +123,7 @@ function granted(before: Account | undefined, change: Change<'grant'>, atMs: num
   return withPeople(account, people, atMs);
 }
 
-/** A revocation that changes nothing is refused: a mistyped name must not look like success. */
+/** Returns the rights that remain. Revoking a name that the account lacks fails, so a typo never looks like success. */
 function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
   const append = rights.append.filter((held) => !covers(revoked.append, held));
   const wider = widerAppendRight({ ...rights, append }, revoked);

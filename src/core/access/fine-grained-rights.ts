@@ -1,7 +1,10 @@
 /** The parts of `--append` that can be granted by themselves. The console shares these rules with the node. */
 import { ALL, covers, type ListedRight, type Rights } from './account.js';
 
-/** Values, links, segments and the list of customers belong to no aggregate. The rights for this aggregate include them. */
+/**
+ * The aggregate whose rights also cover values, links, segments and the list of customers, which belong to no
+ * aggregate.
+ */
 export const CUSTOMER = 'customer';
 
 /** The name in `append` for one event type. No aggregate has a colon in its name. */
@@ -50,7 +53,7 @@ export function hasNarrowRights(rights: Rights): boolean {
   );
 }
 
-/** Returns the name in `held.append` that includes one of these narrow rights, and more. */
+/** Returns a name in `held.append` that implies one of the `narrow` rights, as `cart` implies `cart:item-added`. */
 export function widerAppendRight(held: Rights, narrow: Rights): string | undefined {
   const aggregateTypes = narrow.append
     .map(parseAppendRight)

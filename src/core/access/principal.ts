@@ -1,6 +1,9 @@
 /** A principal is the name of an account, or `ana@example.com as support` for a user who has signed in as one. */
 
-/** An address has no colon, so no name makes `consumer:NAME` or `write-key:NAME` match. */
+/**
+ * Matches `ADDRESS as ACCOUNT`. It allows no colon in the address, so the principals `consumer:NAME` and
+ * `write-key:NAME` never match, whatever their names.
+ */
 const USER_AS_ACCOUNT = /^([^\s:]+) as (\S+)$/;
 
 export function principalOf(account: string, user: string): string {

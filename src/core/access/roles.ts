@@ -14,7 +14,7 @@ const SUPPORT_EVENTS = [
   'traits-changed',
   'consent-given',
   'consent-withdrawn',
-  // The report of a profile or a consent registers a new account.
+  // Reporting a profile or a consent for a new user also appends this event.
   'registered',
 ];
 
@@ -22,7 +22,7 @@ const SUPPORT_EVENTS = [
 export const ROLES = {
   support: {
     ...NO_RIGHTS,
-    // An access report must have everything that is stored about a person.
+    // Support reads all aggregates, because an access report must have everything that is stored about a person.
     read: [ALL],
     append: SUPPORT_EVENTS.map((type) => eventRight(CUSTOMER, type)),
     links: true,

@@ -30,7 +30,7 @@ export type SessionCommand =
   | { readonly kind: 'set_session_key'; readonly key: string }
   | ({ readonly kind: 'sign_out'; readonly atMs: number } & SignedOutSession);
 
-/** Returns the same object if nothing changes. */
+/** Applies a command to the record of sessions. Returns the same object if nothing changes. */
 export function changedSessions(
   before: SessionRecord | undefined,
   command: SessionCommand,
@@ -48,7 +48,10 @@ export function changedSessions(
   return { ...before, signedOut: [...others, { id, expiresAtMs }] };
 }
 
-/** The key can sign an operator's session, so it is replaced whenever an operator's token is replaced at once. */
+/**
+ * Whether a change discards the session key: turning access control off, or rotating an operator's token without a
+ * grace period. The key can sign an operator's session, so it is as sensitive as that token.
+ */
 export function endsAllSessions(change: AccessChange, accounts: readonly Account[]): boolean {
   if (change.kind !== 'rotate') return change.kind === 'turn_off';
   return change.graceMs === 0 && accounts.some(({ name, rights }) => name === change.name && rights.operate);

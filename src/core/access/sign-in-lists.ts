@@ -10,10 +10,13 @@ import { type Account, type ListedPeople, PEOPLE_KINDS, type PeopleEntry } from 
  * group instead of its members.
  */
 export const PEOPLE_BYTES_MAX = 2048;
-/** RFC 5321, section 4.5.3.1.3, without the angle brackets. */
+/** The length of the longest email address (RFC 5321, section 4.5.3.1.3, without the angle brackets). */
 const NAME_LENGTH_MAX = 254;
 
-/** Only ASCII, because other letters can become ASCII in lower case, and would then match somebody else's address. */
+/**
+ * The valid form of each kind of entry. Addresses and domains must be ASCII, because other letters can become ASCII in
+ * lower case, and would then match somebody else's address.
+ */
 const FORMS = {
   email: { pattern: /^[\w.!#$%&'+/=?^`{|}~-]+@[a-z\d-]+(\.[a-z\d-]+)*$/i, example: 'ana@example.com' },
   group: { pattern: /^\P{Cc}+$/u, example: 'support' },
@@ -39,7 +42,7 @@ export function findEntry<Entry extends PeopleEntry>(
 
 type Listing = Pick<Account, 'name' | 'people'>;
 
-/** An entry that is already listed keeps its time, and so its sessions. */
+/** Adds entries to an account's list. One that is already listed keeps `grantedAtMs`, so its sessions stay valid. */
 export function withPeople(account: Account, added: readonly PeopleEntry[], grantedAtMs: number): Account {
   const people = [...(account.people ?? [])];
   for (const entry of added.map(normalEntry)) {

@@ -9,11 +9,11 @@ import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
 
 export type ClusterCommandOutcome =
-  /** Includes a command that changed nothing. */
+  /** The command was accepted, even if it changed nothing. */
   { readonly kind: 'done' } | { readonly kind: 'refused'; readonly error: RingfoldError };
 
 export interface AppliedClusterCommand {
-  /** The same object if nothing changed. Undefined until a cluster is founded. */
+  /** The record after the command: the same object if nothing changed, and undefined until a cluster is founded. */
   readonly record: ClusterRecord | undefined;
   readonly outcome: ClusterCommandOutcome;
 }
@@ -119,7 +119,7 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
       `the feature level is ${record.featureLevel} and is never lowered, not to ${featureLevel} either`,
     );
   }
-  // A dead member with older software is refused when it returns.
+  // Dead members do not block the upgrade. One with older software is refused when it returns.
   const tooOldMember = record.members.find(
     ({ status, featureLevelMax }) =>
       (status === 'active' || status === 'draining') && featureLevelMax < featureLevel,

@@ -34,7 +34,7 @@ class Owners {
     this.owned = new Array<number>(nodeCount).fill(0);
   }
 
-  /** Gives each partition without an owner its node of this preference, if that node has room. */
+  /** Gives each partition without an owner to the node at this rank in its preferences, if that node has room. */
   giveBy(preference: number): void {
     this.replicas.forEach((nodes, partition) => {
       const node = nodes[preference]!;

@@ -30,7 +30,10 @@ export function assignReplicas(assignment: ReplicaAssignment): number[][] {
   return replicas.inOrderOfPreference();
 }
 
-/** Preferences requested at first. The ring's full order is expensive and seldom needed. */
+/**
+ * How many preferred nodes are fetched for each partition at first. The ring's full order is expensive and seldom
+ * needed.
+ */
 const PREFERENCES_FIRST = 12;
 
 class Replicas {
@@ -62,10 +65,13 @@ class Replicas {
     );
   }
 
-  /** Returns undefined if the partition already has a replica on every node with room. */
+  /**
+   * Returns the rank of the best node for the partition's next replica, or undefined if every node with room has one.
+   */
   private bestPlace(partition: number): number | undefined {
     const inZone = this.countByZone(partition);
-    // Loads never shrink, so a zone below an even spread had no room earlier and has none now.
+    // The search can stop at a zone with this few replicas. Loads never shrink, so a zone below an even spread had no
+    // room earlier and has none now.
     const fewest = Math.floor(this.taken[partition]!.length / this.zoneCount);
     let best: number | undefined;
     let bestCount = Number.POSITIVE_INFINITY;

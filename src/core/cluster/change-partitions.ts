@@ -57,7 +57,10 @@ export function withSplitFinished(
   return { ...record, index, partitions: ranges, splits: splits.filter((split) => split !== done) };
 }
 
-/** Moving an already moved replica replaces the earlier move, and still starts from the node in the placement. */
+/**
+ * Records an operator's move of a replica. If the replica was moved before, the two moves become one, from the node
+ * that the placement chose to the new target.
+ */
 export function withReplicaMoved(
   record: ClusterRecord,
   { partition, fromNodeId, toNodeId }: Command<'move_replica'>,

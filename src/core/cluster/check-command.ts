@@ -6,7 +6,7 @@ import type { RecordedBackup } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
 import { ORIGINS_MAX, type Origin } from './restore-origins.js';
 
-/** Ids appear in logs, file names and ring keys, so they use few characters. */
+/** Ids appear in logs, file names and ring keys, so only a few safe characters are allowed. */
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 const FEATURE_LEVEL_MAX = 2 ** 31 - 1;
 
@@ -108,7 +108,7 @@ function wrongNodeId(nodeId: string): string | undefined {
   return `a node id consists of letters, digits, '.', '_' and '-' and begins with a letter or digit; ${JSON.stringify(nodeId)} does not`;
 }
 
-/** A founding node has no addresses until it starts, and reports them then. */
+/** An empty address is valid, because a founding node reports its addresses only once it has started. */
 function wrongAddress(what: string, address: string): string | undefined {
   if (address === '') return undefined;
   const wrong = wrongText(`a ${what} address`, address, CLUSTER_LIMITS.addressBytesMax);

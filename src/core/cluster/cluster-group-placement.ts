@@ -28,8 +28,9 @@ function voterCount(record: ClusterRecord, members: readonly Member[]): number {
 }
 
 /**
- * With zones of 3, 1 and 1 nodes, five voters have their majority in one zone. Partitions of three replicas survive the
- * loss of that zone, so the record must too.
+ * Whether three voters would survive the loss of any zone, while five would not. With zones of 3, 1 and 1 nodes, five
+ * voters have their majority in one zone. Partitions of three replicas survive the loss of that zone, so the record
+ * must too.
  */
 function areThreeSafer(
   { featureLevel, replicationFactor }: ClusterRecord,

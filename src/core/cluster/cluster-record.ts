@@ -1,10 +1,10 @@
 /**
- * The cluster record, from which all other decisions about the cluster follow as pure functions. `apply-command.ts`
- * gives the next record, `placement.ts` the nodes that should hold each partition, and `plan-replica-moves.ts` a leader's next safe
- * step towards that placement.
+ * The cluster record, which holds what the members have agreed on. Pure functions derive the placement from it.
+ * `apply-command.ts` gives the next record, `placement.ts` the nodes that should hold each partition, and
+ * `plan-replica-moves.ts` a leader's next safe step towards that placement.
  *
- * Nodes with the same record therefore agree without talking to each other. The partitions' ranges always cover the
- * hash space, the feature level never falls, and a removed node id never returns.
+ * Nodes with the same record therefore agree on the placement without talking to each other. The partitions' ranges
+ * always cover the hash space, the feature level never falls, and a removed node id never returns.
  */
 
 import type { Account } from '../access/account.js';
@@ -64,15 +64,21 @@ export interface FinishedRestore {
 /** A backup that was reported as complete and durable. */
 export interface RecordedBackup {
   readonly id: string;
-  /** Where it is, for people: a directory or an `s3://` address. */
+  /** Where the backup is, for display: a directory or an `s3://` address. */
   readonly location: string;
-  /** It has everything that was acknowledged before this time, by the nodes' clocks. */
+  /** The backup has everything that was acknowledged before this time, by the nodes' clocks. */
   readonly takenAtMs: number;
-  /** Origins and copies of this cluster that have backups beside it, which this cluster may not scrub or delete. */
+  /**
+   * Other clusters with backups in the same repository, such as origins and copies of this one. This cluster's
+   * scheduled runs neither scrub nor delete those backups.
+   */
   readonly otherClusterIds?: string[];
 }
 
-/** The state of the cluster group: what the members have agreed on. Gossip only leads to proposals. */
+/**
+ * The state of the cluster group: what the members have agreed on. Gossip never changes it directly, but can cause a
+ * node to propose a command.
+ */
 export interface ClusterRecord {
   readonly clusterId: string;
   /** The index of the last command that changed the record. */

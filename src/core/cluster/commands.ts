@@ -20,9 +20,9 @@ export const CLUSTER_LIMITS = {
   addressBytesMax: 261,
   replicationFactorMax: 9,
   backupIdBytesMax: 64,
-  /** `ringfold backup` shortens a longer one. */
+  /** `ringfold backup` shortens a longer location to this size. */
   backupLocationBytesMax: 4096,
-  /** `ringfold backup` records the newest ones. */
+  /** The most ids in a backup's `otherClusterIds`. If there are more, `ringfold backup` records the newest. */
   backupOtherClustersMax: 8,
 } as const;
 
@@ -78,7 +78,10 @@ export type ClusterCommand =
       readonly accounts: readonly Account[];
       readonly origins: readonly Origin[];
     }
-  /** Replaces the last one whatever their times, so that a clock that was once ahead cannot hide later backups. */
+  /**
+   * Replaces the last recorded backup even if that has a later time, so that a clock that was once ahead cannot hide
+   * later backups.
+   */
   | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
   | ({ readonly kind: 'change_access' } & AccessCommand)
   | SessionCommand;

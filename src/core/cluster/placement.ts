@@ -74,8 +74,8 @@ function moved(nodeIds: readonly string[], partition: number, { moves, members }
 }
 
 /**
- * Returns the dead members that keep a place: enough to give the odd number of voters that there would be with them
- * alive. A dead member gets no new replica, so its place can be a vote that is never requested.
+ * Returns the dead members that stay in the placement, so that it has as many voters as if they were alive. A dead
+ * member gets no new replica, so it may be listed for a partition in which it never votes.
  */
 function keptPlaces(record: ClusterRecord, activeCount: number): string[] {
   const dead = record.members.filter(({ status }) => status === 'dead').sort(byNodeId);
@@ -92,8 +92,9 @@ function oddAtMost(count: number): number {
 }
 
 /**
- * Returns the most partitions that one node should lead. This is as even as the replicas allow, because with few
- * partitions 25 % above the average is a whole partition. Earlier versions lack this rule, and all nodes must agree.
+ * Returns the most partitions that one node should lead. Leaders are spread as evenly as the replicas allow, because
+ * with few partitions 25 % above the average is a whole partition. Lower feature levels use `LOAD_MAX`, because older
+ * nodes do, and all nodes must agree.
  */
 function ownedMax(
   { featureLevel, partitions }: ClusterRecord,

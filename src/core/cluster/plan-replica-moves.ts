@@ -63,7 +63,7 @@ function dropLearner(group: Group): Step | undefined {
   return dropped && { kind: 'remove', replica: dropped.id };
 }
 
-/** A quarantined voter is not live, so the live voters remain a quorum without it. */
+/** Removes a quarantined voter. That is safe: it is not live, so the live voters remain a quorum without it. */
 function dropQuarantinedVoter(group: Group): Step | undefined {
   const dropped = group.voters.filter((voter) => group.isQuarantined(voter));
   const other = dropped.find(({ id }) => id !== group.leader);
@@ -85,8 +85,9 @@ function changeVoters(group: Group): Step | undefined {
 }
 
 /**
- * An odd number of voters shrinks by two, one after the other. This waits if a remaining voter has failed and the group
- * would tolerate fewer failures than now. Voters that are not live leave first, so a quorum is live in between too.
+ * Whether an odd number of voters may now shrink by two, one after the other. It may not if a remaining voter has
+ * failed and the group would tolerate fewer failures than now. Voters that are not live leave first, so a quorum is
+ * live in between too.
  */
 function mayLoseTwo(group: Group): boolean {
   const { voters, leaving } = group;

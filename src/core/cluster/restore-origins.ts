@@ -6,7 +6,7 @@ import { FORGOTTEN_MARK, type TermMark } from '../stream/term-marks.js';
 export interface Origin {
   readonly clusterId: string;
   readonly foundedPartitionCount: number;
-  /** Turns its log indexes into origin indexes. */
+  /** Added to that cluster's log indexes, this gives origin indexes, which keep growing across restores. */
   readonly indexBase: number;
   /** When its backup was taken. */
   readonly takenAtMs: number;
@@ -54,7 +54,7 @@ export function originsAfterRestore(source: Origin, earlier: readonly Origin[] =
   return [{ ...source, parts }, ...earlier].slice(0, ORIGINS_MAX);
 }
 
-/** Returns the index base of a cluster that is restored from the origin: all its origin indexes end there. */
+/** Returns the index base of a cluster that is restored from the origin: the highest origin index in the backup. */
 export function indexBaseAfter({ indexBase, parts }: Pick<Origin, 'indexBase' | 'parts'>): number {
   return indexBase + parts.reduce((highest, { index }) => Math.max(highest, index), 0);
 }
@@ -67,7 +67,10 @@ export function mapOfOrigin({ parts, foundedPartitionCount }: Origin): Partition
   return new PartitionMap(ranges, foundedPartitionCount);
 }
 
-/** Returns the marks that an origin keeps for one partition: the first, which judges positions without one, and the newest. */
+/**
+ * Returns the marks that an origin keeps for one partition: the newest ones and the very first, which is needed to
+ * check positions that carry no mark.
+ */
 export function recentMarks(marks: readonly TermMark[], partitionCount: number): TermMark[] {
   const countMax = Math.max(PART_MARKS_MIN, Math.floor(ORIGIN_MARKS_MAX / partitionCount));
   if (marks.length <= countMax + 2) return [...marks];

@@ -23,7 +23,8 @@ export function spreadReplicas({ replicas, preferences, zones, loadMax }: Replic
       const source = mostCrowded(held, zones);
       const targets = lessCrowded(source, held, zones);
       if (targets.length === 0) break;
-      // The ring chooses within a bound. Taking the least loaded node would move many replicas at every change.
+      // Take the ring's most preferred node that is below the load bound. Taking the least loaded node would move many
+      // replicas at every change.
       const total = targets.reduce((sum, node) => sum + loads[node]!, 1);
       const roomy = targets.filter((node) => loads[node]! < loadMax(total, targets.length));
       const target = preferences(partition, zones.length).find((node) => roomy.includes(node))!;

@@ -22,7 +22,7 @@ export interface Aggregate {
    * @throws FOLD_FAILED
    */
   readonly upgradeState?: ((state: unknown, fromVersion: number) => unknown) | undefined;
-  /** The state before the first event; deeply frozen. */
+  /** The state before the first event. It is deeply frozen. */
   readonly initial: unknown;
   /** The names of its listed events, for messages and docs. It may accept others as well. */
   readonly eventTypes: readonly string[];

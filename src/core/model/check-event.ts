@@ -15,7 +15,7 @@ import {
 } from './known-events.js';
 import type { FailedIn } from './model-fault.js';
 
-/** Errors travel in gRPC trailers, which hold a few kilobytes: neither data nor schemas may fill them. */
+/** These limits keep an error short, because it travels in gRPC trailers, which hold only a few kilobytes. */
 const ISSUES_SHOWN_MAX = 5;
 const REASON_LENGTH_MAX = 200;
 const EVENT_TYPES_LENGTH_MAX = 1000;
@@ -53,7 +53,7 @@ export function checkEvent(
   }
 }
 
-/** A program that names no version may have been written for another one. */
+/** Adds the assumed version to the error, because a program that names no version may have meant another one. */
 function withAssumedVersion(thrown: unknown, version: number): RingfoldError {
   const { code, message, details, cause } = RingfoldError.from(thrown);
   const note = `read as version ${version}; for another, send a version or set defaultVersion in the model`;
@@ -126,12 +126,12 @@ function parse(events: KnownEvents, known: KnownEvent, data: unknown, sentVersio
     }
     issues = [{ path: thrown.path, message: thrown.message }];
   }
-  // The schema describes only the newest version.
+  // List the expected fields only for an event of the newest version, because the schema describes no other.
   const needsFields = sentVersion === known.version && issues.some(isAboutFields);
   throw invalidEvent(events, known, issues, { fields: needsFields ? expectedFields(known.schema) : '' });
 }
 
-/** Any other issue names a field, and says what its value must be. */
+/** Whether a list of the expected fields would help. It does not if the issue is just one field's wrong value. */
 function isAboutFields({ path, message, keys, expected }: Issue): boolean {
   return path.length === 0 || keys !== undefined || expected === 'object' || MISSING.test(message);
 }

@@ -6,7 +6,10 @@ import type { JsonObject } from './json-value.js';
 import { type KnownEvent, UNLISTED } from './known-events.js';
 import { ANY_FIELD, checkedMasks, type MaskPath, type Masks } from './mask.js';
 
-/** Persons, lists and the console take such a field for a contact detail if the profile has none. */
+/**
+ * Field names that an extension may not use. Persons, lists and the console would take such a field for a contact
+ * detail if the profile has none.
+ */
 const CONTACT_FIELDS = ['name', 'email', 'phone'];
 
 /** What an extension adds to a built-in aggregate. */
@@ -72,7 +75,7 @@ function extendedEvent(extension: string, builtIn: KnownEvent, event: unknown): 
 
 function addedEvent(extension: string, type: string, event: unknown, builtIn: CheckedDefinition): KnownEvent {
   const where = `${extension}, event '${type}'`;
-  // It would store unchecked data under names that a later built-in version may use.
+  // Refuse `*`: it would store unchecked data under event names that a later built-in version may use.
   if (type === UNLISTED)
     throw invalidModel(where, "an extension must list its events; the aggregate 'activity' takes any event");
   if (object(where, event).schema !== undefined) return checkEventDefinition(extension, type, event);
@@ -81,7 +84,10 @@ function addedEvent(extension: string, type: string, event: unknown, builtIn: Ch
   throw invalidModel(where, `no built-in event has this name, so it needs a schema${hint}`);
 }
 
-/** A mistyped name would hide nothing, and built-in events would reveal a hidden built-in field. */
+/**
+ * Limits a mask's path to the extension's own fields. A mistyped name would hide nothing, and a masked built-in field
+ * would still show in the built-in events.
+ */
 function ownPaths(where: string, path: MaskPath, fields: readonly string[]): MaskPath[] {
   const [first, ...rest] = path;
   if (first === ANY_FIELD) return fields.map((field) => [field, ...rest]);

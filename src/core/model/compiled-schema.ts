@@ -22,12 +22,12 @@ function isCompilable(part: unknown, seen: Set<unknown>): boolean {
   seen.add(part);
   if (!('_zod' in part)) return Object.values(part).every((inner) => isCompilable(inner, seen));
   const { def, version = z.core.version } = (part as ZodType)._zod;
-  // Our compiler would give the schemas of another copy of zod the rules of our version.
+  // Do not compile a schema from another copy of zod: it would then follow the rules of our version.
   if (version !== z.core.version) return false;
-  // Refused data is parsed again for its issues. A transform that changes its input could make that parse succeed.
-  // A lazy schema could hide such a transform.
+  // Do not compile transforms, or lazy schemas, which could hide one. Refused data is parsed a second time to list its
+  // issues, and a transform that changes its input could make that second parse succeed.
   if ('transform' in def || def.type === 'lazy') return false;
-  // Reading the default of a field would call the model's function for it.
+  // Skip `defaultValue`, because reading it would call the model's function that computes the default.
   return Object.keys(def).every(
     (field) => field === 'defaultValue' || isCompilable(Object(def)[field], seen),
   );

@@ -83,7 +83,7 @@ type ExactDataOf<Stored, Type extends string> = Stored extends { type: infer Nam
 /** A projection that still knows the type of its totals. */
 export interface DefinedProjection<Total> extends Projection {
   readonly initial: Total;
-  /** For `checkProjection`. */
+  /** The aggregate whose events are counted. `checkProjection` checks and folds a test's events with it. */
   readonly aggregate: Aggregate;
 }
 

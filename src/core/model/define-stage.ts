@@ -132,7 +132,10 @@ function callable<Call>(where: string, field: string, value: unknown): Call {
   throw invalidModel(where, `${field} must be a function, but is ${show(value)}`);
 }
 
-/** Notations of other tools (`items[0]`, `items.0`, `items.*`) are refused: they would match nothing and hide nothing. */
+/**
+ * Splits a path like `data.card.number`. Notations of other tools (`items[0]`, `items.0`, `items.*`) are refused: they
+ * would match nothing and hide nothing.
+ */
 function pathOf(where: string, field: unknown, lengthMin: number): string[] {
   const isPath = typeof field === 'string' && /^(data|metadata)(\.(?!\d+(\.|$))[^.*[\]]+)*$/.test(field);
   const path = isPath ? field.split('.') : [];

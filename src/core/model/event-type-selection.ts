@@ -33,7 +33,10 @@ export function checkEventsKnown(aggregates: readonly Aggregate[], types: readon
   }
 }
 
-/** `check` looks up the type before it reads the data, so any data will do. */
+/**
+ * Returns the UNKNOWN_EVENT error if the aggregate lacks this event type. `check` looks up the type before it reads the
+ * data, so any data will do.
+ */
 export function refusalOfType(aggregate: Aggregate, type: string): RingfoldError | undefined {
   try {
     aggregate.check(type, undefined, undefined);

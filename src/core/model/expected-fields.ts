@@ -7,7 +7,7 @@ const DEPTH_MAX = 3;
 
 type Shape = z.core.JSONSchema.JSONSchema;
 
-/** An import may have the same mistake in a million lines. */
+/** Caches the text for each schema, because an import may have the same mistake in a million lines. */
 const texts = new WeakMap<ZodType, string>();
 
 /** Lists a schema's fields like `{orderId, total: {amountMinor, currency}, note?}`. Empty if it describes no object. */

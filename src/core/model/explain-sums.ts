@@ -7,7 +7,7 @@ const SELECTIONS = 32;
 export const MEASURES_MAX = 32;
 /** An event must be missing from this many folded selections to be proven necessary. */
 const LEFT_OUT_MIN = 3;
-/** Sums of fractions depend on their order in the last digits. */
+/** The relative tolerance for comparing sums. The last digits of a sum of fractions depend on the order of adding. */
 const ROUNDING = 1e-9;
 
 /**

@@ -9,7 +9,10 @@ const NAME_ENDINGS = {
   milliseconds: / ms$/,
 };
 
-/** `literal` converts nothing. Every field is of that kind until all nodes can compare by meaning. */
+/**
+ * How a field's values are compared. `literal` compares them as they are, and applies to every field until the cluster
+ * has the feature level `meanings`.
+ */
 export type FieldKind = keyof typeof NAME_ENDINGS | 'plain' | 'literal';
 
 export function fieldKindOf(path: ValuePath): FieldKind {

@@ -1,8 +1,8 @@
 import { xxHash32 } from '../hash.js';
 
 /**
- * Hashes the parts into eight hexadecimal digits. A function counts by its source text without white space, which
- * depends on the compiler. The functions that it calls do not count.
+ * Hashes the parts into eight hexadecimal digits. For a function, it hashes the source text, without white space
+ * because that depends on the compiler. A change in another function that it calls goes unnoticed.
  */
 export function fingerprintOf(...parts: readonly unknown[]): string {
   const text = JSON.stringify(parts, (_, part) =>

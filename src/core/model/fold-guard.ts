@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { isPlainObject, NotJsonError, toJson } from './json.js';
 
-/** Each fold is watched for this many events, because non-strict code that changes a frozen object fails silently. */
+/**
+ * For this many events, each fold is run again on a mutable copy to see whether it changes its input. Freezing does not
+ * reveal that, because non-strict code that changes a frozen object fails silently.
+ */
 const WATCHED_EVENTS = 16;
 
 /** Anything with a fold: a known event, an index or a projection. */
@@ -37,7 +40,10 @@ export class FoldGuard {
     this.words = words;
   }
 
-  /** Also freezes a state that was read from a row, or a fold would fail for some states and not for others. */
+  /**
+   * Freezes a state before a fold gets it. A state that was read from a row is not frozen yet, so a fold that changes
+   * its input would otherwise fail for some states and not for others.
+   */
   protect(state: unknown): void {
     if (!Object.isFrozen(state)) freezeState(state, undefined);
   }
@@ -82,7 +88,7 @@ export class FoldGuard {
       try {
         known.fold(copy, event);
       } catch {
-        // Changes made before the throw still count.
+        // The fold may have changed the copy before it threw, so compare anyway.
       }
       const path = difference(state, copy);
       return path && this.pathText(path);

@@ -141,7 +141,10 @@ function isOlderVersion(aggregate: Aggregate, event: TestEvent): event is TestEv
   return Number.isInteger(version) && version >= 1 && !aggregate.isNewest(type, version);
 }
 
-/** A node continues either from a state in memory or from its stored JSON, so both must give the same result. */
+/**
+ * Folds the events twice and compares the states. A node continues either from a state in memory or from its stored
+ * JSON, so both must give the same result.
+ */
 function stateOf(aggregate: Aggregate, stream: SimulatedStream, eventCount: number): unknown {
   let inMemory = aggregate.initial;
   let reloaded = aggregate.initial;
@@ -214,7 +217,7 @@ function assertSame(aggregate: Aggregate, expected: unknown, actual: unknown): v
   });
 }
 
-/** Without this check, a Date or a Map would equal an empty object. */
+/** Requires the expected state to be JSON. Otherwise a Date or a Map would equal an empty object. */
 function expectedJson(expected: unknown): unknown {
   try {
     return toJson(expected);

@@ -52,7 +52,8 @@ function circular(value: unknown, path: readonly PropertyKey[]): NotJsonError | 
 function copy(value: unknown, depth: number): JsonValue {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number') return copyNumber(value);
-  // One extra level passes: earlier releases stored such data, and it must still fold. Appends are checked as text.
+  // This allows one level more than the limit: earlier releases stored such data, and it must still fold. Appends are
+  // checked as text.
   if (depth > JSON_DEPTH_MAX) throw new NotJsonError(`is nested more than ${JSON_DEPTH_MAX} levels deep`);
   if (Array.isArray(value)) return copyArray(value, depth);
   if (typeof value === 'object' && isPlainObject(value)) return copyObject(value, depth);
@@ -82,7 +83,7 @@ function copyObject(value: object, depth: number): JsonValue {
 
 function copyWithin(content: unknown, field: string | number, depth: number): JsonValue {
   try {
-    // Assigning to it would set the copy's prototype.
+    // Assigning to `__proto__` would set the copy's prototype.
     if (field === '__proto__') throw new NotJsonError('is a name that is not allowed');
     return copy(content, depth);
   } catch (thrown) {

@@ -40,7 +40,7 @@ export interface KnownEvent {
   fold(state: unknown, event: FoldedEvent): unknown;
 }
 
-/** Unlisted events have no newest version, so each counts as current at its own version. */
+/** Looks up an event's definition. An unlisted event has no newest version, so the given one is taken as current. */
 export function knownEvent(events: KnownEvents, type: string, version = 1): KnownEvent | undefined {
   const listed = events.byType.get(type);
   if (listed !== undefined || events.unlisted === undefined) return listed;

@@ -25,7 +25,10 @@ export function lostMasks(before: AggregateOutline, after: AggregateOutline): Lo
   return state.length + metadata.length + events.length > 0 ? { state, events, metadata } : undefined;
 }
 
-/** An aggregate that took unlisted events may have stored any event that the next model lists. */
+/**
+ * Lists the event types that may be stored. An aggregate that took unlisted events may have stored any event that the
+ * next model lists.
+ */
 function storedTypes(before: AggregateOutline, after: AggregateOutline): string[] {
   const types = before.events.map(({ type }) => type);
   if (!types.includes(UNLISTED)) return types;

@@ -1,5 +1,6 @@
 /**
- * Steps of built-in masks that stand for many names. A model file cannot write them, because its paths have no brackets.
+ * Wildcards in the paths of built-in masks, each for a class of names. A model file cannot use them, because its paths
+ * may not contain brackets.
  */
 import { orderVerbOf } from '../order-event-names.js';
 
@@ -22,7 +23,7 @@ const PROPERTIES = new Set([
 ]);
 const PRODUCT_FIELDS = new Set(['sku', 'product_id', 'name', 'quantity', 'price']);
 
-/** Whether a step of a path, or the event type of a mask, is a class that has this name. */
+/** Whether a step of a path, or the event type of a mask, is a wildcard that matches this name. */
 export function isInClass(step: string | undefined, name: string): boolean {
   switch (step) {
     case ORDER_EVENTS:

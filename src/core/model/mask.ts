@@ -47,7 +47,10 @@ function pathsOf(where: string, mask: unknown): MaskPath[] {
   });
 }
 
-/** A mistyped name would hide nothing. This can only be checked against a schema that allows no other fields. */
+/**
+ * Checks that each path begins with a field of the schema, because a mistyped name would hide nothing. A schema that
+ * allows other fields is not checked.
+ */
 function checkFields(where: string, paths: readonly MaskPath[], schema: unknown): void {
   const { shape, catchall } = Object(Object(schema)._zod?.def);
   if (shape === undefined || (catchall !== undefined && catchall._zod.def.type !== 'never')) return;
@@ -59,7 +62,7 @@ function checkFields(where: string, paths: readonly MaskPath[], schema: unknown)
   );
 }
 
-/** Returns the paths in an event's data. Undefined if all of it is hidden. */
+/** Returns the masked paths in an event's data. Undefined if all of it is hidden. */
 export function eventMask(
   { events, otherEvents }: Pick<Masks, 'events' | 'otherEvents'>,
   type: string,
@@ -78,7 +81,8 @@ export function pathsWithin(paths: readonly MaskPath[], field: string): MaskPath
     return mayBeIndex || path.length === 0 ? [path, ...rest] : rest;
   });
   if (within.length <= paths.length) return within;
-  // At an index, `*` both stays and is used up. Duplicates would multiply along a path that a caller chooses.
+  // Drop duplicates. At a list index, a path that begins with `*` is kept both with and without that step, so the paths
+  // would multiply along a deep path that a caller chooses.
   return [...new Map(within.map((path) => [path.join('.'), path])).values()];
 }
 

@@ -6,7 +6,7 @@ import { listedEvents } from './model-summary.js';
 
 /**
  * Hashes the versions, masks, rules, views and stages of the model files. It leaves out built-in parts, so that an
- * upgrade of Ringfold does not change it. Folds and schemas count only by their versions.
+ * upgrade of Ringfold does not change it. For folds and schemas, only the versions are hashed.
  */
 export function modelFingerprint({ aggregates, indexes, projections, intake }: Model): string {
   const views = [...indexes, ...projections].filter(({ version }) => version < BUILT_IN_STATE_VERSIONS_FROM);

@@ -92,7 +92,7 @@ function derivedGaps(ours: AggregateSummary | undefined, theirs: AggregateSummar
     other.filter(
       ({ name, version }) =>
         version < BUILT_IN_STATE_VERSIONS_FROM &&
-        // An old version is kept only until the new one is built, so a newer version counts too.
+        // An old version is kept only until the new one is built, so having a newer version is no gap.
         !own.some((one) => one.name === name && one.version >= version),
     );
   return [

@@ -2,7 +2,7 @@
  * A model is the user's code: aggregates, indexes, projections and stages. The `define-*` modules check each definition
  * once and erase its types, and this module combines the results. `index.ts` is the public API.
  *
- * An event is validated once, before it is stored (`check-event.ts`). Afterwards it is only upcast and folded
+ * An event is validated before it is stored (`check-event.ts`). Afterwards it is only upcast and folded
  * (`fold-event.ts`), so a stricter schema never makes old events unreadable. Folds must be pure, and states are JSON.
  * States share objects, so the results of a user's fold are frozen (`fold-guard.ts`).
  */
@@ -134,7 +134,10 @@ function checkIntake(intake: readonly Stage[], byType: ReadonlyMap<string, Aggre
   }
 }
 
-/** Without this check, a forgotten `export` would leave an index empty and the extension's rules off. */
+/**
+ * Requires the extension that a view or stage is defined on. Otherwise a forgotten `export` would leave an index empty
+ * and the extension's rules off.
+ */
 function checkHasExtension({ name, needsExtension }: Index | Projection | Stage, aggregate: Aggregate): void {
   if (!needsExtension || isExtension(aggregate)) return;
   const message = `'${name}' is defined on an extension of '${aggregate.type}', which the model does not have: export the extension`;
@@ -161,7 +164,7 @@ function indexByType<Defined extends Aggregate>(aggregates: readonly Defined[]):
   return byType;
 }
 
-/** Otherwise a typo in an append would store events under the wrong aggregate. */
+/** Refuses types that differ only in case: a typo in an append would store events under the wrong aggregate. */
 function checkTypesDifferInMoreThanCase(types: readonly string[]): void {
   const byLowerCase = new Map<string, string>();
   for (const type of types) {

@@ -69,7 +69,7 @@ function rangesOf({ equals, prefix, from, to }: KeySelection): EncodedKeyRange[]
   return ranges;
 }
 
-/** Whether a range starts at the beginning of a text, and not at a whole key. */
+/** Whether the start of a range is the prefix of a text, and not a complete key. */
 export function isTextPrefix(start: Uint8Array): boolean {
   return start[0] === TEXT && start.at(-1) !== END;
 }

@@ -93,7 +93,10 @@ function refuseNewAggregate({ type }: Aggregate): never {
   });
 }
 
-/** A refusal keeps its code and details, so that programs see no difference from a node with the previous model. */
+/**
+ * Extends the previous model's refusals to say when the new model would accept the event. A refusal keeps its code and
+ * details, so that programs see no difference from a node with the previous model.
+ */
 function withExplainedRefusals(previous: Aggregate, next: Aggregate): Aggregate {
   if (previous === next) return previous;
   return {

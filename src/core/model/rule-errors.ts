@@ -4,7 +4,7 @@ import { type ErrorCode, type ErrorDetails, RingfoldError } from '../errors.js';
 /** @limit write Length of the reason that a rule returns. The reason is shortened. */
 const REASON_LENGTH_MAX = 300;
 
-/** A rule has kept a write out of the store. */
+/** The codes of the errors with which a rule stops a write. */
 export const RULE_CODES: readonly ErrorCode[] = ['RULE_REFUSED', 'RULE_FAILED'];
 
 const NOTHING_STORED = 'nothing was stored';
@@ -31,7 +31,7 @@ export function isRuleError(thrown: unknown): thrown is RingfoldError {
   return thrown instanceof RingfoldError && RULE_CODES.includes(thrown.code);
 }
 
-/** A rule's reason may quote the state. Other errors are returned unchanged. */
+/** Removes the reason from a rule's error, because it may quote the state. Other errors are returned unchanged. */
 export function withoutRuleReason(error: RingfoldError): RingfoldError {
   if (!RULE_CODES.includes(error.code)) return error;
   const { reason: _, ...details } = error.details;

@@ -35,7 +35,7 @@ export class Rules {
   }
 
   /**
-   * Asks about each event in turn, on the state that includes the earlier ones.
+   * Runs the rule of each event in turn, on the state after the events before it.
    * @param before the stream's state, which this call freezes
    * @throws RULE_REFUSED, RULE_FAILED
    */
@@ -86,12 +86,14 @@ export class Rules {
     // A rejection that nobody handles would end the process.
     if (answer instanceof Promise) answer.catch(() => undefined);
     if (answer !== true) throw ruleError('RULE_FAILED', place, wrongAnswerText(answer));
-    // Outside strict mode, a change to the frozen state throws nothing.
+    // Check whether the rule tried to change the frozen state, which throws nothing outside strict mode.
     if (this.#guard.faultOf(answer, { fold: rule } as Folding, state, event) !== undefined)
       throw ruleError('RULE_FAILED', place, CHANGES_ARGUMENT);
   }
 
-  /** In the first step of a rollout, an event is stored in the previous model's shape. */
+  /**
+   * Upcasts an event for its rule. In the first step of a rollout, an event is stored in the previous model's shape.
+   */
   #newest(event: FoldedEvent, place: RuledEvent): FoldedEvent {
     const { type, version, data } = event;
     if (this.#aggregate.isNewest(type, version)) return event;

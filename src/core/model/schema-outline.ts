@@ -20,14 +20,14 @@ export function schemaOutline(schema: ZodType): SchemaOutline {
       metadata: z.registry(),
       override(context) {
         visit(context);
-        // A default may be computed anew each time.
+        // Leave defaults out of the fingerprint, because a function may compute a different one each time.
         delete context.jsonSchema.default;
         delete context.jsonSchema._prefault;
       },
     });
     return { fingerprint: fingerprintOf(shape, functions), transforms };
   } catch {
-    // Such a schema counts as unchanged, and is still tried on the latest events.
+    // A schema that cannot be converted is treated as unchanged, and is still tried on the latest events.
     return { fingerprint: '', transforms };
   }
 }

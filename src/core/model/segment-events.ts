@@ -90,7 +90,10 @@ export function lastChangeMs({ changedAtMs }: MembershipState, segment: string):
   return ownField(changedAtMs, segment) ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Entering and leaving in a restored history have happened before, so consumers must not act on them again. */
+/**
+ * Turns the `entered` and `left` events of a restored history into backfills, so that consumers do not act on them
+ * again.
+ */
 export function withBackfills(history: CustomerHistory): CustomerHistory {
   const isChange = ({ aggregateType, type }: RecordedEvent) =>
     aggregateType === segmentEvents.type && (type === 'entered' || type === 'left');

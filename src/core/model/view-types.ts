@@ -39,11 +39,13 @@ interface Derived {
    */
   readonly fingerprint: string;
   /**
-   * Marks an earlier version of a built-in one. It is kept for nodes of an earlier release until the cluster has this
+   * Marks an earlier version of a built-in view. It is kept for nodes of an earlier release until the cluster has this
    * feature level.
    */
   readonly retiredAtLevel?: number;
-  /** Marks a built-in one that must not be built while a node of an earlier release can lead a partition. */
+  /**
+   * The feature level from which a built-in view is built. Below it, a node of an earlier release can lead a partition.
+   */
   readonly fromLevel?: number;
 }
 
@@ -84,9 +86,15 @@ export interface Projection extends Derived {
   readonly expiresAfterMs: number | undefined;
   /** Deeply frozen. */
   readonly initial: unknown;
-  /** Returns undefined if the event does not count. @throws FOLD_FAILED, MODEL_OUTDATED */
+  /**
+   * Returns the key of the total that the event adds to, or undefined to skip the event.
+   * @throws FOLD_FAILED, MODEL_OUTDATED
+   */
   keyOf(event: ProjectedEvent): Key | undefined;
-  /** Returns undefined to drop the key, which then starts from `initial`. @throws FOLD_FAILED, MODEL_OUTDATED */
+  /**
+   * Returns the total after the event. Undefined drops the key, which then starts from `initial`.
+   * @throws FOLD_FAILED, MODEL_OUTDATED
+   */
   add(total: unknown, event: ProjectedEvent): unknown;
   /** Combines the totals of two partitions for one key. @throws FOLD_FAILED */
   merge(a: unknown, b: unknown, key: Key): unknown;

@@ -40,7 +40,7 @@ const counts = defineBuiltIn({
   events: { '*': { fold: counted } },
 });
 
-/** Tracked messages have traits in these events, and in their context. */
+/** The types of tracked events whose data are traits, and therefore masked. */
 const TRAIT_EVENTS = ['identify', 'group'];
 /** A tracked order's extra properties may hold the buyer's addresses, so they are masked, as they are in `customer`. */
 const ORDER_PATHS = [[OTHER_PROPERTIES], ['products', OTHER_PRODUCT_FIELDS]];

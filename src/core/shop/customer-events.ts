@@ -26,7 +26,7 @@ const tag = z
 
 const name = text(200);
 const email = z.email({ pattern: z.regexes.unicodeEmail, error: 'must be an e-mail address' });
-/** Lenient, so that historical data is not refused for its formatting. */
+/** A phone number. The pattern is lenient, so that historical data is not refused for its formatting. */
 const phone = z
   .string()
   .regex(
@@ -48,7 +48,7 @@ const AMOUNT_MINOR_MAX = 1_000_000_000_000;
 const ITEM_COUNT_MAX = 1_000_000;
 // Checks the form only: currencies come and go, and old purchases were made in old ones.
 const currency = z.string().regex(/^[A-Z]{3}$/, 'must be an ISO 4217 currency code of three capital letters');
-/** In the currency's minor unit, so that sums are exact: 29.33 dollars are 2933, 500 yen are 500. */
+/** An amount in the currency's minor unit, so that sums are exact: 29.33 dollars are 2933, 500 yen are 500. */
 const money = z.strictObject({ amountMinor: z.int().min(0).max(AMOUNT_MINOR_MAX), currency });
 /** A correction to an amount. Negative if the amount was too high. */
 const moneyDifference = z.strictObject({

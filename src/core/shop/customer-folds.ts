@@ -12,8 +12,8 @@ import {
 } from './customer-state.js';
 
 /**
- * The longer folds of the built-in customer. No fold refuses an event: the cancellation of an unknown order counts, and
- * so does an event for a closed customer.
+ * The longer folds of the built-in customer. No fold refuses an event: the cancellation of an unknown order is folded
+ * like any other, and so is an event for a closed customer.
  */
 
 interface Event<Name extends CustomerEventName> extends FoldedEvent {
@@ -51,7 +51,7 @@ function lastTouchedAtMs({ givenAtMs, withdrawnAtMs }: Consent): number {
   return withdrawnAtMs ?? givenAtMs ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Imports may append old orders after newer ones, so first and last go by time, not by position. */
+/** Imports may append old orders after newer ones, so `firstAtMs` and `lastAtMs` compare the events' times. */
 export function orderPlaced(state: CustomerState, event: Event<'orderPlaced'>): CustomerState {
   const { orders } = state;
   const { itemCount, total } = event.data;
@@ -102,7 +102,7 @@ export function orderCorrected(state: CustomerState, event: Event<'orderCorrecte
   });
 }
 
-/** The times of the first and the last order stay, because the state cannot know what they were before. */
+/** Takes an order out of the sums. `firstAtMs` and `lastAtMs` stay, because the state lacks their earlier values. */
 export function orderVoided(state: CustomerState, event: Event<'orderVoided'>): CustomerState {
   const { orders } = state;
   const { itemCount, total } = event.data;

@@ -169,7 +169,7 @@ function timeKey(key: Key): string {
     if (typeof key !== 'string') throw new MomentError();
     const text = trimmed(key);
     const time = momentText(parseMoment(PERIOD.test(text) ? `${text}-01-01`.slice(0, 10) : text).getTime());
-    // The sign of a year after 9999 would sort before all digits.
+    // A year after 9999 begins with `+`, which sorts before all digits. The prefix `~` makes it sort after them.
     return time.startsWith('+') ? `~${time}` : time;
   } catch (thrown) {
     if (!(thrown instanceof MomentError)) throw thrown;

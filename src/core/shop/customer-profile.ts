@@ -57,7 +57,10 @@ export function registrationCorrected(state: CustomerState, event: FoldedEvent):
 
 export const CONTACT_FIELDS = ['name', 'email', 'phone', 'address'] as const satisfies (keyof Profile)[];
 
-/** Handles each field separately, because an event may be older than one field and newer than another. */
+/**
+ * Applies an event to the contact data. It handles each field separately, because an event may be older than one field
+ * and newer than another.
+ */
 function profileAfter(
   { profile: known, changedAtMs, registeredAtMs: knownRegisteredAtMs }: CustomerState,
   event: ProfileEvent,

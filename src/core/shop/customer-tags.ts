@@ -15,9 +15,11 @@ export function tagged(state: CustomerState, event: TagEvent): CustomerState {
   const { tags: times = [], untagged } = state.changedAtMs;
   if (untagged !== undefined && isOutdated(event, ownField(untagged, tag))) return state;
   const knownAtMs = times[state.tags.indexOf(tag)] ?? [];
-  // Keep every time: an older event may still arrive that removes the tag between two of them.
+  // Remember each time at which the tag was set: an older event may still arrive that removes the tag between two of
+  // them.
   const setAtMs = knownAtMs.toSpliced(placeOf(event, knownAtMs), 0, event.occurredAtMs);
-  // Keep the first time, which orders the tags, and the last, which decides whether the tag is still set.
+  // If there are too many, drop the second. Keep the first time, which orders the tags, and the last, which decides
+  // whether the tag is still set.
   return withTag(state, event, setAtMs.length > tagTimesMax ? setAtMs.toSpliced(1, 1) : setAtMs);
 }
 

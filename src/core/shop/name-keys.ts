@@ -24,7 +24,7 @@ const PLAIN: Record<string, string> = { æ: 'ae', ð: 'd', đ: 'd', ħ: 'h', ł:
 const ARABIC: Record<string, string> = { '\u06a9': '\u0643', '\u06cc': '\u064a' };
 /** The zero-width non-joiner. Persian has it between the parts of a name, where many people type a space. */
 const NON_JOINER = /\u200c/g;
-/** How German and Nordic names are written where these letters are missing. */
+/** The usual spellings of these German and Nordic letters on a keyboard that lacks them. */
 const SPELT_OUT: Record<string, string> = { ä: 'ae', å: 'aa', ö: 'oe', ø: 'oe', ü: 'ue' };
 const APOSTROPHE = /['`´‘’ʻʼ]/g;
 const KATAKANA = /[\u30a1-\u30f6]/g;

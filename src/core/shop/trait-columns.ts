@@ -17,7 +17,7 @@ export class TraitColumns {
     return this.#names.size > TRAIT_COLUMNS_MAX;
   }
 
-  /** The prefix keeps a trait apart from the column of the same name. */
+  /** The column headers. The prefix `traits.` keeps a trait such as `email` apart from the built-in column. */
   get heads(): string[] {
     return this.isFull ? ['traits'] : [...this.#names].map((name) => `traits.${name}`);
   }

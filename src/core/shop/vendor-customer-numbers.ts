@@ -73,8 +73,9 @@ export function importedNumberOf(event: Pick<FoldedEvent, 'type' | 'metadata'>):
 }
 
 /**
- * Whether a customer has this vendor number only on sales, and has other people's records too. The sales may be here
- * only because of a receipt's email address, so the number does not prove that the customer is its account.
+ * Whether a customer has this vendor number only on sales, and has other people's records too. The sales may be stored
+ * under this customer only because of a receipt's email address, so the number does not prove that the customer is its
+ * account.
  */
 export function isFiledWithOthers(
   { vendor, number }: Omit<VendorNumber, 'shop'>,

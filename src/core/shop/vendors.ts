@@ -1,5 +1,5 @@
 /**
- * What differs between vendors. The mappings in `sources/ready` read their records, and all other code asks this table.
+ * A table of the properties in which vendors differ. The mappings in `sources/ready` read the vendors' records.
  * docs/reference/webhook-vendors.md describes it for users.
  */
 
@@ -53,7 +53,7 @@ export interface VendorWebhooks {
   readonly relevant: RegExp;
 }
 
-/** By the `source` that the ready mappings write into the metadata of their events. */
+/** The known vendors, by the `source` that the ready mappings write into the metadata of their events. */
 export const VENDORS = {
   shopify: {
     sales: 'orders',

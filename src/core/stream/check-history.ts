@@ -16,8 +16,8 @@ const ACTOR_LENGTH_MAX = 1024;
 const VERSION_MAX = 2 ** 32 - 1;
 
 /**
- * A history becomes entries that every replica must apply, so it may contain only what appends and removals could have
- * left.
+ * Checks a history before it is restored. A history becomes entries that every replica must apply, so it may contain
+ * only what appends and removals could have left.
  *
  * @throws INVALID_ARGUMENT
  */
@@ -101,14 +101,14 @@ function checkEvent(event: RecordedEvent): void {
   checkRecordedAt(stateBefore.recordedAtMs);
 }
 
-/** Later events are numbered from here, and must not run out of numbers. */
+/** Bounds a restored revision, because later events continue from it and must not run out of exact numbers. */
 function checkRevision(revision: number): void {
   const { restoredRevisionMax } = LIMITS;
   if (!isWhole(revision, restoredRevisionMax))
     throw invalidHistory(`${revision} is no revision from 0 to ${restoredRevisionMax}`);
 }
 
-/** Later events of the stream are never recorded earlier than this. */
+/** Bounds a restored time, because no later event of the stream can be recorded at an earlier time. */
 function checkRecordedAt(timeMs: number): void {
   const { restoredTimeMsMax } = LIMITS;
   if (!isWhole(timeMs, restoredTimeMsMax))

@@ -9,7 +9,7 @@ export type CheckpointDefinition = Pick<
 >;
 
 export interface BackedUpCheckpoint extends CheckpointDefinition {
-  /** It has only inherited positions, so it does not depend on the log of any partition. */
+  /** The cursor has only inherited positions, so it does not depend on the log of any partition. */
   readonly cursor: Cursor;
   /** False: the view is rebuilt from the events, and its cursor is at the beginning. */
   readonly hasRows: boolean;

@@ -15,7 +15,7 @@ export interface CheckpointRecord {
   readonly number: number;
   /** Grows with every change. */
   readonly counter: number;
-  /** An encoded `Cursor`: every event before it is counted. */
+  /** An encoded `Cursor`: every event before it has been processed. */
   readonly cursor: Uint8Array;
   readonly aggregateType: string;
   /** A projection whose keys are customer ids. */

@@ -4,7 +4,7 @@ import type { WriteRequest } from '../customer-store.js';
 export interface ConsumedStream {
   /** The first event that is not handled yet. Earlier events may be delivered again. */
   readonly nextRevision: number;
-  /** Set if that event has failed. It and later events are then read from the stream. */
+  /** Set if the event at `nextRevision` has failed. It and later events are then read from the stream. */
   readonly waiting: WaitingEvent | undefined;
   /** The consumer's own state, as JSON. Empty if it has none. */
   readonly state: Uint8Array;

@@ -32,7 +32,7 @@ export function reachedIndex({ fromIndex, sentEvents, scan }: Cursor): number {
 }
 
 export interface ScanCursor {
-  /** Fixed when the scan began: it sends commits with fromIndex < index ≤ toIndex. */
+  /** The end of the scan, fixed when it began. The scan sends the commits with fromIndex < index ≤ toIndex. */
   toIndex: number;
   /** The last event that the scan has passed; absent before the first. */
   last?: { customerId: string; aggregateType: string; revision: number };

@@ -1,7 +1,7 @@
 import type { ExpectedRevision } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 
-/** No stream is so long. An append that expects it is checked and never stored. */
+/** A revision that no stream reaches. An append that expects it is checked and never stored. */
 export const IMPOSSIBLE_REVISION = Number.MAX_SAFE_INTEGER;
 
 /**

@@ -92,7 +92,7 @@ function hasPassedAny({ fromIndex, sentEvents, scan }: InheritedCursor): boolean
   return fromIndex > 0 || sentEvents > 0 || scan !== undefined;
 }
 
-/** Joins neighbours that stand at the same index: each event that a subscriber receives carries the whole list. */
+/** Merges adjacent ranges at the same index. The list should be short, because every subscribed event carries it. */
 function joined(cursors: readonly InheritedCursor[]): InheritedCursor[] {
   const result: InheritedCursor[] = [];
   for (const cursor of cursors.toSorted((a, b) => a.range.start - b.range.start)) {

@@ -1,6 +1,6 @@
 /**
- * The data of a partition. This module has the entries of its log, `records.ts` the rows that they become, and
- * `cursor.ts` a reader's position. `codec` encodes them all.
+ * The data of a partition. This module defines the entries of its log. `records.ts` defines the rows that they become,
+ * and `cursor.ts` a reader's position. `codec` encodes them all.
  *
  * An entry carries everything that needs a clock or the model, so each replica can decide its outcome from the entry
  * and its own rows alone. A new kind or field is used only from the feature level at which all members know it.
@@ -59,7 +59,7 @@ export interface AppendEntry extends EntryBase, RemovalGuarded {
   isImported?: boolean;
   /** Conditions on the customer's other streams. Allowed in the same entries as `isImported`, but not together with it. */
   guards?: readonly StreamGuard[];
-  /** The version that its values had in the source, and keep. From feature level 7 on. */
+  /** In a restore, the version that the values had in the source, which they keep. From feature level 7 on. */
   restoredVersion?: number;
 }
 
@@ -105,7 +105,7 @@ export interface RemoveEntry extends EntryBase {
 /** Replaces a commit by one with a redacted event. From feature level 7 on. */
 export interface RedactEntry extends EntryBase {
   kind: 'redact';
-  /** It includes the earlier redactions of the event. */
+  /** The new redaction, joined with all earlier ones of the same event. */
   redaction: Redaction;
   firstRevision: number;
   /** The new value of the commit row. */
@@ -150,14 +150,14 @@ export interface RestoreEntry extends EntryBase, RemovalGuarded {
   commit: RestoredCommit | undefined;
   removals: readonly RestoredRemoval[];
   removedAppends: readonly RemovedAppend[];
-  /** From feature level 7 on, and never with a commit. If present, the ids count even if the customer has nothing else. */
+  /** Append ids to restore, even if the customer has nothing else. From feature level 7 on, and never with a commit. */
   knownAppends?: readonly KnownAppend[];
 }
 
 export interface RestoredCommit {
   aggregateType: string;
   firstRevision: number;
-  /** Its index is ignored. */
+  /** The commit to store. Its `index` is ignored. */
   commit: Commit;
   /** The commit is refused unless the customer has this append. Empty if it needs none. */
   afterAppendId: Uint8Array;
@@ -174,7 +174,7 @@ export interface RestoredRemoval {
 export interface SetEntry extends EntryBase {
   kind: 'set';
   keepers: readonly CheckpointChange[];
-  /** Their encoded position after this entry. */
+  /** The encoded position that all these views or consumers have after this entry. */
   cursor: Uint8Array;
   /** The applied index at which the changes were derived. */
   derivedAtIndex: number;
@@ -190,7 +190,7 @@ export interface SplitEntry extends EntryBase {
   /** The new partition's number. */
   child: number;
   atHash: number;
-  /** The replicas that have a copy of the part. Nothing happens unless all voters are among them. */
+  /** The replicas that have a copy of the range that is split off. Nothing happens unless all voters are among them. */
   ready: readonly number[];
   /** The replica that leads the new partition first. */
   leader: number;
@@ -209,7 +209,7 @@ export type RestorationStep =
   /** Lets a reserved partition take rows, and drops its checkpoints. */
   | { kind: 'begin'; indexBase: number; versionsUntil: number }
   | { kind: 'rows'; rows: readonly RestoredRow[] }
-  /** The counters of the set are ignored. */
+  /** Restores views and consumers. The `counter` of each change is ignored. */
   | { kind: 'keepers'; set: SetChanges };
 
 export type SetChanges = Omit<SetEntry, keyof EntryBase>;
@@ -221,7 +221,7 @@ export interface RestoredRow {
 }
 
 export interface CheckpointChange {
-  /** `index/email/1` */
+  /** The checkpoint's kind, name and version, such as `index/email/1`. */
   id: string;
   /** The counter before the change, or 0 for a new checkpoint. The entry is refused if the counter differs. */
   counter: number;

@@ -80,7 +80,7 @@ export interface RemovedStream {
   isTakenBack?: boolean;
 }
 
-/** After a recovery, it stands for removed streams whose type is lost. No stream has an empty type. */
+/** The type that a recovery gives to a removed stream whose real type is lost. No stream has an empty type. */
 export const UNKNOWN_TYPE = '';
 
 export type StoredRedaction = Redaction & Pick<RemovedStream, 'index' | 'originIndex'>;

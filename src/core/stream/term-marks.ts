@@ -27,7 +27,10 @@ export const HISTORY_MARKS_MAX = 1000;
 /** Replaces marks that were dropped. No position under it is valid. */
 export const FORGOTTEN_MARK = 2 ** 48 - 1;
 
-/** Stands for a mark that a short checkpoint has left out. It has room for the marks of only a few partitions. */
+/**
+ * Stands for a mark that a short checkpoint has left out. Such a checkpoint has room for the marks of only a few
+ * partitions.
+ */
 export const OMITTED_MARK = 2 ** 48;
 
 /**
@@ -63,8 +66,8 @@ export class TermMarks {
   add(mark: TermMark): ForgottenMarks | undefined {
     this.marks.push(mark);
     if (this.marks.length <= HISTORY_MARKS_MAX) return undefined;
-    // The first mark stays, because positions without a mark are judged by it. It must not seem to last until the next
-    // known mark.
+    // Keep the first mark, which is needed to check positions without a mark. `FORGOTTEN_MARK` takes the place of the
+    // dropped ones, or the first mark would seem to cover their indexes too.
     const { firstIndex } = this.marks[1]!;
     const { firstIndex: lastIndex } = this.marks[2]!;
     this.marks.splice(1, 2, { firstIndex, mark: FORGOTTEN_MARK });
@@ -86,7 +89,10 @@ export class TermMarks {
     return mark !== FORGOTTEN_MARK && this.at(index) === mark;
   }
 
-  /** A recovery leaves a mark at the index that it jumps to. One election in a million has such an index too. */
+  /**
+   * Whether the partition may have been recovered after this index. A recovery leaves a mark at a multiple of
+   * `INDEXES_SKIPPED`, but so does one election in a million.
+   */
   mayBeRecoveredAfter(index: number): boolean {
     return this.marks.some(({ firstIndex }) => firstIndex > index && firstIndex % INDEXES_SKIPPED === 0);
   }

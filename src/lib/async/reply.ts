@@ -41,7 +41,10 @@ export class ReturnedReply<Result> implements Reply<Result> {
     this.later?.reject(error);
   }
 
-  /** Call it once, after the call has started. @throws the call's error, if it has failed already */
+  /**
+   * Returns the result, or a promise if there is none yet. Call it once, after the call has started. @throws the call's
+   * error, if it has failed already
+   */
   take(): Result | Promise<Result> {
     if (this.state === 'resolved') return this.answer as Result;
     if (this.state === 'rejected') throw this.answer;

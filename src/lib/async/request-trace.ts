@@ -42,7 +42,7 @@ export class RequestTrace {
     work.then(end, end);
   }
 
-  /** Includes unfinished steps, such as a write that has outlasted its deadline. */
+  /** Returns the times so far. They include unfinished steps, such as a write that has outlasted its deadline. */
   times(): RequestTimes {
     this.#countUntil(this.#clock.monotonicMs());
     const durationMs = Math.ceil(this.#countedUntilMs - this.startedAtMs);

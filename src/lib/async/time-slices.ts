@@ -4,7 +4,7 @@ interface Batch {
   next: number;
 }
 
-/** A backlog of more than a few minimal slices is handled in this many. */
+/** A large backlog is divided into this many slices. */
 const PARTS = 4;
 
 /**

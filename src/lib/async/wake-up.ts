@@ -12,7 +12,7 @@ export class WakeUp {
     this.hasRung = false;
   }
 
-  /** For one waiter at a time. */
+  /** Resolves once `ring` has been called. Only one caller may wait at a time. */
   async rung(): Promise<void> {
     if (this.hasRung) return;
     await new Promise<void>((resolve) => {

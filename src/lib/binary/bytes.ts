@@ -5,7 +5,10 @@ export function utf8Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('utf8');
 }
 
-/** The caller vouches for the type. @throws SyntaxError */
+/**
+ * Parses JSON in UTF-8. The result is not checked against `Value`.
+ * @throws SyntaxError
+ */
 export function parseJsonBytes<Value = unknown>(bytes: Uint8Array): Value {
   return JSON.parse(utf8Text(bytes));
 }

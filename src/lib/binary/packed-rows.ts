@@ -8,7 +8,7 @@ export const DELETED = 0xffffffff;
 const KEY_BYTES_MAX = 0xffff;
 const NO_MEMORY = Buffer.alloc(0);
 
-/** A batch of rows. One that packs its own rows has `putAll`, and takes others with one copy. */
+/** A batch that rows can be added to. If it has `putAll`, it takes all rows in a single copy. */
 interface Target {
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
@@ -17,7 +17,7 @@ interface Target {
 
 /** Puts and deletions, in order, one after the other in a buffer. It copies keys and values. */
 export class PackedRows {
-  /** It is replaced when it is full. */
+  /** Holds the rows. A larger buffer replaces it when it is full. */
   buffer: Buffer;
   /** The position after the last row. */
   end: number;

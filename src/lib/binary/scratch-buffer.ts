@@ -3,13 +3,13 @@ const SIZE_BYTES_MAX = 1024;
 
 /**
  * Memory for bytes that are needed only until the next call. Making a view costs as much as filling a hundred bytes, so
- * there is one for each size.
+ * one view of each size is cached.
  */
 export class Scratch {
   readonly #memory = Buffer.allocUnsafeSlow(SIZE_BYTES_MAX);
   readonly #views = new Array<Buffer | undefined>(SIZE_BYTES_MAX + 1).fill(undefined);
 
-  /** The content is undefined. */
+  /** Returns a buffer of this size with arbitrary content. The next caller may overwrite it. */
   take(sizeBytes: number): Buffer {
     if (sizeBytes > SIZE_BYTES_MAX) return Buffer.allocUnsafe(sizeBytes);
     this.#views[sizeBytes] ??= this.#memory.subarray(0, sizeBytes);

@@ -1,4 +1,4 @@
-/** The map is renewed after this many deletions, or after as many as it has entries. */
+/** The map is renewed after this many deletions, or after as many as it has entries if that is more. */
 const DELETIONS_MIN = 512;
 
 /**

@@ -46,7 +46,7 @@ export class Queue<Item> {
   shift(): Item | undefined {
     if (this.start === this.items.length) return undefined;
     const item = this.items[this.start];
-    // Otherwise the item would stay in memory until the array is compacted.
+    // Clear the slot, or the item would stay in memory until the array is compacted.
     this.items[this.start++] = undefined;
     if (this.start > USED_PLACES_MAX && this.start * 2 > this.items.length) this.replace(this.slice());
     return item;

@@ -94,7 +94,7 @@ function countUpTo(text: string, character: string, countMax: number): number {
 /** Matches 16 digits or a three-digit exponent where a number may begin. It can also match inside strings. */
 const LONG_NUMBER = /(?:^|[[:,\s])-?\d(?:[\d.]{15}|[\d.]*[eE][+-]?\d{3})/;
 
-/** Much faster than checking each token, and false for nearly all texts. */
+/** Whether parsing may have rounded a number or dropped a duplicate field. This is much faster than the full check. */
 function mayBeInexact(text: string, value: unknown): boolean {
   return hasLongNumber(text) || nameCount(text) !== fieldCount(value, 0);
 }

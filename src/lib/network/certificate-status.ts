@@ -9,14 +9,15 @@ export interface CertificateStatus {
   /** `--tls-cert`, or `--tls-ca` for the authority in that file that expires last. */
   readonly option: string;
   readonly expiresAtMs: number;
-  /** By the node's clock. Zero or less once it has expired. */
+  /** The time until the certificate expires, by the node's clock. Zero or less once it has expired. */
   readonly remainingMs: number;
   readonly lifetimeMs: number;
 }
 
 /**
- * Tools renew a certificate when a third or half of its lifetime is left, so a fifth means that a renewal has failed,
- * whether the lifetime is an hour or a month. deploy/prometheus/alerts.yml has the same rule.
+ * A renewal is late when less than this share of the lifetime, and less than `LATE_MS_MAX`, is left. Tools renew a
+ * certificate when a third or half of its lifetime is left, so a fifth means that a renewal has failed, whether the
+ * lifetime is an hour or a month. deploy/prometheus/alerts.yml has the same rule.
  */
 const LATE_SHARE = 1 / 5;
 const LATE_MS_MAX = 14 * 86_400_000;

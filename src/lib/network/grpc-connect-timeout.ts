@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { isIP, type Socket } from 'node:net';
 
-/** Leaves time for a lost first packet, which the system sends again after 1 s. */
+/** The time limit for connecting. It leaves time for a lost first packet, which the system sends again after 1 s. */
 const CONNECT_MS_MAX = 3_000;
 /** The diagnostics channel on which Node.js announces each socket of `net.connect`. */
 const NEW_SOCKETS = 'net.client.socket';
@@ -39,7 +39,10 @@ export function boundConnecting<Args extends unknown[], Bound extends Credential
   return bound;
 }
 
-/** SNI takes names only (RFC 6066), and Node.js warns about addresses. The certificate must still name the host. */
+/**
+ * Drops the TLS server name if it is an IP address. SNI takes names only (RFC 6066), and Node.js warns about addresses.
+ * The certificate must still name the host.
+ */
 function withoutAddressAsName(connector: Connector): Connector {
   const { connectionOptions } = connector;
   if (isIP(connectionOptions?.servername ?? '') !== 0) delete connectionOptions!.servername;
@@ -56,7 +59,7 @@ function bounded(connector: Connector, connect: Connector['connect']): Connector
       if (attempts.delete(socket) && socket.bytesRead === 0)
         socket.destroy(new Error(`nobody answered within ${CONNECT_MS_MAX} ms`));
     };
-    // Data that arrived while this process was busy is read first.
+    // `setImmediate` lets the socket first read any data that arrived while this process was busy.
     setTimeout(() => setImmediate(giveUp), CONNECT_MS_MAX).unref();
     socket.once('close', () => attempts.delete(socket));
   };
@@ -74,8 +77,8 @@ function bounded(connector: Connector, connect: Connector['connect']): Connector
 }
 
 /**
- * `resolve` lets grpc-js continue, and it creates its socket two microtasks later. The subscription covers exactly that
- * moment, so it cannot catch another socket.
+ * Passes the socket that grpc-js is about to create to `begin`. `resolve` lets grpc-js continue, and it creates its
+ * socket two microtasks later. The subscription covers exactly that moment, so it cannot catch another socket.
  */
 function withSocketMadeAfter(resolve: () => void, begin: (socket: Socket) => void): void {
   let made: Socket | undefined;

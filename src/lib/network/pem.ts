@@ -17,7 +17,8 @@ export interface Validity {
 }
 
 /**
- * Reads all certificates in a PEM text. OpenSSL takes any text for a list of authorities, and then trusts nobody.
+ * Reads all certificates in a PEM text. OpenSSL itself would accept any text as a list of authorities, and then trust
+ * nobody.
  *
  * @throws Error when there are none, or one of them cannot be read
  */
@@ -32,14 +33,14 @@ export function validityOf({ validFrom, validTo }: X509Certificate): Validity {
 }
 
 /**
- * Finds what would otherwise show only at the first connection, and as an unreachable node.
- *
+ * Checks certificates and keys early. A mistake would otherwise show only at the first connection, where it looks like
+ * an unreachable node.
  * @throws Error if a part is unusable, or the key belongs to another certificate
  */
 export function checkTlsPem({ certificate, privateKey, certificateAuthorities }: TlsPem): void {
   if (certificate !== undefined && privateKey !== undefined) {
     checked('the certificate and its private key', () => {
-      // A secure context accepts a key of another algorithm than the certificate's.
+      // Check the key separately, because a secure context accepts a key of another algorithm than the certificate's.
       if (!new X509Certificate(certificate).checkPrivateKey(createPrivateKey(privateKey)))
         throw new Error('the key belongs to another certificate');
       createSecureContext({ cert: certificate, key: privateKey });

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import type { SecureContextOptions } from 'node:tls';
 import { checkTlsPem, isSameTlsPem, type TlsPem, validityOf } from './pem.js';
 
-/** A change is used at the second poll that sees it. */
+/** How often the files are read. Changed files are used once two polls in a row have found the same contents. */
 const POLL_INTERVAL_MS = 1000;
 
 /** The certificate of a node. With authorities, its callers must present a certificate from one of them. */
@@ -79,7 +79,8 @@ export class TlsWatcher<Pem extends TlsPem = NodePem> implements TlsSource<Pem> 
     const found = await this.#read().catch((thrown: Error) => thrown.message);
     if (this.#isStopped) return;
     this.#seen = found;
-    // Files that still change may be half written, and half of a chain or of a list of authorities is valid PEM.
+    // Wait until two polls agree. Files that still change may be half written, and half of a chain or of a list of
+    // authorities is valid PEM.
     if (!isSameReading(found, before)) {
       this.#isRefusalReported = false;
       return;
@@ -107,7 +108,10 @@ export class TlsWatcher<Pem extends TlsPem = NodePem> implements TlsSource<Pem> 
   }
 }
 
-/** False if one of them is a pipe, as in `--key <(vault read …)`. A second read would find nothing, or wait for ever. */
+/**
+ * False if one of the paths is a pipe, as in `--key <(vault read …)`. A second read would find nothing, or wait for
+ * ever.
+ */
 export function canBeReadAgain(paths: readonly (string | undefined)[]): boolean {
   return paths.every((path) => !path || statSync(path, { throwIfNoEntry: false })?.isFile() !== false);
 }

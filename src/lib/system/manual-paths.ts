@@ -12,7 +12,7 @@ export const MANUAL_PAGE = /(?<![\w./\\-])docs\/[\w/-]+\.[a-z]+\b/g;
 export function withManualPaths(text: string): string {
   return text.replace(MANUAL_PAGE, (page) => {
     const path = join(dirname(createRequire(import.meta.url).resolve('ringfold/package.json')), page);
-    // Any other file is the user's own.
+    // A path that the manual does not have names one of the user's own files, so it stays unchanged.
     return existsSync(path) ? shortPath(path) : page;
   });
 }

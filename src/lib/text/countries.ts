@@ -20,13 +20,13 @@ const OTHER_NAMES: Readonly<Record<string, readonly string[]>> = {
 
 /** Unknown and outlying regions, unions, and pseudo-regions for tests. */
 const NO_COUNTRIES = ['ZZ', 'QO', 'XA', 'XB', 'EU', 'EZ', 'UN'];
-/** Without its punctuation, this would be Namibia. */
+/** Matches `N/A`, which without its punctuation would be read as NA, the code of Namibia. */
 const NOT_AVAILABLE = /^\W*n\W+a\W*$/i;
 const NAME_LENGTH_MAX = 100;
 
 type Naming = readonly [name: string, code: string];
 
-/** For each group of languages. A name that two countries share has no code. */
+/** Country codes by name, with one map for each group of languages. A name that two countries share has no code. */
 const codesByName: Map<string, string | undefined>[] = [];
 let allCodes: string[] | undefined;
 
@@ -48,7 +48,7 @@ function codeOf(name: string): string | undefined {
   return undefined;
 }
 
-/** `Intl` writes `St. Kitts & Nevis`, and shops `Saint Kitts and Nevis`. */
+/** Normalises a name for lookup: `Intl` writes `St. Kitts & Nevis`, and shops `Saint Kitts and Nevis`. */
 function keyOf(name: string): string {
   return plainWord(name.replace(/(?:^| )(?:and the|and|the) /gi, ' ').replace(/\bsaint\b(?=.)/gi, 'st'));
 }
@@ -76,7 +76,7 @@ function namesIn(language: string): Naming[] {
   const [long, short] = (['long', 'short'] as const).map(
     (style) => new Intl.DisplayNames(language, { type: 'region', style }),
   );
-  // A short name such as `Hong Kong` is useful. Two letters would be taken for a code.
+  // Keep short names such as `Hong Kong`, but none of one or two letters, which would be mistaken for a code.
   const isName = ([name]: Naming) => !/^[a-z]{1,2}$/.test(plainWord(name));
   return countryCodes()
     .flatMap((code): Naming[] => [

@@ -1,6 +1,6 @@
 /** Truncates a text to `lengthMax` characters, so that a user's input cannot make a message endless. */
 export function shorten(text: string, lengthMax: number): string {
   if (text.length <= lengthMax) return text;
-  // Never half of a surrogate pair.
+  // Do not end in the first half of a surrogate pair.
   return `${text.slice(0, lengthMax - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }

@@ -2,7 +2,7 @@
 export function similarName(name: string, known: Iterable<string>): string | undefined {
   // A third of the letters may be wrong: more than that is another word.
   let closestDistance = Math.floor(name.length / 3) + 1;
-  // Nobody mistypes by this much, and the comparison is quadratic in the lengths.
+  // Skip very long names: they are no typos, and the comparison takes quadratic time.
   if (name.length > 100) return undefined;
   let closest: string | undefined;
   for (const candidate of known) {

@@ -97,7 +97,7 @@ function onlyInstant(clockMs: number, clock: string, zone: TimeZone): number {
   throw new MomentError(`clocks of ${zone.name} showed ${clock} twice: add the offset that is meant`);
 }
 
-/** Not always midnight: in some zones the clocks change then. */
+/** Returns the first instant of a day. That is not always 00:00, because in some zones the clocks skip midnight. */
 function startOfDay(midnightMs: number, day: string, zone: TimeZone): number {
   for (let clockMs = midnightMs; clockMs < midnightMs + DAY_MS; clockMs += QUARTER_HOUR_MS) {
     const [instant] = zone.instantsAt(clockMs);

@@ -1,13 +1,15 @@
 const HOUR_MS = 3_600_000;
 /**
- * Longer than any offset, so the days before and after a moment have the offsets from both sides of a change of clocks.
+ * A day is longer than any UTC offset. Probing a day before and after a local time therefore finds the offsets on both
+ * sides of a clock change.
  */
 const DAY_MS = 24 * HOUR_MS;
 
 export interface TimeZone {
   readonly name: string;
   /**
-   * Clocks skip an hour in spring and show one twice in autumn, so there may be none, one or two.
+   * Returns the instants at which the zone's clocks show this time. Clocks skip an hour in spring and show one twice in
+   * autumn, so there may be none, one or two.
    *
    * @param clockMs what the clocks show, in milliseconds since they showed 1970
    * @returns milliseconds since 1970 UTC, earliest first

@@ -3,7 +3,7 @@ import { uuidBytes } from './uuid.js';
 
 /**
  * Returns the UUID that a caller's key stands for: the key itself if it is one, or else its hash in a UUID of version 8
- * (RFC 9562). As in an HTTP header, blanks and quotes around the key do not count. Retries are recognised by this
+ * (RFC 9562). As in an HTTP header, blanks and quotes around the key are ignored. Retries are recognised by this
  * mapping, so it must never change. The Python client has it too.
  * @returns undefined for an empty key, or one that is too long
  */

@@ -13,7 +13,8 @@ export function randomUuid(): Uint8Array {
     randomFillSync(pool);
     used = 0;
   }
-  // `slice` would return a small array, which gets memory of its own as soon as it is used as a buffer.
+  // Copy into a pooled Buffer. `slice` would return a small array, which gets memory of its own as soon as it is used
+  // as a buffer.
   const bytes = Buffer.allocUnsafe(UUID_BYTES);
   for (let at = 0; at < UUID_BYTES; at++) bytes[at] = pool[used + at]!;
   used += UUID_BYTES;

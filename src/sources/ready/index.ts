@@ -48,7 +48,9 @@ export const READY_MAPPING_NAMES: readonly string[] = Object.keys(READY);
 /** Unlike a user's mapping, a ready one may list no events, because its `sales` hook can produce them all. */
 const READY_MAPPING = MAPPING.extend({ events: MAPPING.shape.events.element.array() });
 
-/** A table with one of these has a row for each sale or ticket, even if it has all columns of a customer list. */
+/**
+ * A table with one of these columns has a row for each sale or ticket, even if it has all columns of a customer list.
+ */
 const NOT_IN_CUSTOMER_LISTS = [
   'Order ID',
   'Order Number',

@@ -176,7 +176,7 @@ export function quantityIn(record: MappedRecord, names: Names): Big | undefined 
   return sideField(record, 'items.quantity', () => sumOf(record.each(names, parse)));
 }
 
-/** No sum depends on the price of an item, so an unreadable price does not stop its order. */
+/** Reads an item's price. An unreadable one is left out with a remark, because no total depends on it. */
 export function priceIn(record: MappedRecord, name: string, currency: string): Big | undefined {
   try {
     return record.first(name, (text) => {

@@ -67,7 +67,8 @@ export const SHOPIFY_CUSTOMERS: ReadyMapping = {
       'sms_marketing_consent',
     ],
     smsAnsweredAt: ['defaultPhoneNumber.marketingUpdatedAt', 'sms_marketing_consent.consent_updated_at'],
-    // Older exports have no id, and the template for imports has no totals.
+    // Any of these columns identifies a file as Shopify's. There are several, because older exports have no id, and the
+    // template for imports has no totals.
     ofShopify: [
       'Total Orders',
       'orders_count',

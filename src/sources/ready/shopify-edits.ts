@@ -80,7 +80,7 @@ function byBalance(
     return { totalMinor: grossMinor, items };
   record.remark(BALANCE_REMOVED);
   const totalMinor = Math.max(grossMinor - outstandingMinor, Math.min(refundedMinor, grossMinor));
-  // A removed item is never fulfilled.
+  // A removed item is never fulfilled. If the unfulfilled items cost exactly the balance, they are the removed ones.
   const [pending, others] = [true, false].map((isPending) =>
     record.rows
       .filter((row) => (row.text('fulfillment') === 'pending') === isPending)

@@ -116,7 +116,10 @@ interface StripeObject {
   readonly receipt_email?: unknown;
 }
 
-/** A charge lists all of its refunds. Reading intents and refunds as their charges makes each payment count once. */
+/**
+ * Returns the charge inside a payment intent or a refund. A charge lists all its refunds, so reading only charges
+ * counts each payment once.
+ */
 function chargeOf(outer: StripeObject): object | undefined {
   if (outer.object !== 'payment_intent' && outer.object !== 'refund') return undefined;
   const charge: StripeObject | undefined = [outer.latest_charge, outer.charge, outer.charges?.data?.[0]].find(
@@ -230,7 +233,7 @@ function amountsOf(record: MappedRecord): { paid: Money; refundedMinor: number; 
   return { paid, refundedMinor: without(includesReleased), formerMinor: without(guess) };
 }
 
-/** The dashboard writes major units, and the API its own minor units. */
+/** Reads an amount. The dashboard's export has major units, and the API has Stripe's own minor units. */
 export function stripeMoneyIn(record: MappedRecord, name: string, currency: string): Money | undefined {
   if (record.hasColumn('createdAt')) return moneyIn(record, name, currency);
   const decimals = NO_DECIMALS.includes(currency) ? 0 : THREE_DECIMALS.includes(currency) ? 3 : 2;

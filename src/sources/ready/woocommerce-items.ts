@@ -28,7 +28,7 @@ export function itemsOf(record: MappedRecord, currency: string): ShopItem[] {
 
 /** Refunds in a cell like `amount:10.00|reason:broken|date:2025-01-25 10:00:00`. */
 export function packedRefunds(record: MappedRecord, currency: string): { amount: Money; at?: Date }[] {
-  // Reports have a plain amount under the same name.
+  // In WooCommerce's reports, the column of this name holds a plain amount instead of a list.
   if (/^[^:[{]+$/.test(record.text('packedRefunds')))
     return [{ amount: moneyIn(record, 'packedRefunds', currency)! }];
   const refunds = record.first('packedRefunds', (text) =>

@@ -1,4 +1,6 @@
-/** A profile as a set of dated facts, and the rule for which of two facts counts. docs/reference/profiles.md states it. */
+/**
+ * A profile as a set of dated facts, and the rule for which of two facts wins. docs/reference/profiles.md states it.
+ */
 import { utf8Bytes } from '../../../lib/binary/bytes.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
 import { xxHash32 } from '../../hash.js';
@@ -28,7 +30,7 @@ export interface StoredFact extends Fact {
    * The time of the event that set the value, or null if there is none. Folds see only this time, and not `statedAtMs`.
    */
   readonly eventAtMs: number | null;
-  /** Whether a statement has set or repeated it, and not only a plain append or an undated list. */
+  /** True if a statement has set or repeated the value. False if only a plain append or an undated list has set it. */
   readonly isStated: boolean;
 }
 

@@ -129,7 +129,8 @@ export function restatedTags(profiles: readonly TaggedProfile[]): ProfileChange[
   const history = new TagHistory(profiles);
   return profiles.map(({ times }, at) => {
     const events = history.tags.flatMap((tag) => history.repairsOf(tag, at));
-    // Always write to `$profile` too. The model's rules exempt a restated event only if its write does.
+    // Always write to `$profile` too. The model's rules skip a restated event only if the same write appends to
+    // `$profile`.
     return { events, times: events.length === 0 ? {} : { [TAGS_KEY]: times[TAGS_KEY] ?? [null, 0] } };
   });
 }
@@ -237,7 +238,7 @@ class TagHistory {
     return [this.eventOf(tag, holder !== undefined, atMs, metadata)];
   }
 
-  /** The new event is dated after the events that it overrides, or the fold would ignore it. */
+  /** Creates a tag event. It is dated after the events that it overrides, or the fold would ignore it. */
   eventOf(tag: string, isSet: boolean, atMs: number, metadata: Metadata): ProfileEvent {
     const opposite = this.eventsOf(tag).findLast((event) => event.isSet !== isSet);
     const occurredAtMs = Math.max(atMs, (opposite?.occurredAtMs ?? NEVER) + 1);

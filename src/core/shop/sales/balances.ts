@@ -1,4 +1,4 @@
-/** Computes the amounts that a sale should count, from what all its sources have stated. */
+/** Computes the amounts that a sale should add to the customer's sums, from what all its sources have stated. */
 import { flatMap } from '../../../lib/collections/flat-map.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Money } from '../customer-events.js';

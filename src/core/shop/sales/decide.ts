@@ -119,7 +119,10 @@ function settle(balance: Balance, draft: Draft, target: Target): Settlement | un
   return { balance, drafted, owner, events };
 }
 
-/** Limits a difference to what the line itself changes. If some events are hidden, the rest may be counted already. */
+/**
+ * Limits a difference to what the line itself changes. If some events are hidden, they may already cover the remaining
+ * difference.
+ */
 function limitedToLine(lacking: Sums, drafted: DraftLine | undefined): Sums {
   if (drafted === undefined) return NOTHING;
   const { entry, stored } = drafted;

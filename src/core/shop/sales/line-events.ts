@@ -41,8 +41,8 @@ function hasNewDate({ entry, stored }: DraftLine): boolean {
 }
 
 /**
- * Whether only the line's date is new, and can be recorded in the metadata of the first line's event. That saves an
- * event.
+ * Whether a line needs no event of its own: only its date is new, and the main line's event can record that in its
+ * metadata.
  */
 export function canBeEmbedded(drafted: DraftLine, main: DraftLine): boolean {
   const { asOfMs, amount, move, key, line } = drafted.entry;

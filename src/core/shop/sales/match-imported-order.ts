@@ -56,7 +56,7 @@ export function lineKey(appendId: string, order: NewSaleEvent): string {
   return order.occurredAtMs === undefined ? '' : `${appendId} ${order.occurredAtMs} ${totalText(order)}`;
 }
 
-/** A user's own model may keep the total in any form. */
+/** Returns an order's total as canonical JSON for comparing, because a user's own model may keep it in any form. */
 function totalText({ data }: NewSaleEvent): string {
   return canonicalJson(Object(data).total ?? null);
 }

@@ -11,7 +11,10 @@ const DAY_MS = 24 * 60 * 60_000;
 export const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
 /** Times this close are better evidence than a total, which an edit may have changed. */
 const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
-/** An invoice may be paid weeks after the order, but a subscription charges the same amount again after four weeks. */
+/**
+ * The longest time between two records of one payment. An invoice may be paid weeks after the order, but a subscription
+ * charges the same amount again after four weeks.
+ */
 export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
 export interface Order {
@@ -120,7 +123,7 @@ export function areOtherShops(one: LedgerEntry, other: LedgerEntry): boolean {
 function mayBeCopies(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.key !== other.key || areOtherShops(one, other)) return false;
   if (one.id === other.id) return true;
-  // A source that names one of its shops means another shop when it names none.
+  // If one source names a shop in one entry and none in the other, the entries are from different shops.
   const isOneSource = one.source === other.source && one.entrance !== 'append' && other.entrance !== 'append';
   if (isOneSource && one.shop !== other.shop) return false;
   // Two plain appends to one customer are always two orders. So are two imported lines with different ids.
@@ -139,7 +142,7 @@ function isSameOrder(one: LedgerEntry, other: LedgerEntry): boolean {
   );
 }
 
-/** Two shops may number their orders alike, so a match needs more than the number. */
+/** Whether two entries have more in common than the order number, which two shops may both use. */
 function areAlike(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.shop !== undefined && one.shop === other.shop) return true;
   const isUntimed = one.atMs === undefined || other.atMs === undefined;

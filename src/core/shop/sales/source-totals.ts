@@ -75,8 +75,8 @@ export function providerSums(entries: readonly LedgerEntry[], payments: readonly
     running.find(({ references }) => shares(references, single.references)),
   );
   const ofPayments = running.map((sum) => refundsOfPayment(sum, parts.get(sum) ?? [], payments));
-  // A refund's first reference is its own id, and the second its payment's. Without the second, any total may include
-  // it.
+  // A refund's first reference is its own id, and the second its payment's. Without the second, the refund may be part
+  // of any payment's refund total, so it is not added to them.
   const ofOthers = (parts.get(undefined) ?? []).filter(({ references }) => references.length > 1);
   return highest([plus(total(ofPayments), sumOf(ofOthers)), sumOf(singles)]);
 }

@@ -89,7 +89,7 @@ function mainEntryOf(report: Report): LedgerEntry {
   return entriesOf(report, { customerId: '', nowMs: 0 })[0]!;
 }
 
-/** A source may number each customer's orders from one, so the time is part of the name. */
+/** Returns an order's names. They include its time, because a source may number each customer's orders from one. */
 function orderNamesOf(entry: LedgerEntry): string[] {
   const { source, shop = '', key, atMs, entrance, line } = entry;
   if (!placesOrder(entry) || isAdHoc(entry) || entrance === 'tracking') return [];

@@ -122,8 +122,8 @@ function isFirstRelease(event: StoredEvent, row: ListRow): boolean {
 }
 
 /**
- * Whether a correction by an earlier release is about a list's row. It names no list, so the corrected event type must
- * tell.
+ * Whether a correction by an earlier release is about a list's row. Such a correction names no list, so this goes by
+ * the type of the corrected event.
  */
 function isAboutRow({ metadata }: StoredEvent): boolean {
   const [corrected] = [metadata[CORRECTED_TO_FIELD]].flat();

@@ -40,7 +40,7 @@ export function replacedValues(
     if (!kinds.includes(event.type)) return [];
     const isAlike = (other: Content) => event.type === (isAboutProfile(other) ? 'registered' : other.type);
     // The append id shows which stored tag belongs to which of the row's. A tag from a statement has no such id, so it
-    // may be any.
+    // may belong to any of them.
     const mayBeTag = (other: StoredEvent) =>
       other.appendId === event.appendId || (!isDated && isStatedTag(other));
     const own = history.own.filter((other) => isAlike(other) && (event.type !== 'tagged' || mayBeTag(other)));
