@@ -1,7 +1,7 @@
 /**
  * Reads a node's configuration. Flags take precedence over the environment, then comes the file, then the defaults.
- * Every source passes the same schemas (`config/options.ts`). An error names the option and where it was set, and never
- * shows a secret.
+ * Every source passes the same schemas (`config/options.ts`). The error for an invalid value names the option and where
+ * it was set, and hides the value of a secret.
  */
 
 import { readFileSync } from 'node:fs';
@@ -25,13 +25,13 @@ import { similarName } from './lib/text/similar-name.js';
 
 export { CONFIG_OPTIONS, type Config, type ConfigOption, type OptionName } from './config/options.js';
 
-/** Names the config file, beside the flag `--config`. */
+/** The environment variable that names the config file, unless `--config` is given. */
 export const CONFIG_FILE_ENVIRONMENT = 'RINGFOLD_CONFIG';
 
 export interface ConfigSources {
-  /** By option name, as flags or an embedding program gave them; undefined: not given. */
+  /** The values from flags or from an embedding program, by option name. An undefined value is not set. */
   flags?: Readonly<Record<string, unknown>>;
-  /** Such as `process.env`. An empty variable counts as none. */
+  /** The environment variables, such as `process.env`. An empty variable is treated as not set. */
   environment?: Readonly<Record<string, string | undefined>>;
   file?: ConfigFile;
 }
@@ -94,7 +94,7 @@ export function loadConfig(sources: Omit<ConfigSources, 'file'>): Config {
   });
 }
 
-/** @throws INVALID_CONFIGURATION when it cannot be read or is not JSON */
+/** Reads and parses a config file. @throws INVALID_CONFIGURATION if the file cannot be read or is not JSON */
 function readConfigFile(path: string): ConfigFile {
   try {
     const text = readFileSync(path, 'utf8');
@@ -106,7 +106,7 @@ function readConfigFile(path: string): ConfigFile {
   }
 }
 
-/** Their values never appear in errors, because errors end up in logs. */
+/** The options whose invalid values are not shown, because errors end up in logs. */
 const SECRETS: readonly OptionName[] = ['gossipKey', 'postgres', 'oidcClientSecret'];
 
 interface GivenValue {
@@ -134,7 +134,7 @@ function givenValue(
   return { value, source: 'default', place: `default of ${name}` };
 }
 
-/** Node.js gives its heap half of a small machine and less of a large one; a user may have given it less. */
+/** The usable memory is taken as at most this multiple of the heap's limit, which a user may have lowered. */
 const MEMORY_PER_HEAP = 4;
 
 /** What this process may use: the machine's memory, or less where its container or its heap has a limit. */

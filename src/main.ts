@@ -34,5 +34,5 @@ process.exitCode = await runCommandLine(
   },
   process.argv,
 );
-// A model file, or a package that it imports, may have left a timer or a connection open.
+// Force the exit after a moment, because a model file or its imports may have left a timer or a connection open.
 setTimeout(() => process.exit(), END_MS_MAX).unref();

@@ -138,7 +138,7 @@ export class CheckedStorage implements RecoverableStorage {
     this.#suspect = false;
   }
 
-  /** A compaction writes, so its failure stops the store too. */
+  /** Compacts a range. A compaction writes, so its failure stops the store as a failed commit does. */
   async compact(range: ByteRange): Promise<void> {
     this.#refuseUnlessOpen();
     try {
@@ -180,7 +180,7 @@ export class CheckedStorage implements RecoverableStorage {
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
   }
 
-  /** The first failure determines the error of all later calls. */
+  /** Stops the store after a failed write. All later writes fail with the error of the first failure. */
   #stop(thrown: unknown): unknown {
     const error = writeError(thrown);
     if (!this.#closed) this.#stoppedBy ??= error;
@@ -188,7 +188,7 @@ export class CheckedStorage implements RecoverableStorage {
   }
 
   #getStored(key: Uint8Array): Uint8Array | undefined {
-    // This is the hottest read, so it creates no closure.
+    // This is the most frequent read, so it avoids the closure that `#reading` would need.
     try {
       return this.#store.getSync(key);
     } catch (thrown) {

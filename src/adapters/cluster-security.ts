@@ -5,7 +5,7 @@ import { NodeTls, type TlsPaths } from './node-tls.js';
 import { systemClock } from './system-clock.js';
 
 export interface SecurityOptions extends TlsPaths {
-  /** In base64. */
+  /** The cluster's keys, in base64. */
   gossipKey: readonly string[];
   insecure: boolean;
 }
@@ -36,7 +36,9 @@ export async function readSecurity(
   return { keys, tls };
 }
 
-/** An operator who sets a certificate expects all traffic to be encrypted, but the peer port has only mutual TLS. */
+/**
+ * Warns if a certificate is set but traffic between nodes stays unencrypted. The peer port supports only mutual TLS.
+ */
 export function warnOfPlainPeerPort({ tls }: Security, address: string, logger: Logger): void {
   if (tls === undefined || tls.isMutual || isLocal(address)) return;
   logger.warn(
@@ -51,7 +53,7 @@ function isLocal(address: string): boolean {
 
 function readKey(text: string, at: number): Uint8Array {
   const key = Buffer.from(text, 'base64');
-  // Node.js skips characters that are not base64.
+  // Node.js skips characters that are not base64, so encode the key again and compare it with the text.
   if (key.length === KEY_BYTES && key.toString('base64').replace(/=+$/, '') === text.replace(/=+$/, ''))
     return key;
   throw invalidConfiguration(

@@ -57,7 +57,7 @@ export class LoggedStorage implements Storage, EntryLog {
   readonly #logOptions: WriteAheadLogOptions;
   readonly #newLogId: () => number;
   #log: WriteAheadLog | undefined;
-  /** The last of the writes that wait for each other. It never rejects. */
+  /** The last write in the queue, for which the next one must wait. It never rejects. */
   #turn: Promise<unknown> | undefined;
   #freeBuffer: Buffer | undefined;
   /** Batches since the open, and how many of them there were at the last erasure. */
@@ -113,7 +113,7 @@ export class LoggedStorage implements Storage, EntryLog {
     }
     if (row === NO_ROW) return this.#store.getSync(key);
     const value = table!.valueAt(row);
-    // A view would keep the whole table in memory for as long as a cache holds the value.
+    // Copy the value. A view would keep the whole table in memory for as long as a cache holds the value.
     return value && Buffer.from(value);
   }
 
@@ -162,7 +162,10 @@ export class LoggedStorage implements Storage, EntryLog {
     });
   }
 
-  /** Also clears the log of everything that was overwritten, deleted or released before the call. */
+  /**
+   * Compacts a range of the store. Unless `skipsLog` is set, it first clears the log of everything that was
+   * overwritten, deleted or released before the call.
+   */
   async compact(range: ByteRange, skipsLog = false): Promise<void> {
     if (!skipsLog && this.#log !== undefined && this.#erasedAtCount !== this.#batchCount)
       await this.#erase(this.#log);
@@ -268,7 +271,7 @@ export class LoggedStorage implements Storage, EntryLog {
     return result;
   }
 
-  /** The first failure determines the error of all later writes. */
+  /** Stops the storage after a failed write. All later writes fail with the error of the first failure. */
   #stop(thrown: unknown): unknown {
     this.#failure ??= writeError(thrown);
     return this.#failure;

@@ -85,7 +85,7 @@ function adopt(value: unknown): Definition | undefined {
   return adoptAggregate(value) ?? adoptDerived(value);
 }
 
-/** @throws INVALID_MODEL naming where both are */
+/** @throws INVALID_MODEL if something is defined twice. The error names both places. */
 function checkDiffer(found: readonly Found[]): void {
   const places = new Map<string, string>();
   for (const { definition, place } of found) {
@@ -188,11 +188,14 @@ function exportsOf(exported: unknown): Exports {
   ];
 }
 
-/** A stage that is exported but would never run is refused: it may be the one that hides a secret. */
+/**
+ * Returns the stages in a file's `intake` export. An exported stage that is missing from that list is an error, because
+ * it would never run, and it may be meant to hide a secret.
+ */
 function intakeAmong(named: Exports, path: string): Stage[] {
   const itemsOf = (value: unknown): unknown[] => [value].flat(Number.POSITIVE_INFINITY);
   const listed = named.find(([name]) => name === 'intake')?.[1];
-  // Model files that are older than stages may use this name for definitions, constants or anything that is no list.
+  // A model file without stages may export something else as `intake`: definitions, constants, or no list at all.
   const isOther = (one: unknown) => ['string', 'number'].includes(typeof one) || isDefinition(one);
   const items = Array.isArray(listed) ? itemsOf(listed) : [];
   const intake = items.every(isOther) ? [] : items.filter((one) => adopt(one) === undefined);

@@ -8,7 +8,7 @@ import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { Ticker } from '../ports/ticker.js';
 
-/** Empty for none. */
+/** The paths of the TLS files. An empty path means that the option is not set. */
 export interface TlsPaths {
   tlsCert: string;
   tlsKey: string;
@@ -106,7 +106,10 @@ export class NodeTls implements TlsSource {
   }
 }
 
-/** While one authority replaces another, the file has both, and the end of the old one does no harm. */
+/**
+ * Returns the validity of the node's certificate, and of the authority that expires last. During a rotation the file
+ * holds two authorities, and the older one's expiry does no harm.
+ */
 function validitiesOf({ certificate, certificateAuthorities }: NodePem) {
   const own = { option: '--tls-cert', ...validityOf(new X509Certificate(certificate)) };
   if (certificateAuthorities === undefined) return [own];

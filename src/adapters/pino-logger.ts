@@ -17,9 +17,9 @@ export type LogFormat = 'auto' | 'text' | 'json';
 export interface PinoLoggerOptions {
   /** The least severe level that is written. Default `info`. */
   level?: LogLevel;
-  /** On standard error. Default `auto`. */
+  /** The format of the lines on standard error. Default `auto`. */
   format?: LogFormat;
-  /** Default: standard error, since standard output belongs to what a command was asked for. */
+  /** Where the lines go. The default is standard error, because standard output carries a command's results. */
   into?: DestinationStream;
 }
 

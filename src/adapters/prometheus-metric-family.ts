@@ -56,7 +56,7 @@ export class MetricFamily {
     this.reported.clear();
   }
 
-  /** What a registry of prom-client asks a metric for. */
+  /** Returns all series in the form that prom-client's registry expects. */
   readonly get = async () => {
     const { name, help, kind: type } = this.definition;
     const values: MetricValueWithName<string>[] = [];

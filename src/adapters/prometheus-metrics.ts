@@ -41,7 +41,7 @@ export class PrometheusMetrics implements Metrics {
       assert(!this.families.has(definition.name), `metric ${definition.name} is defined once`);
       const family = new MetricFamily(definition);
       this.families.set(definition.name, family);
-      // A registry asks a metric for `get` alone, while the type lists prom-client's own classes.
+      // The cast is needed because the type allows only prom-client's own classes. A scrape calls only `get`.
       this.registry.registerMetric(family as unknown as Metric);
     }
     if (ofProcess) {

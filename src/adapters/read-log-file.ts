@@ -46,7 +46,7 @@ export class ReadLogFile implements ReadLog {
       call,
       ...subject,
     });
-    // Plain ASCII holds nothing that a terminal would act on.
+    // Escape all but printable ASCII, so that the line cannot hold control codes for a terminal.
     this.waiting += `${line.replace(/[^ -~]/g, escaped)}\n`;
     this.writeSoon();
   }
@@ -69,7 +69,7 @@ export class ReadLogFile implements ReadLog {
   private async write(): Promise<void> {
     const { waiting, path } = this;
     try {
-      // A write that failed may have left half a line.
+      // After a failure, start a new line, because the failed write may have left half a line.
       await appendFile(path, this.isFailing ? `\n${waiting}` : waiting, OWNER_ONLY);
       this.waiting = this.waiting.slice(waiting.length);
       this.isFailing = false;

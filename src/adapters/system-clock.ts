@@ -12,7 +12,7 @@ export const systemClock: Clock = {
     return (user + system) / 1000;
   },
   schedule,
-  // After I/O callbacks that are ready now, before new ones are polled for.
+  // The task runs after the I/O callbacks that are ready now.
   defer: (task) => void setImmediate(task),
 };
 

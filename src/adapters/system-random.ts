@@ -1,5 +1,5 @@
 import { randomUuid } from '../lib/uuid/random-uuid.js';
 import type { Random } from '../ports/random.js';
 
-/** Chance from the operating system. */
+/** Random values from the operating system. */
 export const systemRandom: Random = { uuid: randomUuid };

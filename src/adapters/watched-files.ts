@@ -3,14 +3,14 @@ import { createRequire } from 'node:module';
 import { dirname, extname, join, resolve, sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-/** Polling also sees files that are replaced by a rename, or that lie on a container's or a network's mount. */
+/** Files are polled, because polling also sees a replacement by rename, and changes on container or network mounts. */
 const POLL_INTERVAL_MS = 200;
 
 const EXTENSIONS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '.json'];
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`](\.\.?(?:\/[^'"`\n]*)?)['"`]/g;
 const ABSENT = '';
 
-/** The model loader keeps its modules here too. */
+/** Node's cache of CommonJS modules, which the model loader uses too. */
 const moduleCache = createRequire(import.meta.url).cache;
 
 /**
@@ -21,7 +21,7 @@ export class WatchedFiles {
   readonly #roots: readonly string[];
   /** The local modules that loading has ever put into the cache. */
   readonly #modules = new Set<string>();
-  /** By path, as of the last load. */
+  /** Each file's inode, size and times as of the last load, by path. */
   #stamps = new Map<string, string>();
 
   constructor(paths: readonly string[]) {
@@ -88,7 +88,7 @@ function candidatesOf(path: string): string[] {
   return [path, path.replace(/\.([cm]?)js$/, '.$1ts'), ...completed].filter(isLocalSource);
 }
 
-// A file may vanish at any moment. The loader reports it if that matters.
+// The functions below ignore errors, because a file may vanish at any moment. The loader reports a missing file.
 
 function stampOf(path: string): string {
   try {

@@ -13,7 +13,7 @@ export interface Waited {
   giveUp(error: RingfoldError): void;
 }
 
-/** Further waiters are refused, because every advance checks all of them. */
+/** The most callers that may wait at once. It is limited because every advance of the index checks all of them. */
 export const WAITERS_MAX = 10_000;
 
 /** A replica's applied index, and the callers that wait for it to advance. */
@@ -36,7 +36,7 @@ export class AppliedWaiters {
     return this.isAwaited && this.highestAwaited > index;
   }
 
-  /** Returns undefined if the index is already applied. */
+  /** Starts a wait for an index. Returns undefined if the index is already applied. */
   when(index: number): Waited | undefined {
     if (index <= this.index) return undefined;
     const refusal = this.failure ?? (this.waiters.size < WAITERS_MAX ? undefined : tooMany());

@@ -56,7 +56,7 @@ export class PeerCalls {
   async answer({ method, request, principal }: IncomingCall, context: PeerCallContext): Promise<Uint8Array> {
     this.checkCaller(principal);
     const answer = await handlerOf(this.handlers, method)(request, principal, context);
-    // The call may have waited while a restore ended and brought accounts.
+    // Check the caller again: while the call waited, a restore may have finished and added accounts.
     this.checkCaller(principal);
     return answer;
   }

@@ -82,7 +82,7 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
   return {
     dataDirectory: config.ephemeral ? undefined : config.dataDir,
     open,
-    // A disk that failed is not trusted at the next start either. Other failures say nothing about the disk.
+    // Only a failure of the disk marks the store as suspect, so that the next start refuses it.
     recordFailure: async ({ code, message }) => {
       if (code === 'STORAGE_FAILED') await opened.markSuspect(message).catch(() => undefined);
     },
@@ -90,7 +90,10 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
   };
 }
 
-/** The driver and the engine are loaded only here, so that other nodes start without them. @throws INVALID_CONFIGURATION */
+/**
+ * Returns the PostgreSQL backend. It imports the driver and the engine lazily, so that other nodes start without them.
+ * @throws INVALID_CONFIGURATION
+ */
 export async function postgresBackend(options: BackendOptions): Promise<Backend> {
   const { config } = options;
   const [{ connectionSettings }, { PgDatabase }, { PostgresEngine }] = await Promise.all([

@@ -14,7 +14,7 @@ import type { ControlPlane, Diagnosis } from '../server/http/environment.js';
 import { type HttpServer, type HttpServerOptions, startHttpServer } from '../server/http/http-server.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
-/** `offset` counts from the client port. */
+/** The options of the two HTTP ports. Each one's default is the client port plus `offset`. */
 const PORTS = {
   data: { option: 'httpListen', flag: '--http-listen', offset: 5, hostOf: 'listen' },
   control: { option: 'controlHttpListen', flag: '--control-http-listen', offset: 6, hostOf: 'controlListen' },
@@ -44,7 +44,7 @@ export interface HttpPorts {
   readonly control?: HttpServer;
 }
 
-/** The addresses without which the node must not start. */
+/** Returns the HTTP addresses that were set explicitly. The node must not start if it cannot bind one of them. */
 export function requiredHttpAddresses({ httpListen, controlHttpListen, trackingListen }: Config): string[] {
   return [httpListen, controlHttpListen, trackingListen].filter(
     (address) => address !== '' && address !== 'off',
@@ -105,7 +105,7 @@ export async function startHttpPorts(
   }
 }
 
-/** A node without a provider never loads the library. */
+/** Returns the OpenID provider, if one is configured. Only then is its library loaded. */
 async function identityProviderOf(config: Config): Promise<IdentityProvider | undefined> {
   if (config.oidcIssuer === '') return undefined;
   const { OpenIdProvider } = await import('../adapters/openid/openid-provider.js');
@@ -137,7 +137,7 @@ async function startPort(
   return undefined;
 }
 
-/** Uses the rules of `ringfold status`, so that the console and the command never disagree. */
+/** Diagnoses the cluster for the console. It uses the rules of `ringfold status`, so that the two never disagree. */
 async function diagnose(calls: Calls, clock: Clock, context: CallContext): Promise<Diagnosis> {
   const [{ askMembers }, { findingsOf }, { shortIds }] = await Promise.all([
     import('../cli/status/cluster-status.js'),

@@ -34,7 +34,7 @@ import type { Logger } from '../ports/logger.js';
 
 export type { RecoveryReport } from '../core/recovery-report.js';
 
-/** `logger` receives the progress every second. Default: JSON lines on standard error. */
+/** `logger` receives the progress every second. By default, it writes to standard error. */
 type Options = RecoverOptions & { logger?: Logger };
 
 const NO_STORE_YET: RecoveryReport = {
@@ -139,7 +139,9 @@ class DirectoryRecovery {
     }
   }
 
-  /** A segment that cannot be read is a loss like any other. */
+  /**
+   * Reads both segments of the write-ahead log. An unreadable one is treated as empty, so that the recovery continues.
+   */
   private async readSegments(): Promise<Segments> {
     const read = (segment: Segment) =>
       readFile(join(this.layout.store, segmentFileName(segment))).catch((thrown) => {
@@ -163,7 +165,7 @@ class DirectoryRecovery {
     return { ...report, findings: this.log.findings, ...salvaged };
   }
 
-  /** A disk that damages what is written to it would damage the copy as well. */
+  /** Checks the files of the recovered copy, because a faulty disk may have damaged them too. */
   private async verifyCopy(): Promise<void> {
     const [finding] = await verifyFiles(this.layout.recovering);
     if (finding === undefined) return;

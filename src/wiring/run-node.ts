@@ -2,8 +2,9 @@
  * Starts a node: it opens a backend, builds the node on it, and binds its ports. This wiring chooses the adapters and
  * the engine. The node itself sees them only through ports.
  *
- * Keys and addresses are checked before anything is written, so a start that they fail leaves nothing behind. A node
- * that stops closes its ports before its store, so accepted calls can finish.
+ * Keys and the advertised address are checked before anything is written. A new node also checks that its ports are
+ * free, so that a refused start leaves no data directory behind. A node that stops closes its ports before its store,
+ * so accepted calls can finish.
  */
 
 import { readSecurity, type Security, warnOfPlainPeerPort } from '../adapters/cluster-security.js';
@@ -56,7 +57,7 @@ import { SOFTWARE_VERSION } from './software-version.js';
 
 /** How long calls in progress may take once the node is asked to stop. */
 const STOP_GRACE_MS = 5000;
-/** How long other nodes get to take over before that. They need some tens of milliseconds. */
+/** How long a stopping node waits for others to take over its partitions. They need some tens of milliseconds. */
 const HAND_OVER_MS = 500;
 
 /**
@@ -122,7 +123,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     hasStopped = resolve;
     hasFailed = reject;
   });
-  // The embedding program need not await it, and an unhandled rejection would end the process.
+  // The embedding program need not await `stopped`, and an unhandled rejection would end the process.
   stopped.catch(() => undefined);
   let servers: Servers | undefined;
   let removal: RingfoldError | undefined;
@@ -132,7 +133,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     await backend.recordFailure?.(error);
     hasFailed(error);
     if (error.code !== 'NODE_REMOVED') return;
-    // A removed node is of no further use, even when it is embedded.
+    // A node that the cluster has removed stops itself, even when it is embedded in another program.
     removal = error;
     await stop?.();
   };
@@ -316,7 +317,7 @@ function addressesOf(config: Config): ListenAddresses {
   };
 }
 
-/** Other nodes and clients find this node by the addresses that it writes into the database. */
+/** Refuses a wildcard address without `--advertise`, because others find this node by its addresses in the database. */
 function checkReachable({ listen, advertise }: Config, { peer }: ListenAddresses): void {
   const hidden = [listen, peer].find(
     (address) => advertisableHost(parseHostPort(address)!.host) === undefined,

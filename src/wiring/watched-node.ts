@@ -50,7 +50,7 @@ export async function startWatchedNode(config: Config): Promise<WatchedNode> {
         if (changedFiles === undefined || stopped.aborted) return;
         const loading = load().catch((thrown: unknown) => RingfoldError.from(thrown));
         change = files.nextChange(signal);
-        // A model file may await something that never happens.
+        // Stop waiting at the next change of a file, because a model file may await something that never happens.
         const next = await Promise.race([loading, change.then(() => undefined), node.stopped]);
         if (next instanceof RingfoldError) yield { failure: next };
         else if (next !== undefined) yield await restart(next, changedFiles);
@@ -68,7 +68,9 @@ export async function startWatchedNode(config: Config): Promise<WatchedNode> {
   };
 }
 
-/** An ephemeral node keeps its data until the process ends. */
+/**
+ * Returns a function that always opens the same storage in memory, so that an ephemeral node's data survives reloads.
+ */
 function lastingMemory(): () => Promise<OpenDataDirectory> {
   let memory: OpenDataDirectory | undefined;
   return async () => {
@@ -77,7 +79,7 @@ function lastingMemory(): () => Promise<OpenDataDirectory> {
   };
 }
 
-/** Names every port that the node has bound, because the system may have chosen it. */
+/** Pins the configuration to the ports that the node has bound, so that a restart keeps those that the system chose. */
 function withPortsOf(node: RunningNode, config: Config): Config {
   const pinned = (given: string, bound: string | undefined) => {
     if (bound === undefined) return 'off';

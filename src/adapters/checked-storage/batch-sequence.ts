@@ -67,7 +67,10 @@ export class BatchSequence {
     return writtenAsOf !== undefined && this.#writtenSizeBytes - writtenAsOf > this.#marginSizeBytes;
   }
 
-  /** Runs only now and then, because removing the front of an array copies the rest. */
+  /**
+   * Removes the pruned entries from `#writtenAsOf`. It waits until there are many, because each removal copies the
+   * array.
+   */
   #dropPrunedEntries(): void {
     if (this.#prunedEntries < 1024 || this.#prunedEntries < this.#writtenAsOf.length / 2) return;
     this.#writtenAsOf.splice(0, this.#prunedEntries);

@@ -37,7 +37,7 @@ export class CheckedRowScan {
   }
 }
 
-/** A scan that fails at the first damaged row and stays failed, so that nobody takes a part for the whole. */
+/** A scan that fails at the first damaged row and stays failed, so that a partial result never looks complete. */
 export class StrictRowScan implements RowScan {
   readonly #scan: CheckedRowScan;
   #failure: unknown;

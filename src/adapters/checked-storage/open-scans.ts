@@ -2,7 +2,7 @@ import type { RowScan } from '../../ports/key-value-store.js';
 
 /** Numbers scans as they begin, and knows which are still open. */
 export class OpenScans {
-  /** In order of their numbers. */
+  /** The numbers of the open scans, oldest first. */
   private readonly open = new Set<number>();
   begun = 0;
 

@@ -43,7 +43,7 @@ function addRow(found: FoundSequence, row: SequenceRow): void {
   if (found.suspicion === undefined) found.rows.push(row);
 }
 
-/** The newest row says where the rows must begin, so a gap at the very start shows too. */
+/** Checks that the sequence rows begin where the newest row says they must. This detects a gap at the very start. */
 async function suspicionAtTheStart(store: KeyValueStore, found: FoundSequence): Promise<string | undefined> {
   const first = found.rows[0];
   const newest = found.rows.at(-1);

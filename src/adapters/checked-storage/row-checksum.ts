@@ -18,7 +18,7 @@ function checksumOf(key: Uint8Array, value: Uint8Array): number {
   return crc32(row);
 }
 
-/** The value as it is stored under `key`. With a scratch, the result is valid until that is used again. */
+/** Returns the value with its checksum appended. If `scratch` is given, its next use overwrites the result. */
 export function sealValue(key: Uint8Array, value: Uint8Array, scratch?: Scratch): Buffer {
   const sizeBytes = value.length + CHECKSUM_SIZE_BYTES;
   const stored = scratch?.take(sizeBytes) ?? Buffer.allocUnsafe(sizeBytes);

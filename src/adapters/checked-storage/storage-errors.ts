@@ -2,7 +2,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { StoreError } from '../../ports/key-value-store.js';
 
-/** A full disk seldom empties at once; clients need not ask more often. */
+/** How long clients wait before they retry a write to a full disk. Space is seldom freed sooner. */
 export const FULL_RETRY_AFTER_MS = 1000;
 
 /** Like `readError`, but a shortage of file descriptors is temporary and no fault of the disk. */

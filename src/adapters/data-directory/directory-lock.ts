@@ -18,7 +18,8 @@ export async function lockDirectory(lock: string, root: string): Promise<() => P
     if (!(error instanceof StoreError)) throw error;
     if (error.reason === 'locked') throw inUse(root, error);
     if (error.reason !== 'damaged') throw error;
-    // This database holds no data. LevelDB takes the lock before it reads, so only the lock's holder sees damage.
+    // A damaged lock database is safe to replace: it holds no data, and no other process is using it, because LevelDB
+    // takes the lock before it reads.
     await rm(lock, { recursive: true, force: true });
     return await acquire(lock);
   }

@@ -3,7 +3,7 @@
  *
  * One process uses a directory at a time, and takes its lock before it reads the store. The identity file keeps out
  * software that does not know the directory's format. LevelDB's files are verified before LevelDB opens them, and a
- * damaged store is never served: it waits for `ringfold recover`.
+ * store that fails this check is not served: it waits for `ringfold recover`.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -118,7 +118,7 @@ async function refuseSuspect({ suspectFile, root }: DataDirectoryLayout): Promis
   if (text !== undefined) throw untrusted(root, `the disk failed while the node was running: ${text.trim()}`);
 }
 
-/** Nothing of the store is served until a person has decided. */
+/** Returns the error for a damaged store, which is not served until an operator has recovered it. */
 function untrusted(root: string, reason: string): RingfoldError {
   const message =
     `the store in ${root} is damaged and nothing of it is served: ${reason}. ` +
@@ -126,7 +126,10 @@ function untrusted(root: string, reason: string): RingfoldError {
   return new RingfoldError('STORAGE_DAMAGED', message, { details: { directory: root } });
 }
 
-/** At its opening LevelDB writes what is in its write-ahead files into tables, and then gets the rows of our log. */
+/**
+ * Whether the disk has room to reopen the store. LevelDB then turns its own write-ahead files into tables, and receives
+ * the rows of Ringfold's write-ahead log.
+ */
 async function hasRoomToReopen(store: string): Promise<boolean> {
   try {
     const { bavail, bsize } = await statfs(store);

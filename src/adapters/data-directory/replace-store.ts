@@ -32,7 +32,7 @@ export async function finishStoreReplacement(layout: DataDirectoryLayout, nowMs:
   return damagedStore;
 }
 
-/** For names of files: `20260131T235959999Z`. */
+/** Formats a time for use in a file name: `20260131T235959999Z`. */
 export function timestampText(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/[-:.]/g, '');
 }

@@ -19,7 +19,7 @@ export class SalvageFile {
     if (this.pending.length >= PENDING_LENGTH_MAX) await this.writePending();
   }
 
-  /** All lines are durable when it resolves. Nothing can be added any more. */
+  /** Makes all lines durable, and closes the file. */
   async finish(): Promise<void> {
     await this.writePending();
     await this.file?.sync();
@@ -35,7 +35,7 @@ export class SalvageFile {
 
   private async writePending(): Promise<void> {
     if (this.pending === '') return;
-    // It never replaces a file. It holds customers' data, so only its owner may read it.
+    // Never replace an existing file. The lines hold customers' data, so only the file's owner may read them.
     this.file ??= await open(this.path, 'wx', 0o600);
     await this.file.writeFile(this.pending);
     this.pending = '';

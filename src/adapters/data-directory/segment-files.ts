@@ -8,9 +8,15 @@ import { SEGMENT_SIZE_BYTES } from '../logged-storage.js';
 
 /** A file starts with this size and doubles up to a whole segment, so that a small store stays small. */
 const FIRST_SIZE_BYTES = 256 * 1024;
-/** Linux caches a larger write in larger units, and each small write then sends a whole unit to the disk. */
+/**
+ * Zeros are written in chunks of this size. Linux would cache a larger write in larger units, and each small record
+ * would then send a whole unit to the disk.
+ */
 const ZEROS = Buffer.alloc(16 * 1024);
-/** A record of up to this size holds only a few appends. Two switches of threads would take longer than its sync. */
+/**
+ * A record of up to this size may be written on the main thread. Passing it to another thread and back would take
+ * longer than its sync.
+ */
 const SMALL_RECORD_BYTES = 2048;
 /** A small record is synced on the main thread while recent ones took less than this on average. */
 const FAST_SYNC_MS = 1;
@@ -66,7 +72,7 @@ export class SegmentFiles implements LogFiles {
 class SegmentFile {
   readonly #path: string;
   #handle: FileHandle | undefined;
-  /** 0 until the file is open for records. */
+  /** The file's size, or 0 until `extend` has opened the file. */
   sizeBytes = 0;
 
   constructor(path: string) {

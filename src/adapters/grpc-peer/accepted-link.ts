@@ -57,7 +57,7 @@ export class AcceptedLink {
     for (const end of ['end', 'cancelled', 'error', 'close']) stream.on(end, () => this.finish());
   }
 
-  /** Undefined before the handshake is over. */
+  /** The other node's id. Undefined until the handshake has succeeded. */
   get nodeId(): string | undefined {
     return this.other?.nodeId;
   }
@@ -72,7 +72,7 @@ export class AcceptedLink {
     this.takesFrames = false;
   }
 
-  /** Calls under way are cancelled. Idempotent. */
+  /** Ends the link, and cancels its calls in progress. Idempotent. */
   close(reason: string): void {
     this.endWith({ reason: 'closing', message: reason, refusal: undefined });
   }
@@ -121,7 +121,7 @@ export class AcceptedLink {
     reader.read(bytes, this.take);
   }
 
-  /** This node may have joined a different cluster since the handshake. */
+  /** Throws if this node has joined a cluster since the handshake, and the other node belongs to a different one. */
   private checkCluster(): void {
     const own = this.environment.identity.clusterId();
     if (this.other === undefined || mayTalk(own, this.other.clusterId)) return;

@@ -6,7 +6,7 @@ import { ReconnectingLink } from './reconnecting-link.js';
 /** Links to addresses whose node id is unknown, such as the seeds of a joining node. */
 export class AddressLinks {
   private readonly environment: LinkEnvironment;
-  /** The least recently used first. */
+  /** The links by address, least recently used first. */
   private readonly slots = new Map<string, ReconnectingLink>();
 
   constructor(environment: LinkEnvironment) {

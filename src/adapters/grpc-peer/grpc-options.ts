@@ -6,7 +6,7 @@ import { WIRE_MESSAGE_BYTES_MAX } from './link-limits.js';
 /** A node that vanishes is noticed after the keepalive time plus its timeout, and its link is then reopened. */
 const KEEPALIVE_TIME_MS = 5_000;
 const KEEPALIVE_TIMEOUT_MS = 3_000;
-/** A link is one stream, and each has a connection of its own. */
+/** A low limit is enough, because a link uses one stream and has its own connection. */
 const STREAMS_PER_CONNECTION_MAX = 4;
 
 const SHARED_OPTIONS = {
@@ -14,7 +14,7 @@ const SHARED_OPTIONS = {
   'grpc.max_send_message_length': WIRE_MESSAGE_BYTES_MAX,
   'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
-  // Bookkeeping for a debug service that is not offered.
+  // Turn off the bookkeeping for channelz, a debug service that nodes do not offer.
   'grpc.enable_channelz': 0,
 } satisfies ChannelOptions;
 
@@ -31,13 +31,13 @@ export const PEER_CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 500,
   'grpc.enable_retries': 0,
-  // A node is not reached through the proxy that the environment names for the web.
+  // Connect to other nodes directly, even if the environment names an HTTP proxy.
   'grpc.enable_http_proxy': 0,
-  // Neither looked up in DNS (a TXT record) nor used.
+  // Do not look up a gRPC service configuration in DNS TXT records.
   'grpc.service_config_disable_resolution': 1,
 };
 
-/** Messages stay bytes here: what cannot be decoded must end the link with a reason, not inside grpc-js. */
+/** Passes messages through grpc-js as bytes. The link decodes them itself, so that it can report a malformed one. */
 export const asIs = (bytes: Buffer | Uint8Array): Buffer => asBuffer(bytes);
 
 export const PEER_SERVICE = {

@@ -110,7 +110,7 @@ class GrpcPeerTransport implements PeerTransport {
     return await this.slotOf(target, options).call(request, options);
   }
 
-  /** The call is made when the first item is asked for. */
+  /** Returns a streaming call that is sent only when its iteration begins. */
   stream(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): AsyncIterable<Uint8Array> {
     return { [Symbol.asyncIterator]: () => this.slotOf(target, options).stream(request, options) };
   }

@@ -13,11 +13,11 @@ export interface PeerBounds {
   streamBytesMax: number;
   /** The time limit for connecting and completing the handshake. */
   handshakeMs: number;
-  /** Incoming connections that have not authenticated yet. */
+  /** The maximum number of incoming connections that have not authenticated yet. */
   strangersMax: number;
-  /** Links that one node has open here. */
+  /** The maximum number of links that one other node may have open to this one. */
   linksPerPeerMax: number;
-  /** Links to addresses whose node is not known. */
+  /** The maximum number of links to addresses whose node id is unknown. */
   addressLinksMax: number;
   /** After this long without a call, a link that carries no frames ends. */
   linkIdleMs: number;
@@ -49,11 +49,11 @@ export const PEER_BOUNDS: PeerBounds = {
  * of a stream's window (64 KiB).
  */
 export const PACKET_BODY_BYTES_MAX = 64 * 1024;
-/** What a part adds to its body at most: keys, lengths, kind, id and amount. */
+/** The most bytes that a packet's part needs besides its body: for field tags, lengths, kind, id and amount. */
 export const PART_OVERHEAD_BYTES = 40;
 /** The largest message on the wire. The body's limit includes the overhead of its parts, so a small margin is enough. */
 export const WIRE_MESSAGE_BYTES_MAX = PACKET_BODY_BYTES_MAX + 4 * 1024;
-/** An item counts this much more than its bytes, so that empty ones are bounded too. */
+/** Flow control adds this to the size of each stream item, so that the number of empty items is limited too. */
 export const ITEM_OVERHEAD_BYTES = 256;
 export const NODE_ID_BYTES_MAX = 128;
 export const CLUSTER_ID_BYTES_MAX = 128;

@@ -47,7 +47,7 @@ export class LinkListener {
     this.isClosing = true;
     for (const link of [...this.links]) link.close('it is stopping');
     const closed = this.socket?.close();
-    // The links' last messages are sent first.
+    // Wait one turn of the event loop, so that the links can send their last messages.
     await new Promise<void>((resolve) => this.environment.clock.defer(resolve));
     this.connections.destroyAll();
     this.server.forceShutdown();
@@ -66,7 +66,7 @@ export class LinkListener {
     this.connections.linkEstablished(link.remote);
     const links = this.linksByNode.get(nodeId) ?? [];
     this.linksByNode.set(nodeId, links);
-    // The node has made a new link, so the old one is dead, even if what it carried still arrives.
+    // The other node has replaced its link for frames. Ignore late frames on the older links, to keep frames in order.
     if (carriesFrames) for (const older of links) older.ignoreFrames();
     links.push(link);
     const { linksPerPeerMax } = this.environment.bounds;
@@ -110,7 +110,7 @@ async function listenForSockets(
   } catch (thrown) {
     throw errorOf(listenFailureOf(wanted, thrown), thrown);
   }
-  // Accepting may fail for want of file descriptors; the next one may succeed.
+  // Ignore a failure to accept a connection, as when file descriptors run out. The next attempt may succeed.
   server.on('error', () => {});
   const { port } = server.address() as AddressInfo;
   const close = async (): Promise<void> => {

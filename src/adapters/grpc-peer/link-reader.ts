@@ -15,11 +15,11 @@ export class LinkReader {
   }
 
   /**
-   * Gives what the packet completes to `take`, in order.
+   * Decodes a packet, and passes each message that it completes to `take`, in order.
    * @throws LinkViolation, HandshakeRefusal, NotALinkMessage
    */
   read(bytes: Uint8Array, take: (message: PeerMessage) => void): void {
-    // The seal is checked first, so that forged data is never parsed.
+    // Check the seal first, so that a forged packet is never delivered.
     if (this.seals !== undefined && !this.seals.check(bytes)) throw notSealed(bytes);
     const message = decodeLinkMessage(bytes);
     if (message.kind === 'refusal') throw receivedRefusal(message.refusal);
@@ -32,8 +32,8 @@ export class LinkReader {
 }
 
 /**
- * The other side may still refuse this side's proof, and then has no seals. Anyone who can forge such a refusal could
- * also break the connection.
+ * Returns the error for a message without a valid seal. A refusal needs no seal, because a side that rejects our proof
+ * has no session keys. Anyone who can forge a refusal could also break the connection.
  */
 function notSealed(bytes: Uint8Array): Error {
   const message = decodeLinkMessage(bytes);

@@ -3,7 +3,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Seals } from './packet-authentication.js';
 import type { PacketQueue } from './packet-queue.js';
 
-/** One packet passes through the socket while the next is built. Anything that arrives meanwhile shares a later one. */
+/** Two packets may be in flight, so that one is built while the other is sent. Further messages wait in the queue. */
 const PACKETS_IN_FLIGHT_MAX = 2;
 
 /** @param onTaken called when the transport has room for more */
@@ -35,7 +35,7 @@ export class LinkWriter {
     this.flush();
   }
 
-  /** Something was put into the queue. */
+  /** Schedules a flush for the end of this turn of the event loop. Call it after adding to the queue. */
   wake(): void {
     if (!this.isOpen || this.isScheduled || this.inFlight >= PACKETS_IN_FLIGHT_MAX) return;
     this.isScheduled = true;

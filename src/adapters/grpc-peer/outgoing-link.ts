@@ -78,7 +78,7 @@ export class OutgoingLink {
     if (!target.carriesFrames) this.closeWhenIdle('nobody used it');
   }
 
-  /** It has not even tried to connect. */
+  /** Whether the link is still waiting for its delay to pass before it connects. */
   get isWaiting(): boolean {
     return this.stream === undefined;
   }
@@ -89,7 +89,7 @@ export class OutgoingLink {
     return said !== undefined && said !== this.environment.identity.clusterId();
   }
 
-  /** False when the queue is full. */
+  /** Queues a frame for sending. Returns false if the queue is full. */
   sendFrame(frame: Uint8Array): boolean {
     const { traffic } = this.environment;
     const isQueued = this.queue.pushFrame(frame, () => {
@@ -106,7 +106,7 @@ export class OutgoingLink {
     this.finish(reason, 'closed');
   }
 
-  /** Polls, so the link closes between one and two `linkIdleMs` after the last call. */
+  /** Closes the link once it is unused. It polls, so that takes up to twice `linkIdleMs` after the last call. */
   closeWhenIdle(reason: string): void {
     const { clock, bounds } = this.environment;
     const madeBefore = this.calls.madeCount;
@@ -120,7 +120,7 @@ export class OutgoingLink {
   private connect(): void {
     const { environment, target } = this;
     const { nodeId, carriesFrames } = target;
-    // Without the scheme, a host name like `dns` would be taken for one.
+    // Without the prefix `dns:`, gRPC would mistake a host named `dns` for a URI scheme.
     this.client = new Client(`dns:${target.address}`, environment.channelCredentials, PEER_CHANNEL_OPTIONS);
     this.handshake = new OpenerHandshake(environment.identity, nodeId, carriesFrames);
     this.stream = this.client.makeBidiStreamRequest(PEER_LINK_PATH, asIs, asIs, new Metadata(), {});
@@ -177,7 +177,7 @@ export class OutgoingLink {
     this.client?.close();
     const text = `no connection to ${describeTarget(this.target)}: ${connectionFailure(message)}`;
     const { nodeId, address } = this.target;
-    // A call to a bare address asks whether any node is there.
+    // Two endings are expected and need no warning: a deliberate close, and no node answering at a bare address.
     const isAnswer = reason === 'closed' || (nodeId === '' && reason === 'broken');
     if (isAnswer) this.environment.logger.debug({ nodeId, address, reason }, text);
     else this.environment.warnings.warn(this.topic, { nodeId, address, reason }, text);

@@ -26,7 +26,7 @@ export class PacketQueue {
     return this.frames.count;
   }
 
-  /** False when the frames that wait are too many, or too large. */
+  /** Queues a frame. Returns false if the waiting frames would exceed their limit in number or size. */
   pushFrame(frame: Uint8Array, onTaken?: () => void): boolean {
     const { queueBytesMax, queueFramesMax } = this.bounds;
     if (this.frames.count >= queueFramesMax || this.frames.sizeBytes + frame.length > queueBytesMax) {
@@ -36,12 +36,12 @@ export class PacketQueue {
     return true;
   }
 
-  /** Whether the waiting calls have reached their limit in number or size. */
+  /** Whether the waiting messages of calls have reached their size limit. */
   get isFullOfCalls(): boolean {
     return this.calls.sizeBytes >= this.bounds.callBytesMax;
   }
 
-  /** It never refuses: callers check `isFullOfCalls` first. */
+  /** Queues a message of a call, without any limit. Check `isFullOfCalls` before starting a new call. */
   pushCall(message: PeerMessage, onTaken?: () => void): void {
     this.calls.push(message, onTaken);
   }

@@ -29,7 +29,7 @@ export class PeerLinks {
     }
   }
 
-  /** False when there is no such peer, the frame is too large, or too many wait. */
+  /** Queues a frame for a node. Returns false if the node is unknown, the frame is too large, or the queue is full. */
   sendFrame(nodeId: string, frame: Uint8Array): boolean {
     const peer = this.peers.get(nodeId);
     if (peer === undefined) return false;

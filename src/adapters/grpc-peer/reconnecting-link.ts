@@ -20,12 +20,12 @@ export class ReconnectingLink {
     this.environment = environment;
   }
 
-  /** Nothing is under way. */
+  /** Whether no call is in progress. */
   get isIdle(): boolean {
     return (this.link?.calls.count ?? 0) === 0 && (this.retired?.calls.count ?? 0) === 0;
   }
 
-  /** False when the queue is full. */
+  /** Queues a frame for sending. Returns false if the queue is full. */
   sendFrame(frame: Uint8Array): boolean {
     return this.usedLink().sendFrame(frame);
   }

@@ -14,8 +14,8 @@ type ChainedBatch = ReturnType<ByteLevel['batch']>;
 export const KEY_SIZE_BYTES_MAX = 2048;
 
 /**
- * Durable where the backend can be. LevelDB closes an old write-ahead file without an fsync, so an unsynced batch can
- * be lost although later ones are synced.
+ * The options of every write. All writes are synced, because LevelDB closes an old write-ahead file without an fsync:
+ * an unsynced batch could be lost although later ones are synced.
  */
 export const DURABLE = { sync: true };
 

@@ -19,7 +19,7 @@ const DAMAGED_TEXT = /^Corruption:/;
  */
 export function toStoreError(thrown: unknown): StoreError {
   if (thrown instanceof StoreError) return thrown;
-  // A broken invariant is no operating error: it must not be handled as one.
+  // Rethrow a failed assertion, so that a bug is not handled as a failure of the store.
   if (thrown instanceof AssertionError) throw thrown;
   const innermost = innermostError(thrown);
   return new StoreError(reasonOf(innermost), innermost.message, thrown);

@@ -23,15 +23,15 @@ import { WriteGate } from './write-gate.js';
 
 /** What distinguishes one abstract-level backend from another. */
 export interface LevelBackend<Database extends ByteLevel> {
-  /** Gives an open database. */
+  /** Opens the database. */
   acquire(): Promise<Database>;
-  /** Closes what `acquire` gave. */
+  /** Closes the database that `acquire` returned. */
   release(database: Database): Promise<void>;
-  /** Each write waits for this. */
+  /** Called before each write, which waits for the returned promise. */
   readonly beforeWrite?: () => Promise<void>;
-  /** Its own writes must go through the gate. */
+  /** Compacts a range. Any write that the compaction makes must go through `gate`. */
   compact(database: Database, range: ByteRange, gate: WriteGate): Promise<void>;
-  /** Absent where nothing is on a disk. */
+  /** Estimates the size of a range on disk. A backend in memory omits it. */
   sizeBytes?(database: Database, range: ByteRange): Promise<number>;
   /** Turns what the database threw into one of the port's reasons. */
   toStoreError(thrown: unknown): StoreError;
@@ -107,8 +107,8 @@ export class LevelStore<Database extends ByteLevel> implements KeyValueStore {
 }
 
 /**
- * How many bytes a backend may gather for one `next`, however many rows were asked for. A page then costs one
- * hop to the thread pool and yet neither much memory nor a long turn of the event loop.
+ * The size limit of one page of a scan, however many rows were asked for. It bounds the page's memory, and the time for
+ * which the page blocks the event loop.
  */
 const PAGE_SIZE_BYTES_MAX = 256 * 1024;
 
@@ -130,7 +130,7 @@ class LevelScan implements RowScan {
       lt: range.end,
       reverse: options.reverse ?? false,
       limit: options.limit ?? -1,
-      // Known to classic-level only; other backends hold their rows in memory anyway.
+      // Only classic-level knows this option. Other backends hold their rows in memory anyway.
       highWaterMarkBytes: PAGE_SIZE_BYTES_MAX,
     };
     this.#iterator = database.iterator(iteratorOptions);

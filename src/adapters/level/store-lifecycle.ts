@@ -27,7 +27,7 @@ export class StoreLifecycle<Resource> {
     });
   }
 
-  /** The resource is refused from this call on. The release must wait for operations under way. */
+  /** Releases the resource. `resource` throws from this call on. The release function must await running operations. */
   close(): Promise<void> {
     const refused = this.#resource;
     this.#resource = undefined;

@@ -5,7 +5,10 @@ import type { ByteRange } from '../../ports/key-value-store.js';
 import { DURABLE, KEY_SIZE_BYTES_MAX } from '../level/level-batch.js';
 import type { WriteGate } from '../level/write-gate.js';
 
-/** Several times what LevelDB writes between a write and the end of the flush that it may cause. */
+/**
+ * With less free disk space, writes wait for a running compaction. The amount is several times what LevelDB writes
+ * before a flush ends.
+ */
 const SAFE_FREE_BYTES_MIN = 256 * 1024 * 1024;
 
 /**
@@ -66,9 +69,8 @@ export class Compactions {
 }
 
 /**
- * A key below `start` that is longer than any row's. When `start` has nothing below it but shorter keys (it
- * is empty or all zeros), one just above it: then only rows whose key is all zeros may be missed, and
- * Ringfold has none.
+ * Returns a key just below `start` that is too long to be a row's key. If `start` is empty or all zeros, no such key
+ * exists, and it returns one just above. A compaction may then miss keys of only zeros, which Ringfold does not use.
  */
 export function markerBelow(start: Uint8Array): Uint8Array {
   const lastNonZero = start.findLastIndex((byte) => byte !== 0);

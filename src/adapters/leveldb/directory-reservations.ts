@@ -5,11 +5,11 @@ import { StoreError } from '../../ports/key-value-store.js';
 const reserved = new Set<string>();
 
 /**
- * Creates the directory where needed and reserves it for one store of this process. LevelDB's own lock must not
- * be asked a second time from the same process: it refuses, but closes a file descriptor of the lock file in
- * doing so (PosixEnv::LockFile), and with that the system drops the first one's lock: then another process
- * could open the directory as well. For the same reason nothing in this process may open and close LOCK while
- * a store is open.
+ * Creates the directory if needed, and reserves it for one store of this process.
+ *
+ * LevelDB's own lock cannot do that. It refuses a second open from the same process, but closes a descriptor of the
+ * lock file as it does so (PosixEnv::LockFile). The system then drops the first lock, and another process could open
+ * the directory. For the same reason, nothing in this process may open and close LOCK while a store is open.
  */
 export async function reserveDirectory(directory: string): Promise<DirectoryReservation> {
   await mkdir(directory, { recursive: true });

@@ -38,12 +38,14 @@ export class KeyScrubber {
   readonly #liveTables = new Set<number>();
   #last: Promise<void> = Promise.resolve();
 
-  /** One for each open of the database, since LevelDB starts a new MANIFEST then. */
+  /** Create a new scrubber each time the database is opened, because LevelDB then starts a new MANIFEST. */
   constructor(directory: string) {
     this.#directory = directory;
   }
 
-  /** Resolves when only the bounds of tables that are still on disk are left. Every call after a failed one fails too. */
+  /**
+   * Erases all copied keys except the bounds of tables that are still on disk. After a failure, all later calls fail.
+   */
   scrub(): Promise<void> {
     this.#last = this.#last.then(async () => {
       await Promise.all([this.#scrubLogs(), this.#scrubManifest()]);
@@ -51,7 +53,7 @@ export class KeyScrubber {
     return this.#last;
   }
 
-  /** Resolves when no file is in use. */
+  /** Resolves when all requested scrubs have ended. */
   idle(): Promise<void> {
     return this.#last.catch(() => undefined);
   }
@@ -70,7 +72,8 @@ export class KeyScrubber {
     const file = await open(join(this.#directory, name), 'r+');
     try {
       const patches = (await this.#readNewEdits(file, name)).concat(await this.#takeDeletedTables());
-      // These are many small writes to cached pages. In the thread pool they would wait in line with commits.
+      // Write synchronously. These small writes go to cached pages, and in the thread pool they would queue with
+      // commits.
       for (const { offset, bytes } of patches) writeSync(file.fd, bytes, 0, bytes.length, offset);
       if (patches.length > 0) await file.datasync();
     } finally {
@@ -78,7 +81,9 @@ export class KeyScrubber {
     }
   }
 
-  /** Records the tables of the edits that were appended since the last call. Returns the patches of their pointers. */
+  /**
+   * Reads the new edits of MANIFEST, and records their tables. Returns patches that blank their compaction pointers.
+   */
   async #readNewEdits(file: FileHandle, name: string): Promise<Patch[]> {
     const blockStart = this.#readTo - (this.#readTo % LOG_BLOCK_SIZE_BYTES);
     const buffer = Buffer.alloc(Math.max(0, (await file.stat()).size - blockStart));
@@ -114,8 +119,8 @@ export class KeyScrubber {
   }
 
   /**
-   * An edit that drops a table may not be durable yet, and after a power loss LevelDB would need the table's keys again.
-   * It deletes the file only after that edit is durable.
+   * Returns the patches for the tables whose files are gone. LevelDB deletes a file only once the edit that drops the
+   * table is durable. Until then, it would need the table's keys again after a power loss.
    */
   async #takeDeletedTables(): Promise<Patch[]> {
     const { tables } = dataFiles(await readdir(this.#directory));

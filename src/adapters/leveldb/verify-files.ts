@@ -2,8 +2,9 @@
  * Verifies LevelDB's files without LevelDB. The modules in `verify/` parse its formats: MANIFEST, tables and
  * write-ahead files. They only read.
  *
- * A write that a crash has torn was never acknowledged, and is not damage. Everything else that fails a checksum or is
- * missing becomes a finding, with the range of keys that it may affect.
+ * A write that a crash has torn was never acknowledged, and is not damage. Damage that looks exactly like such a write
+ * goes unnoticed (`verify/torn-tail.ts`). Everything else that fails a checksum or is missing becomes a finding, with
+ * the range of keys that it may affect.
  */
 
 import { readdir, readFile } from 'node:fs/promises';
@@ -18,12 +19,11 @@ import { verifyTables } from './verify/verify-tables.js';
 export type { Finding, KeySpan } from './verify/finding.js';
 
 /**
- * Checks all of LevelDB's files in a directory that no store has open, since LevelDB itself checks no block
- * when it reads and drops damaged records of its write-ahead files in silence
- * (docs/internals/decisions/0001-verify-leveldb-files.md). Empty when all is well; a directory without a store is. A record
- * that was never acknowledged, torn by a crash, is no finding.
+ * Checks all of LevelDB's files in a directory that no store has open. LevelDB itself checks no block when it reads,
+ * and silently drops damaged records of its write-ahead files (docs/internals/decisions/0001-verify-leveldb-files.md).
  *
- * Rejects when the directory or CURRENT cannot be read at all. Files that cannot be read are findings.
+ * Returns no findings for an intact store, for a directory without a store, or for a last record that a crash has torn.
+ * Rejects if the directory or CURRENT cannot be read. Other unreadable files are findings.
  */
 export async function verifyFiles(directory: string): Promise<Finding[]> {
   const live = await readLiveFiles(directory);
@@ -36,7 +36,7 @@ export async function verifyFiles(directory: string): Promise<Finding[]> {
   ];
 }
 
-/** What CURRENT and MANIFEST say that there is, or what is wrong with them; undefined where there is no store. */
+/** Returns the files that MANIFEST lists, a finding if CURRENT or MANIFEST is damaged, or undefined without a store. */
 export async function readLiveFiles(directory: string): Promise<LiveFiles | Finding | undefined> {
   const names = await namesIn(directory);
   if (!names.includes('CURRENT')) {

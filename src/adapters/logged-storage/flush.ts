@@ -2,10 +2,10 @@ import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Storage } from '../../ports/storage.js';
 import type { RowTable } from './row-table.js';
 
-/** Format version, kind and slot 0, as `partition/rows/keys.ts` lays keys out. */
+/** The key of the `FlushMark` row: format version, kind and slot 0, as in `partition/rows/keys.ts`. */
 export const FLUSH_MARK_KEY = Uint8Array.of(0x01, 0x06, 0, 0, 0, 0);
 
-/** Filling a batch holds up the event loop for a few milliseconds. */
+/** A flush uses batches of limited size, so that filling one blocks the event loop for only a few milliseconds. */
 const BATCH_ROWS_MAX = 2048;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
 const PREFETCHED_ROWS = 64;

@@ -24,7 +24,7 @@ const RELEASE = 2;
 const APPEND_BYTES = 17;
 const RELEASE_BYTES = 13;
 const ENTRY_HEADER_BYTES = 13;
-/** A kind is stored as its position here. */
+/** An entry's kind is stored as its index in this list. */
 const ENTRY_KINDS: readonly LoggedEntry['kind'][] = ['command', 'configuration', 'empty'];
 
 export interface RecordHeader {
@@ -101,7 +101,7 @@ export function changeSizeBytes(change: EntryChange): number {
   return sizeBytes;
 }
 
-/** Returns the position after the change. */
+/** Encodes a change into `target`, and returns the position after it. */
 export function writeChange(change: EntryChange, target: Buffer, start: number): number {
   let at = target.writeUInt8(change.kind === 'append' ? APPEND : RELEASE, start);
   at = target.writeUInt32LE(change.slot, at);
@@ -118,7 +118,7 @@ export function writeChange(change: EntryChange, target: Buffer, start: number):
   return at;
 }
 
-/** The payloads are views of `bytes`. */
+/** Decodes a record's appends and releases. The entries' payloads are views of `bytes`. */
 export function readChanges(bytes: Buffer): EntryChange[] {
   const changes: EntryChange[] = [];
   for (let at = 0; at < bytes.length; ) {

@@ -11,14 +11,14 @@ const HIDDEN_ROWS_MAX = 1024;
 interface Waiting {
   readonly cursor: RowCursor;
   row: number;
-  /** Undefined at the end. */
+  /** The row's key, or undefined when the cursor has reached its end. */
   key: Uint8Array | undefined;
 }
 
-/** A scan of the store, with the rows that wait for it laid over it. */
+/** Merges a scan of the store with the unflushed rows in memory, which take precedence. */
 export class MergedScan implements RowScan {
   readonly #stored: RowScan;
-  /** Newest first. */
+  /** The cursors over the unflushed rows, newest table first. */
   readonly #waiting: readonly Waiting[];
   readonly #direction: number;
   #rowsLeft: number;

@@ -39,12 +39,12 @@ export function findLog(segments: Segments, mark: FlushMark | undefined): Replay
 }
 
 /**
- * Records are written one at a time, so only the last one can be torn, and it was never acknowledged. An intact record
- * after a broken one therefore proves damage.
+ * Reads the log's rows and entries, or returns a description of its damage. Records are written one at a time, so only
+ * the last one can be torn, and it was never acknowledged. An intact record after a broken one proves damage.
  */
 function replay(segments: Segments, { logId, generation: flushed }: FlushMark): ReplayedLog | string {
   const recordsOf = (generation: number) => chainOf(segments[segmentOf(generation)], logId, generation);
-  // A generation begins before the one before it is flushed, and after the flush of all earlier ones.
+  // At most two generations are unflushed, because a segment is reused only after its rows were flushed.
   const [next, afterNext] = [recordsOf(flushed + 1), recordsOf(flushed + 2)];
   if (next.length === 0) return `generation ${flushed + 1} of the write-ahead log is missing`;
   const isUnflushed = afterNext.length > 0 && !isAbandoned(afterNext.at(-1)!, next.at(-1)!);
@@ -62,7 +62,7 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
     return `segment ${truncated} of the write-ahead log is truncated after record ${last.sequence}`;
 
   const entries = new UnreleasedEntries();
-  // A flushed generation may be partly overwritten. Its remains could hold entries that its lost end has replaced.
+  // Skip the previous generation if it is partly overwritten. Its remains could hold entries that were later replaced.
   for (const record of isBeforeWhole ? [...before, ...latest] : latest) {
     for (const change of readChanges(record.changes)) entries.replay(change);
   }

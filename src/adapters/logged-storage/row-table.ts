@@ -9,7 +9,7 @@ const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
 
-/** A table has no row with this key. */
+/** The row number that stands for "no such row". */
 export const NO_ROW = -1;
 
 /** The rows of a range in key order, as they were when the cursor was made. */
@@ -35,14 +35,14 @@ export class RowTable {
   /** The buffer behind `#bytes`. It is cached, because reading a view's `buffer` is a slow call into V8. */
   #memory: ArrayBufferLike;
   #offsets: Uint32Array;
-  /** What sorting needs of a row lies together, because each further place would be a miss in the cache. */
+  /** Each row's key prefix and successor. They lie side by side, so that sorting causes few cache misses. */
   #words: Uint32Array;
   /** Pairs of a key's hash and its latest row plus one. Open addressing; at most half full. */
   #buckets: Int32Array;
   /** Sorted runs of row numbers. Each is less than half as long as the one before it. */
   readonly #runs: Uint32Array[] = [];
   #sortedCount = 0;
-  /** A scan may still read the rows. */
+  /** Whether a cursor was created. A scan may then still read the rows, so the table cannot be recycled. */
   #hasCursors = false;
 
   /** @param like the table before, whose size is the best guess for this one */
@@ -90,13 +90,13 @@ export class RowTable {
     return this.#buckets[this.#bucketOf(hashOf(key, 0, key.length), key, 0, key.length) + 1]! - 1;
   }
 
-  /** A view of the table's memory. */
+  /** Returns a row's key, as a view of the table's memory. */
   keyAt(row: number): Uint8Array {
     const at = this.#offsets[row]!;
     return this.#view(at + ROW_HEADER_BYTES, keySizeAt(this.#bytes, at));
   }
 
-  /** A view of the table's memory, or undefined for a deleted row. */
+  /** Returns a row's value as a view of the table's memory, or undefined for a deleted row. */
   valueAt(row: number): Uint8Array | undefined {
     const at = this.#offsets[row]!;
     const valueSize = valueSizeAt(this.#bytes, at);
@@ -124,7 +124,7 @@ export class RowTable {
     this.prefetched = read;
   }
 
-  /** Includes deleted rows. Returns undefined if the range has no rows. */
+  /** Returns a cursor over a range, including its deleted rows, or undefined if the range has no rows. */
   cursor({ start, end }: ByteRange, isReverse: boolean): RowCursor | undefined {
     this.#sortNewRows();
     const parts: RunPart[] = [];
@@ -160,7 +160,7 @@ export class RowTable {
     return successor !== 0 && successor < rowCount;
   }
 
-  /** Leaves the key's hash in the word for the successor, until `#indexFrom` takes it. */
+  /** Records a row's offset and key prefix. Its `SUCCESSOR` word holds the key's hash until `#indexFrom` has run. */
   #addRow(offset: number, keyStart: number, keyEnd: number): void {
     if (this.rowCount === this.#offsets.length) this.#growRows();
     const row = this.rowCount++;
@@ -237,7 +237,7 @@ export class RowTable {
     return sortByPrefix(rows.subarray(0, count), this.#words);
   }
 
-  /** Leaves out the rows that were replaced. */
+  /** Merges two sorted runs, and leaves out the rows that were replaced. */
   #merged(one: Uint32Array, other: Uint32Array): Uint32Array {
     const words = this.#words;
     const merged = new Uint32Array(one.length + other.length);
@@ -285,7 +285,7 @@ export class RowTable {
     return keySize - (end - start);
   }
 
-  /** This is cheaper than `subarray` of a Buffer. */
+  /** Returns a view of the table's memory. The constructor is cheaper than a Buffer's `subarray`. */
   #view(start: number, sizeBytes: number): Uint8Array {
     return new Uint8Array(this.#memory, start, sizeBytes);
   }
@@ -338,7 +338,7 @@ function hashOf(bytes: Uint8Array, start: number, end: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Big-endian. Missing bytes count as zeros, so a shorter key is never the larger one. */
+/** Reads four bytes, big-endian. Bytes past `end` read as zeros, so a key never sorts after one that extends it. */
 function wordAt(bytes: Uint8Array, start: number, end: number): number {
   if (start + 4 <= end)
     return (bytes[start]! << 24) | (bytes[start + 1]! << 16) | (bytes[start + 2]! << 8) | bytes[start + 3]!;

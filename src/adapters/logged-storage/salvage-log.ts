@@ -54,7 +54,10 @@ function unflushedRecords(segments: Segments, mark: FlushMark | undefined): LogR
   return records.filter(({ generation }) => generation > Math.max(flushed, latest - 2));
 }
 
-/** A generation that was flushed and then partly overwritten would set rows back. */
+/**
+ * Whether the records from generation `first` on have no gap. Replaying a partly overwritten generation would restore
+ * outdated rows.
+ */
 function isWholeFrom(records: readonly LogRecord[], first: number): boolean {
   const recent = records.filter(({ generation }) => generation >= first);
   return recent.every(({ sequence }, at) => sequence === recent[0]!.sequence + at);

@@ -1,10 +1,10 @@
 /** The start of each key, as big-endian words. It decides most comparisons without a look at the key itself. */
 export const PREFIX_WORDS = 3;
 const PREFIX_BYTES = 4 * PREFIX_WORDS;
-/** A row's words in `RowTable`: its prefix, and one more of the table's own. */
+/** The number of words for each row in `RowTable`: the key's prefix, and the row's successor. */
 export const ROW_WORDS = 4;
 
-/** Fewer rows are sorted faster by comparing them. */
+/** With fewer rows than this, a comparison sort is faster than the radix sort. */
 const RADIX_ROWS_MIN = 64;
 
 const counts = new Uint32Array(256);
@@ -89,7 +89,7 @@ function sortFrom(rows: Uint32Array, fromByte: number, keys: RowKeys): void {
   );
 }
 
-/** Returns undefined if all keys end before this byte. */
+/** Returns the next words of each row's key from `fromByte` on, or undefined if all keys end before that byte. */
 function wordsFrom(rows: Uint32Array, fromByte: number, keys: RowKeys): Uint32Array | undefined {
   const words = new Uint32Array(ROW_WORDS * rows.length);
   let hasBytes = false;

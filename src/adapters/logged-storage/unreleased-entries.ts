@@ -2,7 +2,7 @@ import type { LoggedEntry } from '../../ports/entry-log.js';
 import type { EntryChange } from './log-record.js';
 
 interface SlotEntries {
-  /** Consecutive. */
+  /** The entries in index order, without gaps. */
   readonly entries: LoggedEntry[];
   releasedTo: number;
 }
@@ -39,7 +39,7 @@ export class UnreleasedEntries {
     }
     const { entries } = kept;
     const keptCount = change.firstIndex - (entries[0]?.index ?? change.firstIndex);
-    // A gap arises where a lone voter has logged no entries. Those before it are applied.
+    // After a gap, drop the earlier entries, which are all applied. A gap arises because a sole voter logs no entries.
     entries.length = keptCount > entries.length ? 0 : Math.max(0, keptCount);
     for (const entry of change.entries) entries.push(entry);
     kept.releasedTo = Math.min(kept.releasedTo, change.firstIndex - 1);

@@ -104,13 +104,16 @@ export class WriteAheadLog {
     this.#prepareSpare();
   }
 
-  /** It may overlap other calls. @throws the failure of a flush, or of zeroing */
+  /**
+   * Waits until the other segment may be overwritten. It may overlap other calls.
+   * @throws the failure of a flush, or of zeroing
+   */
   async whenSpareIsFree(): Promise<void> {
     await this.#spare;
     if (this.failure !== undefined) throw this.failure;
   }
 
-  /** Returns the position after the record. */
+  /** Writes the batch as one record, and returns the position after it. */
   async #writeRecord(batch: LogBatch, generation: number, position: number): Promise<number> {
     const record = batch.seal({ logId: this.#logId, generation, sequence: this.#nextSequence++ });
     const segment = segmentOf(generation);

@@ -43,7 +43,7 @@ function memoryBackend(): LevelBackend<MemoryDatabase> {
       return database;
     },
     release: () => database.close(),
-    // Overwritten and deleted rows are gone at once.
+    // There is nothing to compact: in memory, overwritten and deleted rows are gone at once.
     compact: async () => undefined,
     toStoreError,
   };

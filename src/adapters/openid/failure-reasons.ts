@@ -4,7 +4,7 @@ import { shorten } from '../../lib/text/shorten.js';
 
 const REASON_LENGTH_MAX = 300;
 const SECRET_PARAMETERS = ['client_secret', 'code', 'code_verifier'];
-/** Keycloak answers a failed client authentication with the second code. */
+/** The OAuth errors for a failed client authentication. Keycloak sends `unauthorized_client`. */
 const CLIENT_REFUSALS: readonly unknown[] = ['invalid_client', 'unauthorized_client'];
 
 /** Describes the failures of one sign-in. A provider may quote a request, so the secrets that were sent are hidden. */
@@ -21,7 +21,7 @@ export class FailureReasons {
       this.#secrets.push(...SECRET_PARAMETERS.flatMap((name) => body.getAll(name)));
   }
 
-  /** Takes only the OAuth error or a message, because the errors of the library also hold tokens. */
+  /** Describes a failure by its OAuth error or its message only, because the library's errors also hold tokens. */
   of(thrown: unknown): string {
     const { cause, message } = Object(thrown);
     const { error, error_description: description } = oauthErrorOf(thrown);

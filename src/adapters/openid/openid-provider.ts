@@ -44,7 +44,9 @@ export class OpenIdProvider implements IdentityProvider {
   readonly #options: OpenIdOptions;
   readonly #claims: UserClaims;
   #waiting = 0;
-  /** The method that has worked last. Basic is not the first, because providers disagree on how to escape it. */
+  /**
+   * The way of sending the secret that last worked. POST is tried first, because providers escape Basic differently.
+   */
   #preferredMethod: SecretMethod = 'client_secret_post';
 
   constructor(options: OpenIdOptions) {
@@ -76,7 +78,7 @@ export class OpenIdProvider implements IdentityProvider {
   async finish(page: URL, secret: string, needsGroups: boolean): Promise<VerifiedUser> {
     const answer = new URL(page.search, this.#redirectUriOf(page));
     const [expectedState, expectedNonce, pkceCodeVerifier] = secret.split('.');
-    // The library skips a check whose value is missing.
+    // Refuse a missing nonce or verifier, because the library would just skip that check.
     if (!expectedNonce || !pkceCodeVerifier || answer.searchParams.get('state') !== expectedState)
       throw new RingfoldError(
         'UNAUTHENTICATED',
@@ -95,7 +97,10 @@ export class OpenIdProvider implements IdentityProvider {
     });
   }
 
-  /** The metadata lists the provider's methods, but not the one for which this client is registered. So both are tried. */
+  /**
+   * Exchanges the code for tokens. It tries each way of sending the client's secret that the provider offers, because
+   * the metadata does not say which one this client must use.
+   */
   async #redeem(
     provider: openid.Configuration,
     answer: URL,
@@ -170,7 +175,8 @@ export class OpenIdProvider implements IdentityProvider {
     const response = await fetch(url, options).catch((thrown) => {
       throw down(reasons.of(thrown));
     });
-    // The library would report the token endpoint's challenge, but the reason is in the body (RFC 6749, section 5.2).
+    // Drop the challenge header, or the library would report it instead of the reason in the body (RFC 6749, section
+    // 5.2).
     if (response.status === 401 && options.method === 'POST')
       return new Response(response.body, {
         status: response.status,
@@ -198,7 +204,7 @@ function authenticationBy(secret: string, exchange: Exchange): openid.ClientAuth
   };
 }
 
-/** Basic is the default of OpenID Connect Discovery, section 3. */
+/** Lists the offered ways to send the secret, preferred first. The default is Basic (OpenID Connect Discovery, 3). */
 function secretMethodsOf(server: openid.ServerMetadata, preferred: SecretMethod): SecretMethod[] {
   const methods = new Set<SecretMethod>([preferred, 'client_secret_post', 'client_secret_basic']);
   const offered = [...methods].filter((one) => server.token_endpoint_auth_methods_supported?.includes(one));

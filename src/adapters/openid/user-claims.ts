@@ -5,13 +5,13 @@ import { shorten } from '../../lib/text/shorten.js';
 type Claims = Readonly<Record<string, unknown>>;
 
 export interface ClaimOptions {
-  /** Taken literally: a name such as `https://example.com/groups` is no path. */
+  /** The name of the claim with the user's groups. It is not parsed as a path, even if it has dots or slashes. */
   oidcGroupsClaim: string;
   oidcTrustedDomain: readonly string[];
 }
 
 const GOOGLE = 'https://accounts.google.com';
-/** Amazon Cognito sends `"true"`, and Microsoft Entra ID sometimes `"1"`. */
+/** The values of a claim that mean true. Amazon Cognito sends `"true"`, and Microsoft Entra ID sometimes `"1"`. */
 const TRUE_VALUES: readonly unknown[] = [true, 'true', 1, '1'];
 
 /** Reads a user from the claims of the ID token and of UserInfo. */
@@ -24,7 +24,7 @@ export class UserClaims {
     this.#trustedDomains = oidcTrustedDomain.map((domain) => domain.toLowerCase());
   }
 
-  /** Whether UserInfo could add nothing that matters. */
+  /** Whether the ID token has all the claims that are needed, so that UserInfo need not be fetched. */
   isComplete(idToken: Claims, needsGroups: boolean): boolean {
     return (
       verifiedAddress(idToken) !== undefined && (!needsGroups || idToken[this.#groupsClaim] !== undefined)
@@ -46,7 +46,8 @@ export class UserClaims {
     return {
       email,
       groups: [groups].flat().filter((group) => typeof group === 'string'),
-      // A private Google account can have a company's address, and outlives the job. Only managed accounts have `hd`.
+      // A private Google account can have a company's address, even after its owner has left the company. Only accounts
+      // that the company manages have the claim `hd`.
       isOutsideDomain: idToken.iss === GOOGLE && idToken.hd === undefined,
     };
   }
@@ -76,7 +77,7 @@ export class UserClaims {
   }
 }
 
-/** An address and its verification must come from the same source. Microsoft Entra ID has `xms_edov` for the latter. */
+/** Returns the email address if these same claims mark it as verified. Microsoft Entra ID does so with `xms_edov`. */
 function verifiedAddress({ email, email_verified, xms_edov }: Claims): string | undefined {
   return typeof email === 'string' && TRUE_VALUES.includes(email_verified ?? xms_edov) ? email : undefined;
 }

@@ -17,7 +17,7 @@ export interface ConnectionSettings {
   readonly servers: readonly Server[];
   readonly user: string;
   readonly password: string | undefined;
-  /** Used only without a password. It need not exist. */
+  /** The path of libpq's password file, which is read only if `password` is undefined. The file need not exist. */
   readonly passwordFile: string;
   readonly database: string;
   readonly applicationName: string;
@@ -60,7 +60,7 @@ const PARAMETERS = {
 type Parameter = keyof typeof PARAMETERS;
 type Parameters = Partial<Record<Parameter, string>>;
 
-/** These names are safe to show wherever they stand. */
+/** Parameters of libpq that Ringfold does not support. An error may quote these names without leaking a password. */
 const OTHER_LIBPQ_PARAMETERS =
   /^(?:(?:keepalives|ssl|gss|krb|require|oauth|tcp|load_balance|fallback)[a-z_]+|hostaddr|client_encoding|service|replication)$/;
 
@@ -130,7 +130,7 @@ function parametersOf(url: string): Parameters {
   // A password with an unencoded character can spill into what looks like a parameter's name.
   let mayBePassword = query.includes('@');
   for (const pair of query.split('&').filter(Boolean)) {
-    // libpq accepts this spelling of JDBC's.
+    // Like libpq, read JDBC's `ssl=true` as `sslmode=require`.
     const [name = '', ...value] = (pair === 'ssl=true' ? 'sslmode=require' : pair).split('=');
     if (!Object.hasOwn(PARAMETERS, name)) throw unsupported(name, mayBePassword);
     parameters[name as Parameter] = decoded(value.join('='));

@@ -1,14 +1,17 @@
 import pg from 'pg';
 import { DatabaseError, READ_CONNECTIONS } from '../../ports/sql-database.js';
 
-/** As PostgreSQL's own error for a write to a standby. */
+/** The SQLSTATE with which PostgreSQL refuses a write to a standby. */
 export const READ_ONLY = '25006';
 /** No rule of pg_hba.conf admits the connection, or the user does not exist. */
 export const NOT_ADMITTED = '28000';
 const DISK_FULL = '53100';
-/** A pooler admits a client without a free session on the server, and makes its first statement wait for one. */
+/**
+ * Ends the message of a timeout that follows a successful login. That suggests a full pooler, which admits a client but
+ * makes its first statement wait.
+ */
 export const AFTER_LOGIN = 'after the login';
-/** Beside those for reads, one each for leases, writes and the watchdog. */
+/** The sessions that a node needs: those for reads, and one each for leases, writes and the watchdog. */
 const NODE_SESSIONS = READ_CONNECTIONS + 3;
 
 /** What to do about errors that waiting does not resolve, by SQLSTATE. */
@@ -35,7 +38,8 @@ export function databaseError(thrown: unknown, location: string, wasSent: boolea
   const reason = reasonOf(thrown);
   const remedy =
     REMEDIES[sqlState] ?? poolerRemedy(reason) ?? (wasSent ? undefined : connectionRemedy(reason));
-  // Class 08 comes from a pooler whose own connection broke, and class 57 may interrupt a commit.
+  // An SQLSTATE proves a rollback, except in these classes. For example, 08 comes from a pooler whose own connection
+  // broke, and 57 may interrupt a commit.
   const isRefusal = sqlState !== '' && !/^(08|57|58|XX)/.test(sqlState);
   return new DatabaseError(
     sqlState === DISK_FULL ? 'STORAGE_FULL' : 'UNAVAILABLE',
@@ -48,10 +52,10 @@ export function databaseError(thrown: unknown, location: string, wasSent: boolea
   );
 }
 
-/** A pooler, the driver and OpenSSL give no SQLSTATE of their own for these. */
+/** Recognises wrong settings by the error's text, because a pooler, the driver and OpenSSL give them no SQLSTATE. */
 const OF_SETTINGS = /password|SASL|authenticat|certificate|SSL|no such (database|user)/i;
 
-/** pgbouncer gives all its errors one SQLSTATE, and names the setting in the text. */
+/** Returns advice for a pooler's error. It goes by the text, because pgbouncer gives all its errors one SQLSTATE. */
 function poolerRemedy(reason: string): string | undefined {
   if (reason.includes('max_client_conn')) return "Raise the pooler's max_client_conn";
   if (!reason.includes('query_wait_timeout') && !reason.endsWith(AFTER_LOGIN)) return undefined;
@@ -68,7 +72,7 @@ function connectionRemedy(reason: string): string {
   return 'Check that the server runs, and the URL in --postgres';
 }
 
-/** Node.js tries each address of a name, and reports them together without a message. */
+/** Returns an error's message. If all addresses of a host fail, Node.js throws an AggregateError that has none. */
 function reasonOf(thrown: unknown): string {
   if (thrown instanceof AggregateError) return reasonOf(thrown.errors[0]);
   return (thrown instanceof Error ? thrown.message : String(thrown)).replace(/\.$/, '');

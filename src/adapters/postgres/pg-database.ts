@@ -93,7 +93,7 @@ export class PgDatabase implements SqlDatabase {
     for (const pool of Object.values(this.#pools)) pool.replaceAll();
   }
 
-  /** Ends queries in progress too. */
+  /** Closes all connections, including those with a query in progress. */
   async close(): Promise<void> {
     this.#watchdog.close();
     const closed = Promise.all(Object.values(this.#pools).map((pool) => pool.close()));
@@ -109,7 +109,8 @@ export class PgDatabase implements SqlDatabase {
     options: QueryOptions | undefined,
   ): Promise<Row[]> {
     const { reads } = this.#pools;
-    // A single process that hangs at the server must not stop all leases or writes.
+    // If the query's own pool is stalled, use the pool for reads. One hung server process must not stop leases or
+    // writes.
     const pool = ownPool.isStalled && !reads.hasAbandoned ? reads : ownPool;
     const session = await pool.acquire();
     for (let attempt = 1; ; attempt++) {
@@ -120,7 +121,7 @@ export class PgDatabase implements SqlDatabase {
       } catch (thrown) {
         const { sqlState, isRolledBack } = (thrown as DatabaseError).failure;
         if (attempt < ATTEMPTS_MAX && CONFLICTS.includes(sqlState)) continue;
-        // Reads would go on succeeding on a former primary.
+        // The server is no longer the primary. Replace all sessions, because reads would go on succeeding there.
         if (sqlState === READ_ONLY) this.reconnect();
         // The pause bounds the rate of statements that keep failing.
         if (isRolledBack) setTimeout(() => pool.release(session), RETRY_PAUSE_MS).unref();

@@ -7,7 +7,7 @@ import { answerWithin, NoAnswer } from './query-timeout.js';
 import { ServerConnector } from './server-connector.js';
 import type { Session } from './session.js';
 
-/** A caller that retries at once waits this long for each failure. */
+/** The pause after a failure, which slows down a caller that retries at once. */
 export const RETRY_PAUSE_MS = 50;
 /** @limit postgres Pause between attempts to connect, which doubles from 50 ms. Calls fail with `UNAVAILABLE` meanwhile. */
 const BACKOFF_MS_MAX = 1000;
@@ -21,7 +21,7 @@ export class PrimaryConnector {
   readonly #servers: readonly ServerConnector[];
   readonly #timeoutMs: number;
   readonly #onMoved: () => void;
-  /** The start times of the latest primaries. An address may lead to several, as with Citus. */
+  /** The latest primaries, identified by their start times. One address may lead to several, as with Citus. */
   #knownServers: string[] = [];
   /** The place in `#servers` of the last primary. */
   #primary = 0;
@@ -106,7 +106,10 @@ export class PrimaryConnector {
     throw Object.assign(new pg.DatabaseError('the server is read-only', 0, 'error'), { code: READ_ONLY });
   }
 
-  /** Checks each session that a pooler hands out, until one repeats. It leaves a read-only one in its transaction. */
+  /**
+   * Whether the session takes writes. Behind a pooler, it checks server processes until one repeats. A read-only
+   * process is left in its transaction, so that ending the session evicts it.
+   */
   async #isWritable(session: Session): Promise<boolean> {
     const checked = new Set([session.processId]);
     while (checked.size <= POOLED_SESSIONS_MAX) {

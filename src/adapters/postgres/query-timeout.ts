@@ -1,6 +1,6 @@
 export class NoAnswer extends Error {}
 
-/** Ends only the wait: the server goes on with its work. */
+/** Rejects with `NoAnswer` if the answer takes too long. The statement is not cancelled on the server. */
 export function answerWithin<Answer>(timeoutMs: number, answer: Promise<Answer>): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const giveUp = () => reject(new NoAnswer(`no answer within ${timeoutMs / 1000} s`));

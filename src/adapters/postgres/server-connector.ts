@@ -12,7 +12,7 @@ import { Session } from './session.js';
 const TYPES = new pg.TypeOverrides();
 TYPES.setTypeParser(pg.types.builtins.INT8, Number);
 
-/** A single stalled login may be the fault of its connection, so it does not stop the next one. */
+/** No new login starts while this many are stalled. A single one may be the fault of its connection alone. */
 const STALLED_LOGINS_MAX = 2;
 /**
  * @limit postgres Time that a node waits for two stalled logins before it tries that server again. The node abandons
@@ -35,7 +35,7 @@ export class ServerConnector {
     this.#tls = settings.tls;
   }
 
-  /** Throws the driver's errors. */
+  /** Opens a session. It throws the driver's errors untranslated. */
   async connect(): Promise<Session> {
     const { tls, allowsPlainText } = this.#settings;
     if (this.#stalledCount >= STALLED_LOGINS_MAX)

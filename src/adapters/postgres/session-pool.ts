@@ -5,10 +5,13 @@ import type { Session } from './session.js';
 import { type SessionWatchdog, SUSPECT_AFTER_MS } from './session-watchdog.js';
 
 const WAIT_MS_MAX = 3000;
-/** Longer than the interval of any regular query, so that an idle node does not keep reconnecting. */
+/** An idle session is closed after this time. Regular queries come more often, so an idle node does not reconnect. */
 const IDLE_MS_MAX = 90_000;
 
-/** Bounds sessions as the server counts them. The driver's pool frees a place when it closes a socket, which is too early. */
+/**
+ * A pool in which a session keeps its place until the server has finished with it. The driver's own pool frees a place
+ * too early, when it closes the socket.
+ */
 export class SessionPool {
   readonly #connector: PrimaryConnector;
   readonly #watchdog: SessionWatchdog;
@@ -18,7 +21,7 @@ export class SessionPool {
   readonly #outdated = new WeakSet<Session>();
   readonly #abandoned = new WeakSet<Session>();
   readonly #waiters = new Set<() => void>();
-  /** The most recently used one is last. */
+  /** The idle sessions, with the most recently used one last. */
   readonly #idle: { session: Session; sinceMs: number }[] = [];
   readonly #idleTimer: NodeJS.Timeout;
   #connectingCount = 0;

@@ -112,7 +112,7 @@ export class SessionWatchdog {
     for (const [at, watch] of watches.entries()) {
       const { session } = watch;
       const wait = waits.get(session.tag);
-      // A server that waits for its client may be amid a slow transfer, which gets the caller's whole time.
+      // A server that waits for its client may be in a slow transfer. Treat it as working until the caller gives up.
       const isWorking = wait === 'Client' ? !session.isEnding && !wereDisconnected[at] : wait !== undefined;
       if (isWorking) this.#markStalled(session, WAITS[wait!] ?? 'earlier statements have not finished');
       else if (wereDisconnected[at]) session.markGone();
@@ -125,7 +125,7 @@ export class SessionWatchdog {
     if (!session.isEnding) return;
     const { location } = this.#connector;
     const { message } = reason instanceof DatabaseError ? reason : databaseError(reason, location, true);
-    // Callers get this error in place of sending their statements.
+    // The error says "rolled back", because callers receive it before their statements are sent.
     const failure = { sqlState: '', isRolledBack: true, isMisconfigured: false };
     session.markStalled(new DatabaseError('UNAVAILABLE', message, failure));
   }
@@ -141,7 +141,7 @@ async function readWaits(inspector: Session, watches: readonly Watch[]): Promise
   );
   const own = `pg_stat_activity, (values ${sessions.join()}) own (tag, process_id, is_disconnected)
     where usename = session_user and pid <> pg_backend_pid()`;
-  // A role that the session has switched to cannot see the user's processes.
+  // Reset the role, because a role that the session has switched to cannot see the user's processes.
   const prepare = `set local role none; set local lock_timeout = ${INSPECTION_INTERVAL_MS};`;
   if (watches.some(({ session }) => session.isDisconnected)) {
     await inspector
@@ -167,7 +167,7 @@ async function readWaits(inspector: Session, watches: readonly Watch[]): Promise
   return new Map(recent.map(({ session }) => [session.tag, '']));
 }
 
-/** The user lacks a right, or the server a feature. */
+/** Ignores an error that says that the user lacks a right or the server lacks a feature. Rethrows any other. */
 function ignoreRefusal(thrown: unknown): undefined {
   if (thrown instanceof pg.DatabaseError && /^(42|0A)/.test(thrown.code ?? '')) return undefined;
   throw thrown;

@@ -8,7 +8,10 @@ const STANDBY_WAIT_ROUTINE = 'SyncRepWaitForLSN';
 const TAG_BYTES = 6;
 /** A plan for a small table is slow on a large one, so plans are renewed after they have run for this long. */
 const PLAN_USE_MS_MAX = 1000;
-/** Without the first setting, the server plans each execution again, because it overestimates the arrays. */
+/**
+ * Discards the cached plans. Without `force_generic_plan`, the server would plan each execution again, because it
+ * overestimates the arrays.
+ */
 const RENEW_PLANS = 'set plan_cache_mode = force_generic_plan; set jit = off; discard plans';
 const UNKNOWN_STATEMENT = '26000';
 
@@ -37,7 +40,7 @@ export class Session {
     client.on('notice', ({ routine }) => {
       if (routine === STANDBY_WAIT_ROUTINE) this.#hasSkippedStandby = true;
     });
-    // A statement in progress fails with the same error.
+    // The error need not be reported, because a statement in progress fails with it too.
     client.on('error', () => this.#closeSocket());
     client.on('end', () => {
       this.#isDisconnected = true;
@@ -125,7 +128,7 @@ export class Session {
       return await this.#send<Row>(text, values, name);
     } catch (thrown) {
       if (!(thrown instanceof pg.DatabaseError && thrown.code === UNKNOWN_STATEMENT)) throw thrown;
-      // A proxy has changed or reset the process, and nothing has run.
+      // A proxy has changed or reset the server process. The statement has not run, so send it again unprepared.
       this.isDirect = false;
       return await this.#send<Row>(text, values);
     } finally {
@@ -145,7 +148,7 @@ export class Session {
       this.#mayBeRunning = false;
       if (!this.#hasSkippedStandby) return [results].flat().at(-1)!.rows as unknown as Row[];
     } catch (thrown) {
-      // Class 08 comes from a pooler, which leaves the statement running.
+      // An error from the server ends the statement. SQLSTATE class 08 comes from a pooler, which leaves it running.
       if (thrown instanceof pg.DatabaseError && !thrown.code?.startsWith('08')) this.#mayBeRunning = false;
       if (!this.#hasSkippedStandby) throw thrown;
     }

@@ -7,7 +7,7 @@ export interface DatagramSeal {
   /** Bytes that sealing adds. */
   readonly overheadBytes: number;
   seal(message: Uint8Array): Buffer;
-  /** The message, or why there is none. Never throws. */
+  /** Returns the datagram's message, or the reason for rejecting the datagram. Never throws. */
   open(datagram: Uint8Array): Buffer | SealProblem;
 }
 
@@ -60,7 +60,7 @@ interface DerivedKey {
   secret: Uint8Array;
 }
 
-/** The cluster's key has other uses too. Each use derives its own key, so that they cannot weaken one another. */
+/** Derives the gossip key from the cluster's key, so that the different uses of that key cannot weaken one another. */
 function deriveKey(key: Uint8Array): DerivedKey {
   const secret = new Uint8Array(hkdfSync('sha256', key, NO_SALT, 'ringfold gossip aes-256-gcm', 32));
   const id = createHash('sha256').update('ringfold gossip key id').update(secret).digest();

@@ -26,7 +26,7 @@ export const DROP_REASONS = [
 
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/** Since the start; they only grow. */
+/** Totals of the gossip traffic since the node started. */
 export interface GossipCounters {
   readonly datagramsSent: number;
   readonly datagramsReceived: number;

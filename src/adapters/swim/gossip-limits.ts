@@ -19,7 +19,7 @@ export const GOSSIP_BOUNDS = {
   seedsMax: 256,
   /** Missing nodes that the reconnector contacts in one round, besides one healthy node. */
   seekTargetsMax: 8,
-  /** Requests per second that cost more than their own size: full syncs and relayed probes. */
+  /** The most full syncs and relayed probes that are accepted per second. Both make this node send further traffic. */
   costlyRequestsPerSecondMax: 200,
   /** Remembered subjects of one-time warnings, such as node ids of other clusters. */
   warnedOnceMax: 1000,

@@ -18,7 +18,7 @@ export interface HostState {
   incarnation: number;
 }
 
-/** The names of swim's events. */
+/** A decoded message. `kind` is the name of the event under which swim handles it. */
 export type GossipMessage =
   | { kind: 'ping' | 'ack'; data: { seq: number } }
   | { kind: 'pingreq'; data: { seq: number; destination: string } }
@@ -33,7 +33,7 @@ const KIND_OF_TYPE = new Map<number, GossipMessage['kind']>([
   [MESSAGE_TYPE.ack, 'ack'],
   [MESSAGE_TYPE.update, 'update'],
 ]);
-/** Compound: type, count (2 bytes), then length (2 bytes) and message, again and again; little-endian. */
+/** A compound message has a type byte and a count, then each message after its length. Numbers are little-endian. */
 const TYPE_BYTES = 1;
 const LENGTH_BYTES = 2;
 
@@ -108,7 +108,7 @@ function encodedBytes(list: readonly unknown[]): number {
   return Buffer.byteLength(JSON.stringify(list));
 }
 
-/** All messages of a datagram; undefined when any of it is not as it must be. Never throws. */
+/** Returns all messages of a datagram, or undefined if any of them is malformed. Never throws. */
 export function decodeMessages(datagram: Buffer): GossipMessage[] | undefined {
   const parts = splitCompound(datagram);
   if (parts === undefined) return undefined;

@@ -16,7 +16,7 @@ export interface GossipSocketOptions {
   createSocket: CreateSocket;
   seal: DatagramSeal;
   drops: DropLog;
-  /** What it throws is counted as `failed`. */
+  /** Receives the messages of each valid datagram. If it throws, a drop is recorded with the reason `failed`. */
   onMessages: (messages: readonly GossipMessage[], fromHost: string) => void;
 }
 

@@ -4,7 +4,7 @@ import type { HostState } from './gossip-message.js';
 
 /** What was last heard of an address. */
 interface HostRecord extends HostState {
-  /** When it last came alive or went away, on the monotonic clock. */
+  /** When the host last came alive or went away, on the monotonic clock. */
   sinceMs: number;
 }
 
@@ -48,7 +48,7 @@ export class HostTable {
     this.records.delete(host);
   }
 
-  /** In the order of their ids. */
+  /** Returns the other nodes, each at its current address, sorted by node id. */
   members(): GossipMember[] {
     const best = new Map<string, HostRecord>();
     for (const record of this.records.values()) {

@@ -63,7 +63,7 @@ export class Admission {
   private refuseForeign({ host, meta, incarnation }: HostState): void {
     const { drops, known, onLost } = this.options;
     const before = known(host);
-    // A stale update about the address's previous node does not count.
+    // Forget the known host only if this update is newer. An older one may describe the address's previous node.
     if (before !== undefined && incarnation > before.incarnation) onLost(host);
     drops.dropped.otherCluster++;
     this.warnOnce(host, meta);

@@ -5,7 +5,7 @@ import { type AddressFamily, familyOf, resolveHost } from './resolve-host.js';
 /** Where a node gossips. */
 export interface OwnAddress {
   readonly family: AddressFamily;
-  /** To listen on. */
+  /** The address to listen on. */
   readonly bound: HostPort;
   /** The IP address that others reach it by. */
   readonly advertisedHost: string;

@@ -12,7 +12,7 @@ export interface ReconnectorOptions {
   prng: Prng;
   family: AddressFamily;
   ownHost: string;
-  /** The time alone after which it warns that nobody answers. */
+  /** A warning is logged once no other node has answered for this long. */
   warnIntervalMs: number;
   table: HostTable;
   /** Resolves a name to its current address, or to undefined. */
@@ -31,14 +31,14 @@ export class Reconnector {
   private readonly hostOfSeed = new Map<string, string | undefined>();
   private readonly unresolved = new Set<string>();
   private isResolving = false;
-  /** On the monotonic clock. Infinite once the warning has been logged. */
+  /** Since when no other node has answered, on the monotonic clock. Infinite once the warning has been logged. */
   private aloneSinceMs: number | undefined;
 
   constructor(options: ReconnectorOptions) {
     this.options = options;
   }
 
-  /** @returns whether one of them is new. @throws INVALID_CONFIGURATION: an address that is not host:port */
+  /** Adds seeds, and returns whether any is new. @throws INVALID_CONFIGURATION for an address that is not host:port */
   add(addresses: readonly string[]): boolean {
     const hasNew = addresses.some((address) => !this.hostOfSeed.has(address));
     for (const address of addresses) {
@@ -94,7 +94,7 @@ export class Reconnector {
     return host !== ownHost && (known === undefined || known.state === 2);
   }
 
-  /** A name may have a new address when nobody answers at the old one. */
+  /** Resolves the names of missing seeds again, and contacts those that have a new address. */
   private async contactByName(): Promise<void> {
     if (this.isResolving) return;
     this.isResolving = true;
@@ -115,7 +115,7 @@ export class Reconnector {
     this.unresolved.delete(seed);
     const isNew = this.hostOfSeed.get(seed) !== host;
     if (this.hostOfSeed.has(seed)) this.hostOfSeed.set(seed, host);
-    // A known address was contacted already.
+    // Contact only a new address, because `round` contacts the known ones.
     if (isNew && this.isMissing(host)) this.options.contact([host]);
   }
 

@@ -4,7 +4,7 @@ import { formatHostPort, type HostPort } from '../../lib/network/host-port.js';
 
 export type AddressFamily = 4 | 6;
 
-/** swim knows hosts as `ip:port` only. Undefined when the name has no address of that family now. */
+/** Resolves a name to the IP address that swim needs. Undefined if the name has no address of that family now. */
 export async function resolveHost(host: string, family: AddressFamily): Promise<string | undefined> {
   const written = isIP(host);
   if (written !== 0) return written === family ? host : undefined;

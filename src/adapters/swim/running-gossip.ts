@@ -23,14 +23,14 @@ export interface RunningGossipOptions {
   /** `ip:port` where others reach this node. */
   ownHost: string;
   profile: GossipProfile;
-  /** What the seal adds to a datagram. */
+  /** The bytes that encryption and its header add to a datagram. */
   overheadBytes: number;
   send: (message: Buffer, toHost: string) => void;
   /** `members()` may have changed. */
   onChange: () => void;
 }
 
-/** The farewell is repeated, because datagrams get lost. */
+/** How many times a node announces that it leaves, because datagrams get lost. */
 const FAREWELLS = 3;
 
 /** Gossip from the moment its socket is bound until the farewell. */
@@ -98,7 +98,7 @@ export class RunningGossip {
   }
 
   seek(addresses: readonly string[]): void {
-    // Addresses that the reconnector already has must cause no work.
+    // Start a round early only if one of the addresses is new.
     if (!this.reconnector.add(addresses)) return;
     this.cancelRound();
     this.round();
@@ -108,7 +108,10 @@ export class RunningGossip {
     return this.table.members();
   }
 
-  /** An incarnation begins at the wall clock in milliseconds, and hardly grows. */
+  /**
+   * Whether no live node started before this one. An incarnation starts at the wall clock and hardly grows, so it
+   * serves as the start time.
+   */
   get isLongestRunning(): boolean {
     return this.table.liveHosts().every((host) => this.table.get(host)!.incarnation >= this.swim.incarnation);
   }
@@ -155,7 +158,7 @@ export class RunningGossip {
     return new SwimNode({
       host: ownHost,
       meta: { ...profile, isGone: false },
-      // Others remember this address with the incarnation that an earlier process had here.
+      // Start at the wall clock, to exceed the incarnation that others remember of an earlier process at this address.
       incarnation: Math.floor(clock.nowMs()),
       firstSequence: Math.floor(this.prng.float() * 2 ** 48),
       options,

@@ -18,17 +18,17 @@ export interface SwimNodeOptions {
   meta: GossipMeta;
   /** Higher than that of any earlier process at this address. */
   incarnation: number;
-  /** Differs from that of any earlier process, so that old answers do not count for new probes. */
+  /** The first probe's number. It differs between processes, so that an old answer cannot match a new probe. */
   firstSequence: number;
   options: SwimOptions;
-  /** What the seal adds to a datagram. */
+  /** The bytes that encryption and its header add to a datagram. */
   overheadBytes: number;
   send: (message: Buffer, toHost: string) => void;
   /** Called when swim learns of a change of another host. */
   onUpdate: (state: HostState) => void;
 }
 
-/** npm `swim` with its faults corrected: its socket, its codec, its suspicion. */
+/** Wraps npm `swim`, and replaces its socket, its codec and its handling of suspects. */
 export class SwimNode {
   private readonly swim: Swim<GossipMeta>;
 
@@ -53,7 +53,7 @@ export class SwimNode {
     this.swim.bootstrap([], () => {});
   }
 
-  /** Hands in a message that was checked. */
+  /** Passes a validated message to swim. */
   deliver({ kind, data }: GossipMessage, fromHost: string): void {
     this.swim.net.emit(kind, data, fromHost);
   }
@@ -67,7 +67,7 @@ export class SwimNode {
     this.swim.membership.updateMeta(meta);
   }
 
-  /** Sends directly to these hosts what `announce` leaves to gossip. */
+  /** Sends this node's state directly to these hosts, without waiting for gossip to spread it. */
   send(hosts: readonly string[]): void {
     const { membership, net } = this.swim;
     const message = { type: MESSAGE_TYPE.update, data: membership.local.data() };
@@ -118,7 +118,7 @@ function useOwnCodec(swim: Swim<GossipMeta>): void {
   };
 }
 
-/** swim's socket listens on all interfaces, throws at what it cannot read, and knows no IPv6. */
+/** Replaces swim's socket, which listens on all interfaces, throws on malformed datagrams, and lacks IPv6. */
 function useOwnSocket(net: Swim.Net, send: SwimNodeOptions['send']): void {
   net.udpSocket.close();
   net.listen = (callback) => callback();
@@ -127,8 +127,8 @@ function useOwnSocket(net: Swim.Net, send: SwimNodeOptions['send']): void {
 }
 
 /**
- * swim restarts a suspect's timer at each failed probe, so with many members and a short interval it would never
- * expire. A suspicion that was refuted or is settled is ignored.
+ * Starts a suspect's timer only once. swim restarts it at each failed probe, so with many members and a short interval
+ * it would never expire. A suspicion that was refuted or is settled is ignored.
  */
 function suspectOnlyOnce(membership: Swim.Membership<GossipMeta>): void {
   membership.suspectListener = (probed) => {

@@ -41,7 +41,7 @@ declare module 'swim' {
     interface Options<Meta> {
       local: { host: string; meta: Meta; incarnation: number };
       codec: 'json';
-      /** Milliseconds, all of them. */
+      /** The interval and the three timeouts are in milliseconds. */
       interval: number;
       pingTimeout: number;
       pingReqTimeout: number;

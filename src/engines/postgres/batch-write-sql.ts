@@ -11,7 +11,7 @@ import {
   tableOf,
 } from './stored-rows.js';
 
-/** What one turn changes in one partition. */
+/** The changes that one write to the database makes in one partition. */
 export interface PartitionBatch {
   readonly partition: number;
   /** The batch applies only if the partition's row has this mark and this count of batches. */
@@ -19,7 +19,7 @@ export interface PartitionBatch {
   readonly batchCount: number;
   readonly head: number;
   readonly appendIdsUntilMs: number;
-  /** By `latin1Text` of the key. Null stands for a deletion. */
+  /** The changed rows, by `latin1Text` of the key. Null stands for a deletion. */
   readonly rows: ReadonlyMap<string, Uint8Array | null>;
 }
 
@@ -102,7 +102,7 @@ class TableChanges {
     keys.columns.key.addLatin1(storedKey(keyText));
   }
 
-  /** Leaves out unchanged tables, because each step costs time even without rows. */
+  /** Returns the SQL steps for the changed tables only, because each step costs time even without rows. */
   toSql(schema: string, values: unknown[]): string[] {
     const steps: string[] = [];
     for (const [table, rows] of Object.entries<SqlRows<string>>(this.puts)) {

@@ -18,7 +18,7 @@ export interface BatchWriterOptions extends Pick<TenureHost, 'onLost'> {
   storage: PostgresStorage;
   clock: Clock;
   batchBytesMax: number;
-  /** Deciding or publishing has failed, which is a bug. */
+  /** Called if building a batch or publishing its results throws, which is a bug. */
   onFatal(error: RingfoldError): void;
 }
 
@@ -30,7 +30,7 @@ interface BackgroundWrite {
   readonly tenures: Set<Tenure>;
 }
 
-/** Far more than the background work of all partitions ever queues. */
+/** The most background writes that may wait. All partitions together queue far fewer. */
 const WAITING_MAX = 10_000;
 
 /** Writes one batch at a time, with all that the node's partitions have gathered meanwhile. */
@@ -65,7 +65,7 @@ export class BatchWriter implements BackgroundWrites {
     this.running ??= this.run();
   }
 
-  /** Finishes the batch in flight. */
+  /** Waits for the batch in flight, and rejects the waiting background writes with `error`. */
   async close(error: RingfoldError): Promise<void> {
     this.closedBy ??= error;
     await this.running;
@@ -101,7 +101,7 @@ export class BatchWriter implements BackgroundWrites {
       for (const tenure of write.tenures) touched.add(tenure);
     }
     const moment = storage.openMoment();
-    // A partition that has more goes to the end of the line.
+    // Partitions take turns: one that still has entries afterwards moves to the end of `woken`.
     for (const tenure of [...this.woken]) {
       if (roomBytes <= 0) break;
       const before = tenure.batch.sizeBytes;
@@ -120,7 +120,10 @@ export class BatchWriter implements BackgroundWrites {
     }
   }
 
-  /** Puts all of the write's rows, and returns their size. Rejects the write and returns undefined if it puts none. */
+  /**
+   * Adds a write's rows to their partitions' batches, and returns their size. On a failure, it adds none, rejects the
+   * write, and returns undefined.
+   */
   private fill(write: BackgroundWrite): number | undefined {
     const { tenures } = this.options.storage;
     const rows = new PackedRows();
@@ -143,7 +146,7 @@ export class BatchWriter implements BackgroundWrites {
     return rows.sizeBytes;
   }
 
-  /** Returns the tenures whose batches are not known to be durable. */
+  /** Writes the tenures' batches. Returns an error for each tenure whose batch is not known to be durable. */
   private async commit(touched: readonly Tenure[], sizeBytes: number): Promise<Map<Tenure, RingfoldError>> {
     const failures = new Map<Tenure, RingfoldError>();
     const batches = new Map<Tenure, PartitionBatch>();
@@ -187,7 +190,7 @@ export class BatchWriter implements BackgroundWrites {
     return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: answer.retryAfterMs });
   }
 
-  /** Returns the partitions whose fences have held. */
+  /** Sends the batches in one statement. Returns the partitions that were written, or the database's error. */
   private async send(
     batches: readonly PartitionBatch[],
     sizeBytes: number,

@@ -9,7 +9,7 @@ import type { SchemaLayout } from './schema.js';
 
 /** The cluster's row. The record has no members: they are the rows of `nodes`. */
 export interface StoredRecord {
-  /** Random, and new with each change. A counter could repeat after a failover that lost commits. */
+  /** Identifies this version of the record. It is random, because a counter could repeat after a failover. */
   readonly mark: number;
   readonly record: ClusterRecord;
 }
@@ -17,22 +17,24 @@ export interface StoredRecord {
 export interface NodeRow {
   readonly profile: MemberProfile;
   readonly isLeaving: boolean;
-  /** Random, and new with each renewal. A counter would repeat when the node registers again. */
+  /**
+   * Identifies the lease's last renewal. It is random, because a counter would repeat when the node registers again.
+   */
   readonly beat: number;
-  /** The time since that renewal by the database's clock, when the row was last read in full. It is only a hint. */
+  /** The time since the last renewal by the database's clock, when the row was last read in full. It is only a hint. */
   readonly ageMs: number;
 }
 
 export interface PartitionRow extends Fence {
   readonly partition: number;
-  /** The node that took it last, unless that has released it. */
+  /** The node that last took the partition. Undefined if none has, or if that node has released it. */
   readonly owner: string | undefined;
   /** The number of takeovers. */
   readonly term: number;
 }
 
 export interface TakenPartition extends Omit<PartitionRow, 'owner'> {
-  /** The index that the takeover has used for its mark. */
+  /** The partition's latest log index, which the takeover itself has used. */
   readonly head: number;
   readonly appendIdsUntilMs: number;
 }
@@ -50,7 +52,7 @@ export interface Takeover {
 export interface ClusterRows {
   readonly partitions: ReadonlyMap<number, PartitionRow>;
   readonly nodes: readonly NodeRow[];
-  /** Undefined if the node knows the stored record. */
+  /** The cluster's record, or undefined if the node already has its current version. */
   readonly changed: StoredRecord | undefined;
 }
 
@@ -63,7 +65,10 @@ export class ClusterTables {
   private readonly isDistributed: boolean;
   private readonly queries: SqlQueries;
   private readonly schema: string;
-  /** Citus cannot lock rows of several partitions in a subquery, so there a statement waits for them. */
+  /**
+   * The SQL clause that skips locked rows. It is empty on Citus, which cannot lock rows of several partitions in a
+   * subquery, so a statement waits for them there.
+   */
   private readonly skipLocked: string;
 
   constructor(database: SqlDatabase, { schema, isDistributed }: SchemaLayout) {
@@ -92,9 +97,9 @@ export class ClusterTables {
     return { mark: row![0], record: decodeClusterRecord(row![1]), peerKey: row![2] };
   }
 
-  /** Returns false if the record has changed since it had `seenMark`. */
+  /** Replaces the cluster's record. Returns false, and changes nothing, if its mark is no longer `seenMark`. */
   async replaceRecord(seenMark: number, { mark, record }: StoredRecord): Promise<boolean> {
-    // On the connection for leases, it could delay a renewal.
+    // Use a connection for reads. On the connection for leases, this update could delay a renewal.
     const rows = await this.database.reads.query(
       `update ${this.schema}.cluster set mark = $2, record = $3 where mark = $1 returning 1`,
       [seenMark, mark, encodeClusterRecord(record)],
@@ -194,7 +199,7 @@ export class ClusterTables {
       `select partition, owner, term, mark, batch from ${this.schema}.partitions
        where (select current_setting('transaction_read_only')) = 'off'`,
     );
-    // The rows of a former primary would look like a loss of commits.
+    // A read-only server returns no rows, on purpose: a former primary's stale rows would look like lost commits.
     if (rows.length === 0) {
       this.database.reconnect();
       throw new RingfoldError(

@@ -50,7 +50,7 @@ export class Coordinator {
   /** Why the last poll has failed. */
   failure: RingfoldError | undefined;
   placement: Placement = [];
-  /** The node hands its partitions to the others. */
+  /** Whether this node is handing its partitions over to the others. */
   isLeaving = false;
   private readonly options: CoordinatorOptions;
   private readonly ticker: Ticker;
@@ -59,7 +59,7 @@ export class Coordinator {
   private readonly log: ThrottledLog;
   private hasLoggedFailure = false;
   private reconnectedAtMs = Number.NEGATIVE_INFINITY;
-  /** Undefined unless the last poll has read the tables. */
+  /** The rows that the last poll has read. Undefined if that read failed. */
   private known: ClusterRows | undefined;
   private placedRecord: ClusterRecord | undefined;
   /** When the last renewal that succeeded was sent. */
@@ -98,7 +98,10 @@ export class Coordinator {
     await this.running?.catch(() => undefined);
   }
 
-  /** As in `TenureHost`. The monotonic clock stands still while a machine is suspended, so the wall clock counts too. */
+  /**
+   * Returns undefined while the lease holds, and otherwise a promise of its renewal. It checks the wall clock too,
+   * because the monotonic clock stands still while a machine is suspended.
+   */
   awaitLease(): Promise<void> | undefined {
     const { renewedAt, options } = this;
     if (renewedAt === undefined || options.confirmEveryRead) return this.refresh();
@@ -118,7 +121,9 @@ export class Coordinator {
     this.refresh().catch(() => undefined);
   }
 
-  /** As `TenureHost.onLost`. The next poll takes the partition anew if it is still this node's. */
+  /**
+   * Drops a partition whose cache may differ from the database. The next poll retakes it if it is still this node's.
+   */
   lose(tenure: Tenure, reason: string): void {
     if (!this.drop(tenure)) return;
     this.lost.add(tenure);
@@ -175,7 +180,7 @@ export class Coordinator {
     }
     const rows = renewal.partitions;
     checkRecord(renewal.changed, catalog.clusterId);
-    // A batch in flight may be ahead of this node, and is checked when it is answered.
+    // Do not await the checks. If the poll has seen a batch in flight, that check ends when the batch is answered.
     for (const [tenure, count] of sentAtCounts) void tenure.verify(rows.get(tenure.number), count);
     this.reportLostWrites(sentAtCounts, rows);
     this.renewedAt = sentAt;
@@ -219,7 +224,10 @@ export class Coordinator {
     return this.known;
   }
 
-  /** A failover usually breaks a write first. The node has then dropped the partition before the loss can be seen. */
+  /**
+   * Warns if the database has fewer batches than it has acknowledged. Dropped partitions are checked too, because a
+   * failover usually breaks a write, which drops the partition, before the loss can be seen.
+   */
   private reportLostWrites(
     sentAtCounts: ReadonlyMap<Tenure, number>,
     rows: ReadonlyMap<number, PartitionRow>,
@@ -243,7 +251,7 @@ export class Coordinator {
     this.placement = placementOf(record, this.options.makeRing);
   }
 
-  /** While all nodes are leaving, none is placed anywhere, and each keeps what it has. */
+  /** Whether the partition belongs on another node. False while all nodes are leaving, so each keeps its partitions. */
   private isPlacedElsewhere(partition: number): boolean {
     const [placed] = this.placement[partition] ?? [];
     return placed !== undefined && placed !== this.options.profile.nodeId;
@@ -278,7 +286,10 @@ export class Coordinator {
     return taken.length > 0;
   }
 
-  /** Not awaited, because slow reads must not delay the next renewal. The next poll tries again after a failure. */
+  /**
+   * Opens newly taken partitions in the background, so that slow reads cannot delay the lease's renewal. The next poll
+   * tries again after a failure.
+   */
   private openTaken(): void {
     const { owned, ownership, logger, onFatal } = this.options;
     owned

@@ -7,7 +7,7 @@ export interface DatabaseHealth {
   readonly sizeBytes: number;
 }
 
-/** Needs no rights beyond those of the nodes. @throws DatabaseError */
+/** Reads the database's unsafe settings and the tables' size. It needs no extra rights. @throws DatabaseError */
 export async function readHealth(queries: SqlQueries, schemaName: string): Promise<DatabaseHealth> {
   const [row] = await queries.query<[string, string, string, string, boolean, number]>(
     `select current_setting('fsync'), current_setting('full_page_writes'), current_setting('synchronous_commit'),

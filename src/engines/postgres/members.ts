@@ -14,25 +14,28 @@ export const LEASE_MS = 3000;
 /** A node is suspect after this time without a renewal. */
 const SUSPECT_MS = 1500;
 /**
- * At most this much of the time between two polls counts against other nodes. If this node could not reach the database,
- * they probably could not either. Some of it must count, or a node with slow polls would never end a lease.
+ * The most time between two polls that is added to another node's silence. If this node could not reach the database,
+ * the others probably could not either. It is above zero, or a node with slow polls would never end a lease.
  */
 const COUNTED_GAP_MS_MAX = 1000;
-/** Watchers of the topology get this long to see that a node has left. */
+/** A node that has left stays listed for this long, so that watchers of the topology see its departure. */
 const DEPARTED_MS = 30_000;
 const NUDGE_METHOD = 'PollDatabase';
 const NUDGE_MS_MAX = 500;
 
 interface Watched {
   row: NodeRow;
-  /** When this node first saw the row's beat, plus the time that is excused. The other node began to count its lease before that. */
+  /**
+   * When this node first saw the lease's last renewal, moved forward by any long gaps between its own polls. The
+   * lease's holder measures from an earlier moment.
+   */
   sinceMs: number;
   health: MemberHealth;
 }
 
 /** The nodes in the table `nodes`, and calls to them. */
 export class Members extends PeerCalls implements Peers {
-  /** Sorted by node id, with nodes that have just left. It is replaced when anything in it changes. */
+  /** The members by node id, including those that have just left. Any change replaces the array. */
   all: readonly Member[] = [];
   private readonly nodeId: string;
   private readonly clock: Clock;

@@ -31,7 +31,7 @@ export interface OwnedPartitionsOptions {
 
 export interface OwnedPartition {
   readonly tenure: Tenure;
-  /** Undefined until it is open. */
+  /** Undefined until the partition has been opened. */
   partition: Partition | undefined;
   opening: Promise<void> | undefined;
 }
@@ -72,7 +72,7 @@ export class OwnedPartitions {
         owned.opening = undefined;
       });
     const results = await Promise.allSettled(closed.map(({ opening }) => opening));
-    // A partition fails to open if it is handed over meanwhile, as when several nodes start at once.
+    // Ignore the failure of a partition that was handed over meanwhile, as happens when several nodes start at once.
     const isKept = (owned: OwnedPartition) => this.byNumber.get(owned.tenure.number) === owned;
     const errors = results.flatMap((result, at) =>
       result.status === 'rejected' && isKept(closed[at]!) ? RingfoldError.from(result.reason) : [],
@@ -94,7 +94,7 @@ export class OwnedPartitions {
     return true;
   }
 
-  /** Reads only a bounded number of rows, so that it takes the same time for any amount of data. */
+  /** Opens a taken partition. It reads a bounded number of rows, so it takes the same time for any amount of data. */
   private async open(owned: OwnedPartition): Promise<void> {
     const { tenure } = owned;
     const { partitions } = this.options;
@@ -112,7 +112,7 @@ export class OwnedPartitions {
     partition.attach(tenure);
     owned.partition = partition;
     partitions.set(tenure.number, partition);
-    // One partition at a time, so that requests find a free connection. A cold cache does no harm.
+    // Warm the cache for one partition at a time, so that requests find a free connection. A failure is harmless.
     this.warming = this.warming.then(() => this.warm(tenure)).catch(() => undefined);
   }
 

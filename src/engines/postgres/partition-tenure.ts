@@ -23,7 +23,7 @@ export interface TenureHost {
   readonly rows: RemoteRows & { writeThrough(keyText: string, value: Uint8Array | null): void };
   /** Undefined while the node's lease holds. Otherwise it resolves when the lease is renewed. */
   awaitLease(): Promise<void> | undefined;
-  /** The tenure has entries to decide. */
+  /** Called when the tenure has entries that are ready for the next batch. */
   wake(tenure: Tenure): void;
   /** Called when the database's history of the partition may differ from this tenure's. The host must stop the tenure. */
   onLost(tenure: Tenure, reason: string): void;
@@ -41,12 +41,12 @@ interface Run {
   /** The entries from `next` up to `end` are still to be decided. */
   next: number;
   readonly end: number;
-  /** Results that are not final yet. */
+  /** The number of results that are not final yet. */
   openCount: number;
   isLoading: boolean;
 }
 
-/** On the owner, an index that is not applied within this time does not exist. */
+/** The longest wait for an index. If the owner has not applied the index by then, the index does not exist. */
 const APPLIED_WAIT_MS_MAX = 2000;
 const RETRY_MS = 50;
 
@@ -64,7 +64,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   readonly appendIdsUntilMs: number;
   /** Keeps the rows that describe the whole partition, which are read at any time. */
   readonly resident: RowHold;
-  /** The partition's durable batches. */
+  /** The number of batches that were durably written to the partition. */
   batchCount: number;
   stopped: RingfoldError | undefined;
   /** Resolves when the batch in flight is settled. */
@@ -91,7 +91,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     this.resident = host.rows.hold();
   }
 
-  /** Call it before the first proposal. */
+  /** Sets the state machine that applies the entries. Call it before the first proposal. */
   drive(machine: StateMachine<LogEntry, Outcome>): void {
     this.machine = machine;
     this.publishIndex(this.appliedIndex);
@@ -181,7 +181,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   }
 
   /**
-   * Stops the tenure unless a query has seen its history. If the query has seen the batch in flight, this waits until
+   * Stops the tenure if a query's fence does not match it. If the query has seen the batch in flight, this waits until
    * that is published, so that cached and fetched rows agree.
    * @param sentAtCount `batchCount` when the query was sent
    */
@@ -199,7 +199,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
 
   // ---- for the batch writer
 
-  /** Takes the rows of background work, ahead of the entries. */
+  /** The next batch. Background work adds its rows to it before the entries are applied. */
   get batch(): RowBatch {
     return this.next;
   }
@@ -246,7 +246,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     };
   }
 
-  /** The sealed batch is durable. */
+  /** Publishes the sealed batch and answers its entries. Call it once the batch is durable. */
   settle(): void {
     const sealed = this.takeSealed();
     this.batchCount++;
@@ -258,7 +258,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     sealed.finish(undefined);
   }
 
-  /** The sealed batch is not known to be durable. */
+  /** Fails the sealed batch and all waiting entries. Call it if the batch is not known to be durable. */
   fail(error: RingfoldError): void {
     this.machine?.discard();
     this.takeSealed().finish(error);
@@ -272,7 +272,10 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     return sealed;
   }
 
-  /** Also caches an `applied` row, which backups read. The database itself keeps the index in the table `partitions`. */
+  /**
+   * Advances the applied index, and caches it as the `applied` row that backups read. The database itself keeps the
+   * index in the table `partitions`.
+   */
   private publishIndex(index: number): void {
     this.host.rows.writeThrough(latin1Text(this.keys.applied()), encodeApplied({ index, term: this.term }));
     this.applied.advance(index);
@@ -310,7 +313,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
       });
   }
 
-  /** Refuses the waiting runs from this place on. Entries fail with those before them, or they would overtake them. */
+  /** Refuses the waiting run at `at` and all later ones, so that no entry overtakes an earlier one that failed. */
   private refuseFrom(at: number, error: RingfoldError): void {
     const runs = this.waiting.slice();
     this.waiting.replace(runs.slice(0, at));

@@ -55,7 +55,10 @@ export class PostgresAdmin implements EngineAdmin {
     };
   }
 
-  /** Reads the database's settings, size and old snapshots. After a failure the last ones stay, and the node's polls report it. */
+  /**
+   * Reads the database's settings, size and old snapshots. A failure keeps the previous values, and is ignored, because
+   * the node's polls report an unreachable database.
+   */
   async readHealth(): Promise<void> {
     const { database, schemaName } = this.options;
     if (this.isReadingHealth) return;
@@ -93,7 +96,7 @@ export class PostgresAdmin implements EngineAdmin {
   }
 
   localCopies(): ReplicaStatus[] {
-    // Hashes spread the customers evenly.
+    // Estimate each partition's size as an equal share, because hashes spread the customers evenly.
     const sizeBytes = Math.round(this.health.sizeBytes / this.options.ownership.map.ranges.length);
     return this.options.owned().flatMap(({ tenure, partition }): ReplicaStatus | [] => {
       if (partition === undefined) return [];

@@ -24,7 +24,9 @@ const ATTEMPTS_MAX = 100;
 /** The cluster's record: its row in the database, with the nodes that have leases as its members. */
 export class PostgresCatalog implements Catalog {
   readonly clusterId: string;
-  /** Its index is this node's own count of changes, which does not fall even if the database loses commits. */
+  /**
+   * The record as listeners see it. Its index is a local counter, which never falls even if the database loses commits.
+   */
   private published: ClusterRecord | undefined;
   private highestLevel: number;
   private stored: StoredRecord;
@@ -56,7 +58,7 @@ export class PostgresCatalog implements Catalog {
     return () => this.listeners.delete(listener);
   }
 
-  /** @param changed undefined if the stored record is the known one */
+  /** Publishes the record and members that a poll has read. `changed` is undefined if the record is unchanged. */
   learn(changed: StoredRecord | undefined, members: readonly Member[]): void {
     if (changed === undefined && members === this.published?.members) return;
     this.stored = changed ?? this.stored;

@@ -41,21 +41,21 @@ import { PostgresStorage } from './postgres-storage.js';
 import { prepareSchema, quoted, type SchemaLayout } from './schema.js';
 
 export interface PostgresParts {
-  /** The engine closes it. */
+  /** The engine owns this database, and closes it. */
   database: SqlDatabase;
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** @param key the cluster's, which all nodes read from the database */
+  /** Creates the transport between nodes. `key` is the cluster's key, which all nodes read from the database. */
   peers(self: { nodeId: string; clusterId: () => string }, key: Uint8Array): PeerTransport;
   /** Turns an address that is listened on into the one that others use. */
   advertised(bound: string): string;
   makeRing: MakeRing;
-  /** The node has given up its partitions, and must be stopped. */
+  /** Called after a fatal error. The node is giving up its partitions, and must be stopped. */
   onFatal(error: RingfoldError): void;
 }
 
-/** src/config/options.ts has their meanings. */
+/** The engine's settings, which src/config/options.ts explains. */
 export interface PostgresSettings {
   postgresSchema: string;
   partitions: number;
@@ -210,7 +210,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
 
   // ---- life cycle
 
-  /** A node has no partitions of its own to open. It takes them from `start` on. */
+  /** Prepares to own partitions, but opens none yet: the node takes its partitions from `start` on. */
   async open(partitions: LocalPartitions): Promise<void> {
     const { storage, writes, settings } = this;
     const { database, clock } = this.parts;
@@ -231,7 +231,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     });
   }
 
-  /** @throws also INVALID_MODEL, and as `create` */
+  /** Joins the cluster, and takes this node's partitions. @throws INVALID_MODEL, and the errors of `create` */
   async start({ client, control }: ServiceAddresses): Promise<void> {
     const { nodeId, tables, catalog, ownership, owned, peers: members, transport, parts, settings } = this;
     assert(owned !== undefined, 'the engine is opened before it is started');
@@ -292,7 +292,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     );
   }
 
-  /** Other nodes get the partitions even if the program that embeds this one lives on. */
+  /** Gives up the lease after a fatal error, so that other nodes get the partitions even if this process lives on. */
   private fail(error: RingfoldError): void {
     if (this.leaving !== undefined) return;
     void this.leave(new RingfoldError('UNAVAILABLE', `the node has failed: ${error.message}`));
@@ -316,7 +316,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   }
 }
 
-/** The database replicates the data, so each partition has one copy. */
+/** Returns the record of a new cluster. Each partition has one copy, because the database replicates the data. */
 function newRecord(random: Random, { partitions: partitionCount }: PostgresSettings): ClusterRecord {
   // The command `found` requires a member. This placeholder is never stored.
   const addresses = { client: 'none:1', control: 'none:1', peer: 'none:1' };

@@ -11,22 +11,22 @@ import { slotOf, storedRange } from './stored-rows.js';
 
 /** A scan reads at least this many rows at a time unless it has a limit, since a query costs more than they do. */
 const READ_AHEAD_ROWS = 64;
-/** A scan by index sorts all newer rows for each page of about this size. */
+/** The assumed page size when estimating the cost of a scan by log index, which sorts all newer rows for each page. */
 const ROWS_PER_PAGE = 256;
 
 /** The rows of the partitions that this node owns. Only the batch writer changes them. */
 export class PostgresStorage implements PartitionStorage {
   readonly state = 'open';
   readonly remote: RowCache;
-  /** No scan keeps rows in files of this node. */
+  /** Scans are not counted, because they keep no deleted rows in files of this node. */
   readonly scansBegun = 0;
   readonly scansEnded = 0;
-  /** By slot. */
+  /** The partitions that this node owns, by slot. */
   readonly tenures = new Map<number, Tenure>();
   private readonly database: SqlDatabase;
   private readonly schema: string;
   private readonly loader: RowLoader;
-  /** The moment of the scans that were opened since the last batch. */
+  /** The database snapshot that will serve the consistent scans opened since the last batch. */
   private nextMoment: Moment | undefined;
 
   constructor(database: SqlDatabase, layout: SchemaLayout, clock: Clock, cacheBytes: number) {
@@ -50,10 +50,10 @@ export class PostgresStorage implements PartitionStorage {
     return new PagedScan(tenure, range, options, this.nextMoment.join(tenure));
   }
 
-  /** PostgreSQL's vacuum frees the space of deleted rows. */
+  /** Does nothing, because PostgreSQL's vacuum frees the space of deleted rows. */
   async compact(): Promise<void> {}
 
-  /** Fixes the moment of the scans that wait for one. No batch may be sent until it resolves. Never rejects. */
+  /** Opens the snapshot for the scans that wait for one. No batch may be sent until it resolves. Never rejects. */
   openMoment(): Promise<void> | undefined {
     const moment = this.nextMoment;
     this.nextMoment = undefined;
@@ -77,7 +77,8 @@ class PagedScan implements RowScan {
   constructor(tenure: Tenure, range: ByteRange, { reverse, limit, afterIndex }: ScanOptions, pages: Pages) {
     const { number: partition, slot, appliedIndex } = tenure;
     const newerCount = appliedIndex - (afterIndex ?? 0);
-    // By index, all pages together cost newerCount² / ROWS_PER_PAGE. In key order they cost the whole partition.
+    // Choose the cheaper plan. By log index, the scan sorts about newerCount² / ROWS_PER_PAGE rows. In key order, it
+    // reads the whole partition.
     const isByIndex = afterIndex !== undefined && newerCount ** 2 / ROWS_PER_PAGE < appliedIndex;
     this.read = { partition, slot, isReverse: reverse === true, afterIndex, isByIndex };
     this.pages = pages;
@@ -148,7 +149,10 @@ class Moment {
     await this.snapshot.catch(() => undefined);
   }
 
-  /** On Citus, each connection to a worker has a moment of its own. The fence shows whether the page is of this one. */
+  /**
+   * Reads a page, and checks by its fence that the partition is as it was when the snapshot began. On Citus, each
+   * connection to a worker has a snapshot of its own.
+   */
   private async page(read: RangeRead): Promise<Page> {
     const page = (await readRanges(await this.snapshot, this.schema, [read]))[0]!;
     const { mark, batchCount } = this.fences.get(read.partition)!;

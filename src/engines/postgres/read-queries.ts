@@ -9,7 +9,7 @@ import type { SchemaLayout } from './schema.js';
 import { SqlRows } from './sql-arrays.js';
 import { keyInSlot, type RowTable, storedKey, tableOf } from './stored-rows.js';
 
-/** A partition's row, as far as it says whose history the other rows are. */
+/** Identifies a partition's state in the database: the mark of its last takeover, and the number of its batches. */
 export interface Fence {
   readonly mark: number;
   readonly batchCount: number;
@@ -25,7 +25,7 @@ export interface KeyRead {
 const ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 const GIVEN_PARTITION = 'given.partition';
 
-/** Citus runs these statements only if they name their one partition by a constant. */
+/** Returns SQL for the reads' partition. It is a constant if all reads share one, which Citus requires. */
 function partitionSql(reads: readonly { partition: number }[]): string {
   const { partition } = reads[0]!;
   return reads.every((read) => read.partition === partition) ? String(partition) : GIVEN_PARTITION;
@@ -74,11 +74,11 @@ export async function readKeys(
 export interface RangeRead {
   readonly partition: number;
   readonly slot: number;
-  /** Stored keys of one kind. */
+  /** The range of keys as the database stores them. All must be of one row kind. */
   readonly range: ByteRange;
   readonly rowsMax: number;
   readonly isReverse: boolean;
-  /** Leaves out rows whose `log_index` is not above it. */
+  /** If set, only rows with a higher `log_index` are read. */
   readonly afterIndex: number | undefined;
   /**
    * Set if few rows follow `afterIndex`. The query then selects by log index and sorts, instead of scanning in key
@@ -103,7 +103,7 @@ export function shapeOf({ range, isReverse, afterIndex, isByIndex }: RangeRead):
   return `${tableOf(range.start[0]!)} ${isReverse} ${afterIndex !== undefined} ${isByIndex}`;
 }
 
-/** @param reads all of one shape */
+/** Reads one page for each range, in one statement. All reads must have the same `shapeOf`. */
 export async function readRanges(
   queries: SqlQueries,
   schema: string,
@@ -153,7 +153,8 @@ function candidatesSql(
   const inRange = 'key >= given.start and key < given.stop';
   const select = `select key, value from ${table} where partition = ${partition}`;
   if (afterIndex === undefined) return `${select} and ${inRange}`;
-  // `offset 0` and `+ 0` decide on the index. The planner cannot know how many rows follow an index in one partition.
+  // `offset 0` and `+ 0` force the choice of the SQL index, because the planner cannot estimate how many rows of one
+  // partition follow a log index.
   if (isByIndex)
     return `select key, value from (${select} and log_index > given.after_index offset 0) newer where ${inRange}`;
   return `${select} and ${inRange} and log_index + 0 > given.after_index`;

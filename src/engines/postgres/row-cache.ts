@@ -12,7 +12,10 @@ type Cached = string | null;
 
 /** The approximate heap size of an entry, besides its key and value. */
 const ENTRY_OVERHEAD_BYTES = 120;
-/** Every append writes these, and none is likely to be read: partitions cache their customers themselves. */
+/**
+ * Kinds of rows that are not cached when written. Every append writes them, but they are seldom read again, since
+ * partitions cache their customers themselves.
+ */
 const UNREAD_KINDS: ReadonlySet<number> = new Set([ROW_KINDS.appendId, ROW_KINDS.customer]);
 
 /**
@@ -55,7 +58,7 @@ export class RowCache implements RemoteRows {
     else this.keep(keyText, latin1Text(value));
   }
 
-  /** For `Hold`. The caller must `release` the row. */
+  /** Pins a row in memory for a `Hold`, and starts loading it if needed. The caller must `release` the row. */
   acquire(keyText: string, key: Uint8Array): HeldRow {
     let row = this.held.get(keyText);
     if (row === undefined) {
@@ -84,7 +87,7 @@ export class RowCache implements RemoteRows {
   }
 }
 
-/** A load holds its row too, so that the row sees every write until the answer has come. */
+/** A row that is pinned in memory. A running load pins it too, so that the row misses no write in the meantime. */
 class HeldRow {
   readonly keyText: string;
   /** Undefined until it is loaded or written. */

@@ -52,7 +52,7 @@ export class RowLoader {
     return new Promise((resolve, onFailed) => this.ranges.add(group, { tenure, read, resolve, onFailed }));
   }
 
-  /** On Citus, a query reads one partition. */
+  /** Returns the group of reads that can share a query. On Citus, a query can read only one partition. */
   private shardOf(tenure: Tenure): number {
     return this.isDistributed ? tenure.number : 0;
   }
@@ -92,7 +92,7 @@ function batchCountsOf(requests: readonly { tenure: Tenure }[]): Map<Tenure, num
   return counts;
 }
 
-/** Sends what has gathered in a turn of the event loop, or while all of its connections were busy. */
+/** Batches the requests that arrive in one turn of the event loop, or while all of its connections are busy. */
 class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   private readonly clock: Clock;
   private readonly countMax: number;
@@ -134,7 +134,7 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
     try {
       while (requests.length > 0) requests = await this.send(requests);
     } catch (thrown) {
-      // The waiting requests would each wait for the same failure, and pile up meanwhile.
+      // Fail the waiting requests too. Otherwise they would pile up, only to meet the same failure one after another.
       const failed = [requests, ...this.waiting.values()].flat();
       this.waiting.clear();
       for (const request of failed) request.onFailed(RingfoldError.from(thrown));

@@ -10,7 +10,7 @@ export function quoted(name: string): string {
 }
 
 export interface SchemaLayout {
-  /** Quoted for SQL. */
+  /** The schema's name, quoted for SQL. */
   readonly schema: string;
   /** Citus distributes the tables by partition, and runs fewer kinds of queries on them. */
   readonly isDistributed: boolean;
@@ -134,7 +134,10 @@ cross join lateral generate_series(0, length(commit.layout) - 1, ${EVENT_LAYOUT_
 where left(stream.key, 1) <> '$';`,
 ];
 
-/** `offset 0` makes the planner look up each stream in the index. Citus can run a plain join only. */
+/**
+ * Returns the join from a stream to its commits. `offset 0` makes the planner look up each stream in the index. Citus
+ * can run only a plain join.
+ */
 function commitsOfStreamSql(schema: string, isDistributed: boolean): string {
   const prefix = `set_byte(customer.key, 0, ${ROW_KINDS.commit})
     || substring(int4send(octet_length(stream.key)) from 4) || convert_to(stream.key, 'UTF8')`;
@@ -187,7 +190,7 @@ export async function prepareSchema(database: SqlDatabase, name: string): Promis
     );
     const before = found.version;
     found = await inspect(database, name);
-    // Otherwise the migration is done, perhaps by another node.
+    // A failure matters only if the version is unchanged. Another node may have run the migration first.
     if (found.version === before) throw explained(failure, database, name);
   }
   if (found.version === SCHEMA_VERSION) return layout;

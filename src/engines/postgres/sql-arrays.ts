@@ -37,7 +37,7 @@ export class SqlArray {
     this.buffer.set(bytes, at);
   }
 
-  /** @param text as `latin1Text` makes it */
+  /** Adds bytes that are held in a string, one per character, as `latin1Text` returns them. */
   addLatin1(text: string): void {
     const at = this.reserve(text.length);
     writeLatin1(this.buffer, at, text);
@@ -49,7 +49,7 @@ export class SqlArray {
   }
 
   finish(): Buffer {
-    // One dimension, flags, the element type, and the dimension's length and lower bound.
+    // The header holds the number of dimensions, flags, the element type, the length and the lower bound.
     const header = [1, 0, ELEMENT_TYPES[this.type], this.count, 1];
     for (const [at, word] of header.entries()) this.buffer.writeInt32BE(word, 4 * at);
     return this.buffer.subarray(0, this.end);

@@ -22,12 +22,12 @@ export function slotOf(key: Uint8Array): number {
   return asBuffer(key).readUInt32BE(SLOT_AT);
 }
 
-/** @param keyText a key in memory, as `latin1Text` makes it */
+/** Returns the row kind of a key in memory, given as `latin1Text`. */
 export function kindOf(keyText: string): number {
   return keyText.charCodeAt(1);
 }
 
-/** Both keys are as `latin1Text` makes them. */
+/** Converts a key in memory to the database's key, without format version and slot. Both are `latin1Text`. */
 export function storedKey(keyText: string): string {
   return keyText[1] + keyText.slice(REST_AT);
 }
@@ -42,7 +42,7 @@ export function keyInSlot(stored: Uint8Array, slot: number): Buffer {
   return key;
 }
 
-/** A range lies within one kind and slot. Its end may be the next slot, which stands for the end of the kind. */
+/** Converts a range of one kind and slot to the database's keys. An end in the next slot means the end of the kind. */
 export function storedRange({ start, end }: ByteRange): ByteRange {
   const stored = (key: Uint8Array) => Buffer.concat([key.subarray(1, SLOT_AT), key.subarray(REST_AT)]);
   return {

@@ -1,18 +1,25 @@
 import type { SqlQueries } from '../../ports/sql-database.js';
 
-/** The age is in transactions, because a user without special rights cannot see when another's transaction began. */
+/** A snapshot is reported once it is this many transactions old. Its age in time is hidden from ordinary users. */
 const AGE_TRANSACTIONS_MIN = 500;
 const NAMED_HOLDERS_MAX = 3;
 
-/** Finds what keeps PostgreSQL from removing old versions of rows, of which each batch and each renewal leaves some. */
+/**
+ * Finds old snapshots that keep PostgreSQL's vacuum from removing dead rows. Every batch and renewal leaves such rows.
+ */
 export class VacuumBlockers {
   /** The warnings omit the age, so that all nodes report the same text. */
   warnings: readonly string[] = [];
   #seen = new Set<string>();
 
-  /** Reports only holders that the call before has seen too: on a busy server, short transactions age quickly. @throws DatabaseError */
+  /**
+   * Updates `warnings`. It reports only snapshots that the previous call has seen too, because on a busy server even
+   * short transactions age quickly.
+   * @throws DatabaseError
+   */
   async read(queries: SqlQueries): Promise<void> {
-    // A transaction that has written holds back all databases, and all later snapshots: those are not to blame.
+    // A transaction that has written blocks the vacuum in all databases, and makes all later snapshots look as old as
+    // itself. `rank` makes the query name that transaction instead of those snapshots.
     const rows = await queries.query<[string, string, number]>(
       `select distinct on (3) name, id::text, age(id) from (
          select format('%s process %s (user %s, application %L)',

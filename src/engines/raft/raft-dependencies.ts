@@ -10,7 +10,7 @@ import type { Storage } from '../../ports/storage.js';
 import type { MessageBounds } from './replica/raft-timing.js';
 import type { ReplicaObserver } from './replica/replica-observer.js';
 
-/** The settings of the Raft engine. src/config.ts has their meanings, defaults and ranges. */
+/** The settings of the Raft engine. src/config/options.ts has their meanings, defaults and ranges. */
 export interface RaftSettings {
   partitions: number;
   replicationFactor: number;
@@ -29,7 +29,7 @@ export interface RaftSettings {
   snapshotBytesPerSecond: number;
   concurrentMoves: number;
   splitSizeBytes: number;
-  /** No option sets it. The simulator lowers these bounds, so that its short runs reach them. */
+  /** Limits on Raft's append messages. Only the simulator sets them, so that its short runs reach the limits. */
   messageBounds?: MessageBounds;
 }
 

@@ -148,7 +148,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
     const commands = new PartitionCommands({ clock, groups, proposals, catalog, ownership });
-    // Models are meant to differ during a rollout, so a node in its first step takes no part in the comparison.
+    // A node with `--previous-model` does not compare models with others, because they differ on purpose in a rollout.
     const model = parts.model.previous === undefined ? summaryOf(parts.model) : [];
     const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals });
     const { replaceAfterMs, concurrentMoves, splitSizeBytes } = settings;
@@ -299,10 +299,11 @@ export class RaftEngine implements Engine<LocalPartitions> {
     await membership.start();
     member.introductions.gossipAddress = this.parts.advertised(membership.address);
     membership.follow(() => this.peers.refresh());
-    // Gossip does not report members that it already knows, and without a record nothing else has their addresses.
+    // Refresh once now: gossip reports only changes, and without a record it is the only source of the peers'
+    // addresses.
     this.peers.refresh();
     membership.seek(this.settings.join);
-    // Other nodes find this one by its addresses in the record.
+    // Update this node's addresses in the record at once, because other nodes find it by them.
     this.checkCluster();
     member.askMembers();
     for (const ticker of this.tickers) ticker.start();

@@ -12,7 +12,7 @@ export interface RaftNumbers extends PartitionNumbers {
   /** Undefined if this node has no replica of the cluster group. */
   clusterReplica: ReplicaStatus | undefined;
   movesInProgress: number;
-  /** These and the following counters start with the node. */
+  /** These and the following counters are totals since the node started. */
   raft: { readonly elections: number; readonly leaderChanges: number; readonly readRounds: number };
   snapshots: { readonly bytesSent: number; readonly bytesReceived: number };
   /** Undefined if the transport does not count its traffic. The same goes for `gossipDatagrams`. */

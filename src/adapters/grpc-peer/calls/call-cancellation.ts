@@ -36,7 +36,7 @@ export class CallCancellation {
     const { signal, deadlineMs } = this.options;
     onAbort(signal, this.onAbort);
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
-    // Node.js keeps a list of timers for each delay, so whole numbers share lists.
+    // Round the delay, because Node.js keeps a separate list of timers for each distinct delay.
     const delayMs = Math.ceil(deadlineMs - this.clock.monotonicMs());
     this.cancelTimer = this.clock.schedule(Math.max(0, delayMs), () => this.finish(tooLate(this.other)));
   }

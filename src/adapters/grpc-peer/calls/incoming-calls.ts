@@ -43,7 +43,7 @@ class UnderWay extends Cancellation implements PeerCallContext {
 export class IncomingCalls {
   private readonly options: IncomingCallsOptions;
   private readonly underWay = new ChurningMap<number, UnderWay>();
-  /** Includes calls whose answers are not sent yet, and cancelled calls that are still running. */
+  /** The number of calls in progress, including those with unsent answers and cancelled ones that still run. */
   private count = 0;
   private lastId = 0;
 

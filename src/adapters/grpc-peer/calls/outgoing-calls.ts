@@ -21,7 +21,7 @@ import { CallCancellation } from './call-cancellation.js';
 import { StreamReceiver } from './stream-receiver.js';
 
 export interface OutgoingCallsOptions {
-  /** `node n2 at 10.0.0.2:7402`, for messages. */
+  /** Names the other node in error messages, such as `node n2 at 10.0.0.2:7402`. */
   readonly other: string;
   readonly post: PostMessage;
   /** Whether the unsent requests have reached their size limit. */
@@ -84,7 +84,7 @@ export class OutgoingCalls {
     });
   }
 
-  /** The call is made at once. @throws RingfoldError */
+  /** Starts a streaming call at once, without waiting for the first read. @throws RingfoldError */
   stream(request: Uint8Array, options: PeerCallOptions): StreamReceiver {
     const id = this.begin(PART.streamRequest, request, options);
     const { bounds, clock, other } = this.options;

@@ -16,7 +16,7 @@ interface Waiter {
   reject(error: RingfoldError): void;
 }
 
-/** Credit is sent when the reader has consumed this fraction of the window. */
+/** Credit is sent each time the reader has consumed `1 / CREDIT_SHARE` of the flow-control window. */
 const CREDIT_SHARE = 4;
 
 export function itemCost(item: Uint8Array): number {
@@ -48,7 +48,7 @@ export class StreamReceiver implements AsyncIterator<Uint8Array, undefined> {
     return new Promise((resolve, reject) => this.waiters.push({ resolve, reject }));
   }
 
-  /** The consumer wants no more. */
+  /** Cancels the stream, because the reader has stopped iterating. */
   return(): Promise<Next> {
     this.finish(undefined, true);
     this.outcome = { error: undefined };
@@ -70,12 +70,12 @@ export class StreamReceiver implements AsyncIterator<Uint8Array, undefined> {
     waiter.resolve({ done: false, value: item });
   }
 
-  /** Buffered items can still be read. */
+  /** Ends the stream normally. Buffered items can still be read. */
   end(): void {
     this.finish(undefined, false);
   }
 
-  /** Buffered items can still be read, unless this side has cancelled. */
+  /** Ends the stream with an error. Buffered items can still be read, unless this side has cancelled. */
   fail(error: RingfoldError, isCancelled: boolean): void {
     this.finish(error, isCancelled);
   }

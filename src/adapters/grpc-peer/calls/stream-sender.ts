@@ -49,7 +49,7 @@ export class StreamSender {
     }
   }
 
-  /** The source may hold resources. Nobody is left to hear of a failure while it releases them. */
+  /** Closes the iterator, so that it releases its resources. A failure is ignored, because the call is over. */
   private letGo(): void {
     void Promise.resolve(this.iterator.return?.()).catch(() => {});
   }

@@ -6,7 +6,7 @@ import { type Side, sessionSecrets } from './proofs.js';
 /** How this node introduces itself on a link. */
 export interface LinkIdentity {
   readonly nodeId: string;
-  /** Empty: it belongs to no cluster yet. */
+  /** Returns this node's cluster id, which is empty until the node belongs to a cluster. */
   readonly clusterId: () => string;
   readonly keys: ClusterKeys;
   readonly random: Random;
@@ -19,7 +19,7 @@ export interface Established {
   /** The cluster id that this node sent. */
   readonly ownClusterId: string;
   readonly carriesFrames: boolean;
-  /** Undefined: the nodes share no key. */
+  /** Authenticate the link's packets, in each direction. Undefined if the nodes use no cluster key. */
   readonly seals: SealPair | undefined;
 }
 
@@ -34,7 +34,7 @@ export function sealPair(own: Side, key: ClusterKey, transcript: Buffer): SealPa
   return { sent: new Seals(secrets[own]), received: new Seals(secrets[other]) };
 }
 
-/** 244 random bits. */
+/** Returns a nonce of 32 bytes, of which 244 bits are random. */
 export function nonceFrom(random: Random): Buffer {
   return Buffer.concat([random.uuid(), random.uuid()]);
 }

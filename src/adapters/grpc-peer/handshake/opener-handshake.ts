@@ -1,6 +1,7 @@
 /**
  * The handshake of a link. The opener introduces itself, the acceptor answers with its proof of the cluster's key
- * (`acceptor-handshake.ts`), and the opener then sends its own proof. Neither class does any I/O.
+ * (`acceptor-handshake.ts`), and the opener then sends its own proof. Nodes without a key skip the proofs. Neither
+ * class does any I/O.
  *
  * The key itself is never sent. Each proof covers a fresh nonce from both sides and names its role, so it can be
  * neither replayed nor reflected. The same exchange yields the keys that authenticate the link's later packets.
@@ -23,7 +24,7 @@ import { HandshakeRefusal, PROTOCOL, refusalReasonOf } from './refusal.js';
 
 export interface OpenerStep {
   readonly replies: readonly Buffer[];
-  /** Set once the link is established. Later messages follow the replies. */
+  /** Set once the link is established. Send `replies` before any other message. */
   readonly established: Established | undefined;
 }
 
@@ -118,7 +119,7 @@ export class OpenerHandshake {
   }
 }
 
-/** The other side's refusal. It is not authenticated, so it is only good for messages. */
+/** Turns the other side's refusal into an error. A refusal is not authenticated, so use it only for reporting. */
 export function receivedRefusal({
   reason,
   message,

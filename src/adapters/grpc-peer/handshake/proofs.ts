@@ -1,7 +1,7 @@
 import { createHash, createHmac, hkdfSync, timingSafeEqual } from 'node:crypto';
 import type { ClusterKey } from './cluster-keys.js';
 
-/** Distinct, so that neither side's proof can be sent back to it as the other's. */
+/** Each side has its own label, so that an attacker cannot send a side's proof back to it. */
 const PROOF_LABELS = {
   opener: 'ringfold peer link: the opener',
   acceptor: 'ringfold peer link: the acceptor',

@@ -94,7 +94,7 @@ async function writeManifest(
   await writeDurably(join(directory, 'CURRENT'), Buffer.from(`${name}\n`));
 }
 
-/** A file that cannot be read at all is a loss like any other. */
+/** Returns undefined for an unreadable file, so that the rescue continues without it. */
 async function readOrUndefined(path: string): Promise<Buffer | undefined> {
   try {
     return await readFile(path);
@@ -104,7 +104,7 @@ async function readOrUndefined(path: string): Promise<Buffer | undefined> {
   }
 }
 
-/** Not every file system has links. */
+/** Makes a hard link, or a copy if that fails, because some file systems have no links. */
 async function linkOrCopy(from: string, to: string): Promise<void> {
   await link(from, to).catch(async () => writeDurably(to, await readFile(from)));
 }

@@ -17,8 +17,8 @@ const BLOCK_SIZE_BYTES_MAX = 4 * 1024 * 1024;
 const CHANGE_KIND_MAX = 1;
 
 /**
- * A table with the intact blocks of a damaged one, under an index of its own; undefined when none is left. LevelDB reads
- * damaged blocks without checking them: their rows would come in any order, and hide others.
+ * Builds a new table from the intact blocks of a damaged one. Returns undefined if no block is intact. LevelDB does not
+ * check blocks, so the rows of a damaged one would come in any order, and hide other rows.
  */
 export function rescueTable(table: Buffer): Buffer | undefined {
   const parts: Buffer[] = [];
@@ -54,7 +54,7 @@ export function varint(value: number): Buffer {
   return Buffer.from([...bytes, rest]);
 }
 
-/** Undefined when the block is damaged, or holds no rows. */
+/** Returns the last key of a block, or undefined if the block is damaged or holds no rows. */
 function lastKeyOf(table: Buffer, handle: BlockHandle): Buffer | undefined {
   if (!isIntactBlock(table, handle)) return undefined;
   try {
@@ -98,7 +98,7 @@ function sizeOfBlockAt(table: Buffer, offset: number): number | undefined {
   return undefined;
 }
 
-/** A block with its trailer. */
+/** Encodes entries as an uncompressed block, with its trailer. */
 function blockOf(entries: readonly Buffer[]): Buffer {
   const restarts: number[] = [];
   let sizeBytes = 0;

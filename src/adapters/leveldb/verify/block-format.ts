@@ -49,8 +49,8 @@ function unpacked(contents: Buffer, compression: number): Buffer {
 }
 
 /**
- * Entries share the beginnings of their keys; after them come the restart points, of no use here, and their
- * count.
+ * Decodes a block's entries. Each key omits the prefix that it shares with the previous key. The block ends with its
+ * restart points and their count, which are skipped.
  */
 function entriesOf(contents: Buffer): BlockEntry[] {
   if (contents.length < 4) throw new FormatError('a block is too short');

@@ -16,7 +16,7 @@ export class ByteReader {
     return this.#position === this.#bytes.length;
   }
 
-  /** Little groups of seven bits, lowest first. LevelDB's file sizes and numbers stay far below 2^53. */
+  /** Reads a number in groups of seven bits, lowest first. LevelDB's file sizes and numbers stay far below 2^53. */
   varint(): number {
     let value = 0;
     for (let factor = 1; factor <= 2 ** 49; factor *= 128) {
@@ -29,7 +29,7 @@ export class ByteReader {
     throw new FormatError('a number is too large');
   }
 
-  /** The next bytes, in the same memory. */
+  /** Returns the next bytes without copying them. */
   take(sizeBytes: number): Buffer {
     const end = this.#position + sizeBytes;
     if (end > this.#bytes.length) throw new FormatError('a field is cut off');

@@ -8,11 +8,11 @@ export interface KeySpan {
 
 /** One thing that is wrong in LevelDB's files. */
 export interface Finding {
-  /** Name within the directory. */
+  /** The file's name within the store's directory. */
   file: string;
-  /** Where in the file it begins. 0 when it is about the file as such. */
+  /** The offset at which the damage begins, or 0 if it concerns the whole file. */
   offset: number;
-  /** For the operator. */
+  /** Describes the damage for the operator. */
   what: string;
   /** The rows that may be wrong, missing or outdated. Undefined: any row of the store. */
   keys: KeySpan | undefined;

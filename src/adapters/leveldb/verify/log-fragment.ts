@@ -11,7 +11,7 @@ export const LOG_HEADER_SIZE_BYTES = 7;
 
 export const FRAGMENT = { full: 1, first: 2, middle: 3, last: 4 } as const;
 
-/** The end of the block around a position: of the file, in the last one. */
+/** Returns the end of the block that contains `position`. The last block ends with the file. */
 export function blockEndAt(log: Buffer, position: number): number {
   const next = (Math.floor(position / LOG_BLOCK_SIZE_BYTES) + 1) * LOG_BLOCK_SIZE_BYTES;
   return Math.min(next, log.length);

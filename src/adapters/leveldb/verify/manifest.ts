@@ -15,7 +15,7 @@ export interface LiveTable {
 export interface LiveFiles {
   /** Write-ahead files from this number on hold rows that are in no table yet. 0: none was named. */
   logNumber: number;
-  /** One more such file, written by old versions of LevelDB only. 0: none. */
+  /** The number of an older write-ahead file that is still needed, or 0. Only old versions of LevelDB set it. */
   previousLogNumber: number;
   /** Highest sequence number of a row at the last edit. */
   lastSequence: number;

@@ -4,8 +4,8 @@ import { ByteReader, FormatError } from './byte-reader.js';
 const UNPACKED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Unpacks a Snappy block (google/snappy, format_description.txt): its length, then literals and copies of
- * what was unpacked before. Only index blocks need it, so it is made to be read rather than fast.
+ * Unpacks a Snappy block (google/snappy, format_description.txt): its length, then literals and copies of earlier
+ * output. It is not tuned for speed, because only index blocks and the rescue of damaged tables need it.
  */
 export function unpackSnappy(packed: Buffer): Buffer {
   const reader = new ByteReader(packed);
@@ -38,7 +38,7 @@ function putCopy(reader: ByteReader, tag: number, unpacked: Buffer, filled: numb
     kind === 1 ? ((tag >> 5) << 8) | reader.take(1)[0]! : littleEndian(reader.take(kind === 2 ? 2 : 4));
   if (back === 0 || back > filled) throw new FormatError('a packed block refers to what is not there');
   if (filled + sizeBytes > unpacked.length) throw new FormatError('a packed block is longer than it says');
-  // Byte by byte: a copy may reach into what it is writing, to repeat it.
+  // Copy byte by byte, because the source may overlap the target in order to repeat a pattern.
   for (let copied = 0; copied < sizeBytes; copied++) {
     unpacked[filled + copied] = unpacked[filled + copied - back]!;
   }

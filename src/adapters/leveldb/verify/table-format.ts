@@ -2,7 +2,7 @@ import { type BlockHandle, blockEnd, isIntactBlock, readBlock, readBlockHandle }
 import { ByteReader, FormatError, userKey } from './byte-reader.js';
 import type { KeySpan } from './finding.js';
 
-/** Two block handles, padding, and a magic number (LevelDB, table/format.h). */
+/** A table's footer holds two block handles, padding, and a magic number (LevelDB, table/format.h). */
 export const FOOTER_SIZE_BYTES = 48;
 export const MAGIC = Buffer.from('57fb808b247547db', 'hex');
 
@@ -48,10 +48,7 @@ export function verifyTable(table: Buffer, keys: KeySpan): TableProblem[] {
   }
 }
 
-/**
- * Where the index says that blocks of rows are, intact or not; undefined when it cannot be relied upon
- * itself.
- */
+/** Returns the positions of all data blocks, intact or not. Undefined if the table's footer or index is damaged. */
 export function dataBlockHandles(table: Buffer): BlockHandle[] | undefined {
   if (!hasFooter(table)) return undefined;
   try {
@@ -73,7 +70,10 @@ function readFooter(footer: Buffer): { metaIndex: BlockHandle; index: BlockHandl
   return { metaIndex: readBlockHandle(reader), index: readBlockHandle(reader) };
 }
 
-/** The index has a key for each block: not below the block's last, and below the next one's first. */
+/**
+ * Returns the data blocks with their key spans. A block's index key is at least its last key, and below the next
+ * block's first key.
+ */
 function readIndex(table: Buffer, index: BlockHandle, keys: KeySpan): DataBlock[] {
   let first = keys.first;
   return readBlock(table, index).map(({ key, value }) => {
@@ -84,9 +84,7 @@ function readIndex(table: Buffer, index: BlockHandle, keys: KeySpan): DataBlock[
   });
 }
 
-/**
- * Every byte must lie in a block that was checked; a table that lost blocks from its index would have gaps.
- */
+/** Throws unless the blocks cover every byte up to the footer. A gap means that the index has lost blocks. */
 function assertTiled(handles: readonly BlockHandle[], footerOffset: number): void {
   let expected = 0;
   for (const handle of handles) {

@@ -54,7 +54,7 @@ function diagnoseFragment(log: Buffer, at: number): Diagnosis {
   return isIntactFragment(log, at) || losesSector(log, at, end) ? 'torn' : 'damaged';
 }
 
-/** The sector with the type was not written, so it cannot be known where in the block the fragment ends. */
+/** Diagnoses a fragment of type 0. If its sector was never written, its length is unknown, so the block is skipped. */
 function diagnoseLostHeader(log: Buffer, at: number): Diagnosis {
   const typeOffset = at + LOG_HEADER_SIZE_BYTES - 1;
   const sectorStart = typeOffset - (typeOffset % SECTOR_SIZE_BYTES);
@@ -63,12 +63,12 @@ function diagnoseLostHeader(log: Buffer, at: number): Diagnosis {
   return { continuesAt: blockEndAt(log, at) };
 }
 
-/** If the fragment would be valid ending with the file, it was not truncated: its length is damaged. */
+/** Diagnoses a fragment that runs past the end of the file. If its checksum fits anyway, its length is damaged. */
 function diagnoseTruncated(log: Buffer, at: number): Diagnosis {
   return hasCrc(log.subarray(at + 6), log.readUInt32LE(at)) ? 'damaged' : 'torn';
 }
 
-/** Searches at every byte, because lengths can no longer be trusted. */
+/** Whether an intact record begins after `position`. It tries every byte, because lengths can no longer be trusted. */
 function recordBeginsAfter(log: Buffer, position: number): boolean {
   for (let at = position + 1; at + LOG_HEADER_SIZE_BYTES <= log.length; at++) {
     const type = log[at + 6];
@@ -77,7 +77,7 @@ function recordBeginsAfter(log: Buffer, position: number): boolean {
   return false;
 }
 
-/** Whether a sector, as far as the fragment has it, reads as zeros. */
+/** Whether the fragment's bytes in any one sector are all zeros, as if that sector was never written. */
 function losesSector(log: Buffer, start: number, end: number): boolean {
   let from = start;
   while (from < end) {

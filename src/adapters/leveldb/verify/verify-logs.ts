@@ -78,8 +78,8 @@ function problemsOf(
 }
 
 /**
- * Sequence number of the first row (8 bytes) and number of rows (4 bytes), before the rows (LevelDB,
- * db/write_batch.cc).
+ * A batch begins with its first row's sequence number (8 bytes) and its row count (4 bytes). See LevelDB's
+ * db/write_batch.cc.
  */
 const BATCH_HEADER_SIZE_BYTES = 12;
 

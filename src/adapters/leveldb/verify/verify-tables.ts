@@ -4,7 +4,9 @@ import { type Finding, isReadFailure } from './finding.js';
 import type { LiveFiles, LiveTable } from './manifest.js';
 import { verifyTable } from './table-format.js';
 
-/** Tables read at once: one is checked while the other is on its way, and threads are left for others. */
+/**
+ * The number of tables read at once. With two, one is checked while the other loads, and the thread pool keeps room.
+ */
 const READS_AT_ONCE = 2;
 
 /**

@@ -34,7 +34,9 @@ export interface ClusterMembershipOptions extends IntroductionsOptions {
   proposals: ClusterProposals;
 }
 
-/** Usually nothing listens at the node's old address, and the connection is refused at once. */
+/**
+ * The timeout of the check for a duplicate node. Usually nothing listens at the address, and the check ends at once.
+ */
 const DUPLICATE_TIMEOUT_MS = 1000;
 
 /** This node's membership: it founds or joins a cluster, keeps its entry in the record current, and stops once removed. */
@@ -78,13 +80,13 @@ export class ClusterMembership implements Enrollment {
     }
   }
 
-  /** Call this once the peer transport listens. */
+  /** Records this node's addresses, and announces the node to gossip. Call it once the peer transport listens. */
   start(addresses: ServiceAddresses): void {
     this.introductions.addresses = addresses;
     this.introductions.announce();
   }
 
-  /** Call this once gossip runs. */
+  /** Starts to look for a cluster if the node has none. Call it once gossip runs. */
   joinIfNeeded(): void {
     if (this.options.cluster.clusterId !== '') return;
     this.joining = new Joining({ ...this.options, introductions: this.introductions, enrollment: this });
@@ -158,7 +160,7 @@ export class ClusterMembership implements Enrollment {
       member.zone === zone &&
       member.featureLevelMax === featureLevelMax;
     if (isTrue) return;
-    // The next call retries.
+    // A failure is ignored, because the next periodic call proposes the change again.
     proposals.propose({ kind: 'update_member', member: profile }).catch(() => undefined);
   }
 
@@ -184,8 +186,8 @@ export class ClusterMembership implements Enrollment {
   }
 
   /**
-   * A node that was down during its removal receives no more records, so every node asks the others in rotation. One answer
-   * is enough: a record holds only committed changes, and a removal is final.
+   * Asks one other node, in rotation, whether this node was removed. A node that was down during its removal receives
+   * no more records. One answer is enough: a record holds only committed changes, and a removal is final.
    */
   private checkRemoval(): void {
     const { cluster, membership } = this.options;
@@ -201,7 +203,7 @@ export class ClusterMembership implements Enrollment {
       .then((answer) => {
         if (answer.askerIsRemoved && answer.clusterId === cluster.clusterId) this.leave();
       })
-      // The next check asks another node.
+      // A failure is ignored, because the next check asks another node.
       .catch(() => undefined)
       .finally(() => {
         this.isCheckingRemoval = false;

@@ -31,7 +31,10 @@ const NOT_DECIDED_HERE: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_FULL',
 ]);
 
-/** A leader answers before it has written the record, and the callers of these commands read it next. */
+/**
+ * Commands whose callers read the record right afterwards. A leader answers before it has written the record, so these
+ * commands also wait for that write.
+ */
 const READ_NEXT: ReadonlySet<ClusterCommand['kind']> = new Set([
   'change_access',
   'finish_restore',
@@ -105,7 +108,9 @@ export class ClusterProposals {
   }
 }
 
-/** The other node should retry, and must not mistake this node's disk failure for its own. */
+/**
+ * Turns a failure of this node's disk into a retryable error, so that the calling node does not take it for its own.
+ */
 function errorForPeer(error: RingfoldError): RingfoldError {
   if (error.code !== 'STORAGE_DAMAGED' && error.code !== 'STORAGE_FAILED') return error;
   const message =

@@ -14,7 +14,7 @@ import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { CommandCodec } from '../replica/command.js';
 import type { ReplicatedMachine } from '../replica/replica.js';
 
-/** Commands that can wait in the cluster group. Operators and failure detectors produce few. */
+/** The most commands that may wait in the cluster group's mailbox. Operators and failure detectors produce few. */
 const WAITING_MAX = 1000;
 
 const CODEC: CommandCodec<ClusterCommand> = {
@@ -45,7 +45,7 @@ export class ClusterState implements ReplicatedMachine<ClusterCommand, ClusterCo
       this.current = row === undefined ? undefined : decodeClusterRecord(row);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // A record that cannot be read now may still exist, so the node must not continue without it.
+      // Rethrow a failed read: the record may be intact, so the node must not continue without it.
       if (error.code !== 'STORAGE_DAMAGED') throw error;
       this.quarantine = error;
     }

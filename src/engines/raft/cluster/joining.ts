@@ -102,13 +102,16 @@ export class Joining {
     return true;
   }
 
-  /** Asks the nodes directly, because gossip can be stale and does not say which nodes may found. */
+  /**
+   * Whether this node should found the cluster: no other node has one, and none with a lower id may found one. It asks
+   * the nodes directly, because gossip can be stale and does not say which nodes may found.
+   */
   private async allLeaveItToThisNode(members: readonly GossipMember[]): Promise<boolean> {
     const { introductions } = this.options;
     for (const { nodeId, peerAddress } of members) {
       try {
         const { clusterId, isBootstrapping } = await introductions.ask({ address: peerAddress });
-        // Gossip will soon say so too, and then this node joins that cluster.
+        // That node has a cluster. This node joins it as soon as gossip reports it.
         if (clusterId !== '') return false;
         if (isBootstrapping && nodeId < introductions.profile.nodeId) {
           this.notice(`node ${nodeId} founds the cluster`);

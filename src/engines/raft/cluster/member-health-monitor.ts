@@ -36,12 +36,12 @@ export class MemberHealthMonitor {
     this.options = options;
   }
 
-  /** Called periodically. */
+  /** Proposes the status changes that are due, if this node leads the cluster group. Called periodically. */
   poll(): void {
     const { groups, clock, cluster } = this.options;
     if (!groups.leads(CLUSTER_GROUP)) {
       this.leadingSinceMs = undefined;
-      // These observations would be stale when this node leads again.
+      // Forget since when draining nodes have been empty. Those times would be stale when this node leads again.
       this.emptySinceMs.clear();
       return;
     }
@@ -59,7 +59,7 @@ export class MemberHealthMonitor {
       case 'active':
         return this.isSilent(nodeId) ? { kind: 'mark_dead', nodeId } : undefined;
       case 'dead':
-        // The command would be refused while the member's software is too old for the cluster.
+        // Do not propose `mark_alive` while the member's software is too old for the cluster: it would be refused.
         if (member.featureLevelMax < (this.options.cluster.record?.featureLevel ?? 0)) return undefined;
         return this.wasHeardLately(nodeId) ? { kind: 'mark_alive', nodeId } : undefined;
       case 'draining':
@@ -69,7 +69,10 @@ export class MemberHealthMonitor {
     }
   }
 
-  /** A new leader restarts every member's timeout, because it does not know what the previous leader heard. */
+  /**
+   * Whether the node has been silent for `replaceAfterMs`. The time restarts when this node becomes the leader, because
+   * it does not know what the previous leader heard.
+   */
   private isSilent(nodeId: string): boolean {
     const { clock, replaceAfterMs } = this.options;
     const since = Math.max(this.lastHeardMs(nodeId) ?? 0, this.leadingSinceMs!);
@@ -88,7 +91,9 @@ export class MemberHealthMonitor {
     return heardMs !== undefined && this.options.clock.monotonicMs() - heardMs < HEARD_LATELY_MS;
   }
 
-  /** Leaders announce configurations that can still be undone, so the node must stay empty for a while. */
+  /**
+   * Whether a draining node has been empty for `EMPTY_FOR_MS`. Until then, a replica's removal could still be undone.
+   */
   private hasLeft(nodeId: string): boolean {
     if (!this.holdsNothing(nodeId)) {
       this.emptySinceMs.delete(nodeId);
@@ -100,7 +105,7 @@ export class MemberHealthMonitor {
     return nowMs - sinceMs >= EMPTY_FOR_MS;
   }
 
-  /** The node can remain a learner of the cluster group to the end, so that it learns of its removal. */
+  /** Whether the node has no replicas left. It may remain a learner of the cluster group, to learn of its removal. */
   private holdsNothing(nodeId: string): boolean {
     const { cluster, ownership } = this.options;
     for (let group = 0; group <= ownership.map.ranges.length; group++) {
@@ -127,7 +132,7 @@ export class MemberHealthMonitor {
 }
 
 const HEARD_LATELY_MS = 3000;
-/** Longer than a configuration change takes to commit or be undone. */
+/** How long a draining node must be empty before it is removed. A configuration change commits or is undone sooner. */
 const EMPTY_FOR_MS = 3000;
 
 type MemberCommand = Extract<ClusterCommand, { readonly nodeId: string }>;

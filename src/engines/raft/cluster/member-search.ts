@@ -27,14 +27,14 @@ export class MemberSearch {
   private readonly options: MemberSearchOptions;
   private isAsking = false;
   private askedCount = 0;
-  /** Infinity once the warning is logged. */
+  /** Since when gossip has shown no other member. Infinity once the warning is logged. */
   private aloneSinceMs: number | undefined;
 
   constructor(options: MemberSearchOptions) {
     this.options = options;
   }
 
-  /** Called periodically. */
+  /** Asks at the recorded addresses of the members that gossip has lost. Called periodically. */
   poll(): void {
     const { membership, cluster } = this.options;
     const heard = new Set(

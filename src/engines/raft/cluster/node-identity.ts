@@ -44,7 +44,9 @@ export interface FoundingOptions extends IdentityOptions {
   zone: string;
 }
 
-/** Skips the storage layer's own rows, which number its batches. */
+/**
+ * The range of keys that shows whether a store has data. It skips the rows with which the storage numbers its batches.
+ */
 const ALL_BUT_OWN_ROWS: ByteRange = {
   start: Buffer.of(FORMAT_VERSION, ROW_KINDS.quarantine),
   end: Buffer.of(0xff),
@@ -72,7 +74,7 @@ export async function identityAtStart(parts: RaftParts, settings: RaftSettings):
   return identity;
 }
 
-/** Returns undefined for a new store. @throws STORAGE_DAMAGED */
+/** Returns the store's node and cluster ids, or undefined for a new store. @throws STORAGE_DAMAGED */
 export function readIdentity(storage: Storage): Founding | undefined {
   try {
     const row = storage.getSync(FOUNDING_KEY);
@@ -82,7 +84,10 @@ export function readIdentity(storage: Storage): Founding | undefined {
   }
 }
 
-/** A store with data must have an identity, or a new one would adopt that data. @throws STORAGE_DAMAGED */
+/**
+ * Refuses a store that has data but no identity, because a new identity would adopt that data.
+ * @throws STORAGE_DAMAGED
+ */
 async function refuseUnlessEmpty(storage: Storage): Promise<void> {
   const scan = storage.scan(ALL_BUT_OWN_ROWS, { limit: 1 });
   const rows = await scan.next(1).finally(() => scan.close());
@@ -169,12 +174,12 @@ export async function foundCluster(
   batch.put(FOUNDING_KEY, encodeFounding(founding));
   batch.put(SLOTS_KEY, encodeSlots({ nextSlot: clusterSlot + 1, discardedSlots: [] }));
   for (const number of equalKeyRanges(partitionCount).keys()) {
-    // Slot 0 holds the store's own rows.
+    // Partitions start at slot 1, because slot 0 holds the store's own rows.
     putReplica(batch, storage, number + 1, number + 1, nodeId);
   }
   putReplica(batch, storage, CLUSTER_GROUP, clusterSlot, nodeId);
   const { replicationFactor } = options;
-  // An existing store stays readable by the software that created it.
+  // An existing store gets the lowest feature level, so that the software that created it can still read it.
   const featureLevel =
     identity !== undefined && identity.partitionCount > 0 ? FEATURE_LEVEL_MIN : FEATURE_LEVEL;
   const cluster = { clusterId, nodeId, partitionCount, replicationFactor, zone, featureLevel };
@@ -215,7 +220,7 @@ export function foundingRecord(
   return record;
 }
 
-/** A founded store without replicas was written by a version that had no clusters. */
+/** Whether the store lists any replica. A founded store without one was written by a version that had no clusters. */
 export async function hasReplicas(storage: Storage): Promise<boolean> {
   const scan = storage.scan(REPLICA_KEYS, { limit: 1 });
   try {

@@ -18,7 +18,7 @@ export interface IntroductionsOptions {
 }
 
 const IDENTITY_TIMEOUT_MS = 2000;
-/** Distinct model differences that are logged. */
+/** The most distinct differences between models that are logged. */
 const WARNINGS_MAX = 100;
 
 /** Describes this node to the other nodes, and asks them to describe themselves. */
@@ -75,7 +75,9 @@ export class Introductions {
     return answer;
   }
 
-  /** Older versions send an empty model, which has no gaps. */
+  /**
+   * Logs what the other node's model has and this node's lacks. Older versions send an empty model, which logs nothing.
+   */
   private compareModels({ nodeId, model }: IdentityAnswer): void {
     if (this.options.model.length === 0) return;
     const gaps = modelGaps(this.options.model, model);

@@ -25,7 +25,7 @@ export interface ReconcilerOptions {
   concurrentMovesMax: number;
 }
 
-/** Time alone can make a step due, when a preferred leader has settled or a quarantine report has expired. */
+/** The reconciler polls this often even without a change, because time alone can make a step due. */
 const POLL_INTERVAL_MS = 1000;
 
 /**

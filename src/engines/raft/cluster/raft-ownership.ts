@@ -21,7 +21,7 @@ export interface RaftOwnershipOptions {
 export class RaftOwnership implements Ownership {
   map = new PartitionMap([]);
   private readonly options: RaftOwnershipOptions;
-  /** Splits that are done here, and not yet in the record. */
+  /** Splits that this node has applied, but that the cluster record does not show yet. */
   private readonly splits = new Set<PartitionSplit>();
 
   constructor(options: RaftOwnershipOptions) {
@@ -33,7 +33,7 @@ export class RaftOwnership implements Ownership {
     for (const split of [...this.splits]) this.recordSplit(split);
   }
 
-  /** The partition was split here. */
+  /** Adds a split that this node has applied to the partition map, without waiting for the cluster record. */
   recordSplit(split: PartitionSplit): void {
     this.splits.delete(split);
     if (this.map.rangeOf(split.child) !== undefined) return;
@@ -50,7 +50,7 @@ export class RaftOwnership implements Ownership {
     return this.replicaOf(partition)?.isLeader === true;
   }
 
-  /** A voter here comes first, then the nodes with the newest rows. */
+  /** Lists the nodes that can serve a read, best first: this node if it is a voter, then those with the newest rows. */
   readersOf(partition: number): string[] {
     const { groups, nodeId: ownNodeId, gossip } = this.options;
     const own = this.replicaOf(partition);
@@ -65,7 +65,7 @@ export class RaftOwnership implements Ownership {
 
   hasOtherCopies(partition: number): boolean {
     const { groups, placement } = this.options;
-    // A node that has just started has heard from no leader.
+    // Fall back on the placement, because a node that has just started has heard from no leader.
     const replicas =
       groups.table.get(groupOf(partition))?.configuration.replicas ?? placement.current[partition] ?? [];
     return replicas.length > 1;

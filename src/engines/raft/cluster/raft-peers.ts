@@ -43,7 +43,7 @@ export class RaftPeers extends PeerCalls implements Peers {
     return () => this.listeners.delete(listener);
   }
 
-  /** Call after the record or gossip has changed. */
+  /** Updates the peers' addresses and health. Call it after the cluster record or gossip has changed. */
   refresh(): void {
     const { transport, gossip, member } = this.options;
     transport.setPeers(member.peerAddresses());

@@ -24,7 +24,10 @@ export class RaftReadiness {
     this.#options = options;
   }
 
-  /** Called periodically, so that the answers do not depend on when somebody asked before. */
+  /**
+   * Records whether all partitions have ever had leaders. It runs periodically, so that readiness does not depend on
+   * when it was last asked for.
+   */
   poll(): void {
     const { ownership, groups } = this.#options;
     this.#hasKnownAllLeaders ||=
@@ -44,7 +47,10 @@ export class RaftReadiness {
     return reasons;
   }
 
-  /** docs/internals/decisions/0052-readiness-in-a-partial-outage.md gives the reason for each condition. */
+  /**
+   * Whether the node should get callers although some partitions have no leader. The reason for each condition is in
+   * docs/internals/decisions/0052-readiness-in-a-partial-outage.md.
+   */
   get isPartlyReady(): boolean {
     const { cluster, ownership, membership } = this.#options;
     if (this.#ownReasons().length > 0 || this.leaderlessPartitions === ownership.map.inOrder.length)
@@ -76,7 +82,10 @@ export class RaftReadiness {
     return reasons;
   }
 
-  /** A node that has lost its disk joins under a new id, while its old id still counts as a voter. */
+  /**
+   * Returns the earlier nodes at this node's address that are still voters. A node that has lost its disk joins under a
+   * new id, while its groups still list the old one.
+   */
   #votingPredecessors(): string[] {
     const { cluster, ownership, groups, isNew } = this.#options;
     const members = cluster.record?.members ?? [];

@@ -8,7 +8,7 @@ import type { Clock } from '../../../ports/clock.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 
-/** Nodes ask each other with the operator's `Upgrade` call in its check-only form. */
+/** The call with which nodes ask for each other's feature levels: the operator's `Upgrade`, in its check-only form. */
 export const SOFTWARE_QUESTION = 'Upgrade';
 /** This deadline is short, because a running node answers at once. */
 const ANSWER_MS_MAX = 2000;

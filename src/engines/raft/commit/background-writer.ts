@@ -10,7 +10,7 @@ interface Write {
   reject: (error: RingfoldError) => void;
 }
 
-/** Far more than the background work of all partitions ever queues. */
+/** The most background writes that may wait. All partitions together queue far fewer. */
 const WAITING_MAX = 10_000;
 
 /** Adds background writes to the group commit (ports/background-writes.ts). */

@@ -3,9 +3,9 @@
  * and then lets them answer. Work for the next batch accumulates meanwhile, so load makes batches larger instead of
  * queues longer.
  *
- * One batch is in flight at a time. A failed commit fails all waiting work, and nothing is written until
- * `storage-supervisor.ts` has reopened the store. Outgoing messages (`outgoing-frames.ts`) and the confirmations of
- * reads (`read-index-rounds.ts`) are batched across groups in the same way.
+ * One batch is in flight at a time. A failed commit fails all waiting work, and stops all writes. After a full disk,
+ * `storage-supervisor.ts` reopens the store. Other failures are fatal. Outgoing messages (`outgoing-frames.ts`) and the
+ * confirmations of reads (`read-index-rounds.ts`) are batched across groups in the same way.
  */
 
 import { RingfoldError } from '../../../core/errors.js';
@@ -30,21 +30,23 @@ export interface GroupCommitOptions {
   storage: Pick<Storage, 'batch' | 'commit' | 'entryLog'> & Pick<StorageSupervisor, 'handleFailure'>;
   clock: Clock;
   batchSizeBytesMax: number;
-  /** Flushed around each commit, so that other nodes work while this one writes. */
+  /** The messages to other nodes. They are sent before each commit, so that those nodes work while this one writes. */
   frames: Pick<OutgoingFrames, 'flush' | 'hold'>;
 }
 
 /** Rows that no caller waits for get their own batch after this long without another write. */
 const PATIENCE_MS = 5;
-/** Under load, such rows skip this many batches. By then their partition usually has more to write. */
+/**
+ * Under load, rows that no caller waits for skip this many batches. By then their partition usually has more to write.
+ */
 const BATCHES_PASSED_MAX = 4;
-/** A batch with fewer sources also takes all rows that could wait. */
+/** If fewer sources than this need a batch, it also takes all the rows that could wait. */
 const SMALL_BATCH_SOURCES = 3;
 /** This many commits in a row, with pauses shorter than `PATIENCE_MS`, count as load. */
 const LOAD_COMMITS_MIN = 4;
 /**
- * After this many lookups between two batches, more will probably come during the commit, so it must not block them.
- * A lone caller that reads before it writes makes fewer.
+ * After this many lookups between two batches, the commit must not block the main thread, because more lookups will
+ * probably arrive meanwhile. A lone caller that reads before it writes makes fewer.
  */
 const BUSY_LOOKUPS_MIN = 8;
 
@@ -192,7 +194,7 @@ export class GroupCommit {
       const hasSent = frames.flush();
       // An empty batch needs no commit: its decisions depend only on rows that are already durable.
       if (batch.sizeBytes > 0) {
-        // HTTP/2 writes to its socket in the next turn, and a small commit blocks this thread until it is durable.
+        // Wait one turn, so that HTTP/2 writes the frames to its socket before a small commit blocks this thread.
         if (hasSent) await this.nextTurn();
         const startedAtMs = clock.monotonicMs();
         await storage.commit(batch);

@@ -32,7 +32,7 @@ interface Draft {
 /** Collects the outgoing messages of one event loop turn into one frame per node, across all groups. */
 export class OutgoingFrames {
   private readonly options: OutgoingFramesOptions;
-  /** Nodes stay in it between frames, because deleting from a map makes garbage that grows old. */
+  /** The next frame for each node. A sent frame's key stays, because deleting from a map makes long-lived garbage. */
   private readonly drafts = new Map<string, Draft | undefined>();
   private readonly unsentListeners: ((message: GroupMessage<EncodedPayload>) => void)[] = [];
   private isScheduled = false;

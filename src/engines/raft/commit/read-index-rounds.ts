@@ -36,7 +36,7 @@ export interface ReadRoundsOptions {
 
 /** Reads of one group that wait together. */
 interface Waiter {
-  /** When the first of them arrived. */
+  /** When the first of these reads arrived. */
   readonly sinceMs: number;
   readonly promise: Promise<void>;
   readonly resolve: () => void;
@@ -66,11 +66,11 @@ interface Round {
 
 /** Rounds in flight at once. */
 const ROUNDS_MAX = 4;
-/** Fewer reads wait for the previous round to end, because a round costs as much as many reads. */
+/** With fewer waiting reads than this, a new round waits for the previous one, because a round is costly. */
 const READS_PER_ROUND_MIN = 16;
-/** The spared nodes are asked when a round takes longer than this. */
+/** If a round takes longer than this, it also asks the voters that it left out at first. */
 const SPARED_MS = 20;
-/** A node that answered slowly is spared for this long, if the others make a quorum. */
+/** A node that answered slowly is asked last for this long. */
 const SLOW_MS = 30_000;
 
 /**
@@ -220,7 +220,7 @@ export class ReadRounds {
         continue;
       }
       const others = this.bestFirst(otherVoterNodeIds(own), probes);
-      // These make a majority together with this node.
+      // Ask just enough other voters to make a majority together with this node.
       pending.asked = others.splice(0, Math.ceil(others.length / 2));
       pending.spared = others;
       for (const nodeId of pending.asked) askAbout(probes, nodeId, group, pending.term);
@@ -264,7 +264,7 @@ export class ReadRounds {
     for (const [nodeId, groups] of probes) this.options.frames.readProbe(nodeId, { round, groups });
   }
 
-  /** Frames can be lost, so the waiting reads join the next round. */
+  /** Abandons a round that timed out, perhaps over a lost frame. Its reads join the next round, or fail if too old. */
   private retry(number: number): void {
     const round = this.rounds.get(number);
     if (round === undefined) return;

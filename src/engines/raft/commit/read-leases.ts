@@ -20,7 +20,7 @@ interface Lease {
   isRenewalAsked: boolean;
 }
 
-/** A lease ends this much earlier than its promises, because the leader's clock may be that much slower than another. */
+/** A lease is shorter than its promises by this fraction, because the leader's clock may run slower than the others. */
 export const DRIFT_MARGIN = 0.1;
 /** A read that finds this share of a lease used up asks for the next one. */
 const RENEWAL_SHARE = 0.5;
@@ -65,8 +65,8 @@ export class ReadLeases {
   }
 
   /**
-   * The monotonic clock stands still while a machine is suspended, and then only the wall clock shows the gap. So any
-   * disagreement between the two counts as time that has passed.
+   * Returns a cautious estimate of the time since a moment: any disagreement between the two clocks is added. The
+   * monotonic clock stands still while a machine is suspended, and then only the wall clock shows the gap.
    */
   private elapsedMs(since: Moment): number {
     const monotonicMs = this.clock.monotonicMs() - since.monotonicMs;

@@ -135,7 +135,7 @@ export class StorageSupervisor implements Storage {
     });
   }
 
-  /** Never rejects. */
+  /** Reopens the store if the disk has room, and otherwise schedules another check. Never rejects. */
   private async reopenWhenPossible(): Promise<void> {
     const { hasRoom, reopen, logger, onReopened } = this.options;
     try {
@@ -155,7 +155,7 @@ export class StorageSupervisor implements Storage {
     }
   }
 
-  /** Reads fail between closing and reopening, so that error becomes a retryable one. */
+  /** Turns CLOSED into a retryable error while the store is only being reopened. */
   private translate(thrown: unknown): RingfoldError {
     const error = RingfoldError.from(thrown);
     if (error.code !== 'CLOSED' || this.isClosed) return error;

@@ -68,7 +68,10 @@ export function takeOffer<Payload>(
   return false;
 }
 
-/** A snapshot never replaces durable entries, because they may have been acknowledged. */
+/**
+ * Whether a snapshot up to `position` is needed. It is not if the log durably has that position: the snapshot would
+ * discard entries that may have been acknowledged.
+ */
 export function wantsSnapshot<Payload>({ log, commit }: ReplicaState<Payload>, position: Position): boolean {
   return position.index > commit && !(position.index <= log.durableIndex && log.has(position));
 }

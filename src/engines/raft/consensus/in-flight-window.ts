@@ -39,7 +39,7 @@ export class InFlightWindow {
     this.sizeBytes = 0;
   }
 
-  /** Runs rarely, so the cost per message is negligible. */
+  /** Removes the acknowledged messages from the arrays. It runs rarely, so the cost per message is negligible. */
   private dropArrived(): void {
     this.lastIndexes = this.lastIndexes.slice(this.first);
     this.sizesBytes = this.sizesBytes.slice(this.first);

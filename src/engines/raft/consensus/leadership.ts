@@ -47,7 +47,9 @@ export class Leadership<Payload> {
     return this.transfer !== undefined;
   }
 
-  /** Stays true after a transfer is abandoned, because its `timeout_now` can arrive at any later time. */
+  /**
+   * Whether `timeout_now` was sent. It stays true after an abandoned transfer, because the message can still arrive.
+   */
   get hasAskedSuccessor(): boolean {
     return this.hasSentTimeoutNow;
   }
@@ -119,7 +121,7 @@ export class Leadership<Payload> {
     assert(message.matchIndex <= log.lastIndex, 'a replica acknowledges what its leader has');
     this.hasUpdates = true;
     if (!progress.acknowledge(message.matchIndex, log.start.index)) {
-      // A follower repeats an acknowledgement when a reader waits there.
+      // A repeated acknowledgement asks for the commit index, because a reader is waiting on that follower.
       progress.wantsCommit = true;
       return;
     }
@@ -195,7 +197,8 @@ export class Leadership<Payload> {
 
   /**
    * Sends each follower the entries that fit its window.
-   * @param isLazy a new commit index waits for entries to carry it, and those say how far all replicas are
+   * @param isLazy if true, a new commit index gets no message of its own unless the follower has asked for it. Append
+   * requests then also carry the index that all replicas have reached.
    */
   replicate(isLazy: boolean): void {
     if (!this.hasUpdates && (isLazy || !this.hasCommitToSend)) return;
@@ -213,7 +216,7 @@ export class Leadership<Payload> {
   }
 
   private get replicatedIndex(): number {
-    // The followers can commit an entry before this replica has it on disk.
+    // Include this leader's own disk, because the followers alone can commit an entry.
     let index = Math.min(this.state.commit, this.state.log.durableIndex);
     for (const { matchIndex } of this.progresses) index = Math.min(index, matchIndex);
     return index;

@@ -48,7 +48,7 @@ export class RaftLog<Payload> {
     return this.durable;
   }
 
-  /** Returns undefined before the start and after the end. */
+  /** Returns the term of the entry at `index`, or undefined before the log's start and after its end. */
   termAt(index: number): number | undefined {
     if (index === this.startPosition.index) return this.startPosition.term;
     if (index < this.startPosition.index) return undefined;
@@ -59,7 +59,7 @@ export class RaftLog<Payload> {
     return this.termAt(position.index) === position.term;
   }
 
-  /** Both ends are inclusive. */
+  /** Returns the entries from `fromIndex` to `toIndex`, both included. */
   slice(fromIndex: number, toIndex: number): Entry<Payload>[] {
     assert(
       fromIndex > this.startPosition.index && toIndex <= this.lastIndex,

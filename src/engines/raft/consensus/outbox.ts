@@ -1,7 +1,7 @@
 import type { Message, ReplicaId } from '../../../core/raft/types.js';
 import type { HardStateTracker } from './hard-state-tracker.js';
 
-/** Further messages are dropped, which Raft tolerates. Only a stalled disk lets so many accumulate. */
+/** The most messages that may wait. Further ones are dropped, which Raft tolerates. Only a stalled disk causes that. */
 export const OUTBOX_MESSAGES_MAX = 4096;
 
 /**

@@ -18,7 +18,7 @@ export class Progress {
   sentCommit = 0;
   /** The replica wants the next commit index without delay. */
   wantsCommit = false;
-  /** In the leader's ticks. -Infinity until the replica first responds. */
+  /** The leader's tick at the replica's last response. -Infinity until the replica first responds. */
   heardAtTick = -Infinity;
   offeredAtTick = 0;
   readonly window: InFlightWindow;

@@ -20,7 +20,7 @@ export function indexOnQuorum(indexes: number[]): number {
   return indexes[quorumSize(indexes.length) - 1]!;
 }
 
-/** Ignores duplicates and replicas that are not voters. */
+/** Whether these replicas include a majority of the voters. Duplicates and non-voters are ignored. */
 export function isQuorumOf(voters: readonly ReplicaId[], replicaIds: Iterable<ReplicaId>): boolean {
   const present = new Set(replicaIds);
   const count = voters.filter((voter) => present.has(voter)).length;

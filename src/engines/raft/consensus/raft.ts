@@ -7,7 +7,8 @@
  * control follow etcd-io/raft.
  *
  * No message leaves before the term and vote that it depends on are durable, and no acknowledgement before its entries
- * (`outbox.ts`). The configuration changes by one replica at a time, and replica ids are never reused.
+ * (`outbox.ts`). The configuration changes by one replica at a time, and a replica's id is never reused once its
+ * addition has committed.
  */
 
 import type {
@@ -160,7 +161,8 @@ export class Raft<Payload> {
 
   step(message: Message<Payload>): void {
     if (message.to !== this.state.id) return;
-    // A leader gives up its lease before it requests a transfer, so the promise does not hold against that election.
+    // The promise not to vote does not apply to a transfer, because the leader gives up its lease before it requests
+    // one.
     if (message.kind === 'vote_request' && !message.isTransfer && this.isBoundByPromise) {
       this.promise.postpone(message);
       return;
@@ -208,7 +210,7 @@ export class Raft<Payload> {
     if (this.leadership !== undefined) {
       this.leadership.tick();
       if (this.leadership.hasLostQuorum) {
-        // This leader may still be able to send. Then the others need not wait for an election timeout.
+        // Ask a successor to campaign. If this leader can still send, that spares the group an election timeout.
         const request = this.leadership.successorRequest();
         if (request !== undefined) this.state.outbox.send(request);
         this.resign();
@@ -284,7 +286,7 @@ export class Raft<Payload> {
     return undefined;
   }
 
-  /** The last message of a leader that stops: it spares the group an election timeout. It needs no write. */
+  /** Returns the message with which a stopping leader makes another voter campaign at once. It needs no write. */
   successorRequest(): Message<Payload> | undefined {
     return this.leadership?.successorRequest();
   }
@@ -398,7 +400,7 @@ export class Raft<Payload> {
   /** Promises to neither vote nor campaign for this many ticks, unless a leader hands over (§6.4.1). */
   promiseNoElection(ticks: number): void {
     this.promise.extend(ticks);
-    // Pre-votes that are still on their way would make this replica vote for itself.
+    // End any candidacy, or pre-votes that are still on their way would make this replica vote for itself.
     this.candidacy = undefined;
   }
 
@@ -410,7 +412,7 @@ export class Raft<Payload> {
     return this.leadership?.hasAskedSuccessor === false && !this.isConfigurationPending;
   }
 
-  /** Uses the configuration in force. A leader must include its own id to be counted. */
+  /** Whether these replicas are a majority of the current voters. A leader must include its own id. */
   isQuorum(replicaIds: Iterable<ReplicaId>): boolean {
     return isQuorumOf(this.state.configurations.voters, replicaIds);
   }
@@ -562,7 +564,10 @@ export class Raft<Payload> {
     this.leadership = new Leadership(this.state);
   }
 
-  /** An only voter is not bound: the previous leader gave up its lease with the change that left only one voter. */
+  /**
+   * Whether the promise not to vote applies. A sole voter is exempt: the previous leader gave up its lease with the
+   * change that left only one voter.
+   */
   private get isBoundByPromise(): boolean {
     return this.promise.isInForce && !this.isOnlyVoter;
   }

@@ -124,7 +124,7 @@ export class ReplicaState<Payload> {
     return Math.max(0, upToIndex - this.applyingIndex);
   }
 
-  /** `upToIndex` must be computed before the batch's entries are taken. */
+  /** Hands out the next entries to apply. Compute `upToIndex` before taking the batch's unwritten entries. */
   takeApplicable(upToIndex: number): readonly Entry<Payload>[] {
     if (upToIndex <= this.applyingIndex) return [];
     const entries = this.log.slice(this.applyingIndex + 1, upToIndex);

@@ -68,7 +68,9 @@ export class CheckpointRecovery {
     log.lose('consumerStates', damaged.ofConsumers);
   }
 
-  /** Call it after `check`, when the customers are repaired. */
+  /**
+   * Deletes the rows of views, and repairs those of consumers. Call it after `check`, once the customers are repaired.
+   */
   async repair(): Promise<void> {
     const { recovery, keys, kept } = this;
     await recovery.flush();
@@ -101,7 +103,7 @@ export class CheckpointRecovery {
       for await (const page of this.recovery.pages(this.keys.all(kind))) yield* page;
   }
 
-  /** Compares bytes, because the key of a damaged row may be too short to parse. */
+  /** Returns the consumer that a row belongs to. It compares bytes, because a damaged key may be too short to parse. */
   private consumerWith({ key }: FoundRow): CheckpointRecord | undefined {
     return this.kept.keepers.find(({ number }) => {
       const prefix = this.keys.ofCheckpoint('total', number);
@@ -110,7 +112,10 @@ export class CheckpointRecovery {
   }
 }
 
-/** A healthy partition builds its segments again too, because a definition or a linked customer may be lost elsewhere. */
+/**
+ * Drops the checkpoint of a partition's segments, so that they are rebuilt. A healthy partition needs that too, because
+ * a definition or a linked customer may be lost elsewhere.
+ */
 export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promise<void> {
   const { value: all = NO_CHECKPOINTS } = await recovery.read(keys.checkpoints(), decodeCheckpoints);
   const keepers = all.keepers.filter(({ id }) => id !== SEGMENTS_CHECKPOINT_ID);
@@ -118,7 +123,10 @@ export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promi
     recovery.put(keys.checkpoints(), encodeCheckpoints({ ...all, keepers }));
 }
 
-/** New events reuse the revisions of lost ones, and the consumer must not skip them as already handled. */
+/**
+ * Rewinds a consumer to the stream's last surviving event. New events reuse the revisions of lost ones, and the
+ * consumer must not skip them as already handled.
+ */
 function withoutLostEvents(stream: ConsumedStream, lastRevision: number): ConsumedStream {
   if (stream.nextRevision <= lastRevision) return stream;
   const parked = stream.parked.filter(

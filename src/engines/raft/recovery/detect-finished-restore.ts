@@ -11,8 +11,8 @@ export async function restorationOf(recovery: Recovery, { slot }: FoundReplica):
 }
 
 /**
- * Returns the restore that filled the cluster. A partition opens only after its restore has finished, so it proves that
- * even if the cluster record is lost or older. A node serves a restored partition only if the record names the restore.
+ * Returns the restore that filled the cluster. An open partition proves that its restore has finished, even if the
+ * cluster record is lost or outdated. A node serves a restored partition only if the record names the restore.
  */
 export async function finishedRestoreOf(
   recovery: Recovery,

@@ -11,13 +11,13 @@ import {
 } from '../../../core/stream/records.js';
 import type { CustomerEvidence, FoundAppend, FoundCommit, FoundValue } from './intact-customer-rows.js';
 
-/** Both ends are inclusive. */
+/** A range of revisions, with both ends included. */
 export type RevisionSpan = Pick<FoundCommit, 'firstRevision' | 'lastRevision'>;
 
 /** The outcome for one stream. */
 export interface StreamDiagnosis {
   aggregateType: string;
-  /** Covers the events up to the first gap, which can be served. Undefined if there are none. */
+  /** The stream's new head, which covers the events up to the first gap. Undefined if there are none. */
   head: StreamHead | undefined;
   kept: readonly FoundCommit[];
   /** Revisions that are known to have existed and are missing. */
@@ -41,7 +41,7 @@ export interface CustomerDiagnosis {
   recordWasRight: boolean;
   /** Append ids whose events are lost or stranded. A retry must not be answered as a duplicate. */
   appendsToForget: readonly FoundAppend[];
-  /** The subset whose events are missing without leaving a gap. */
+  /** The appends whose events are lost, although no gap in a stream shows it. */
   lostAppends: readonly FoundAppend[];
   /** Kept commits whose append id row is missing or outdated. */
   appendsToRebuild: readonly FoundCommit[];
@@ -104,14 +104,15 @@ export function diagnoseCustomer(evidence: CustomerEvidence): CustomerDiagnosis 
   };
 }
 
-/** The row may be newer than its commit: an import adds the request's digest in an entry of its own. */
+/** Whether an append id's row matches the commit. The row may be newer, because an import adds its digest later. */
 function isRowOf({ index, firstRevision }: FoundCommit, row: AppendRecord | undefined): boolean {
   return row !== undefined && row.index >= index && row.firstRevision === firstRevision;
 }
 
 /**
- * The customer row and its value rows are written together. A value row with an older version than the customer row
- * names is therefore outdated. A value row that is newer, or not named at all, shows that the customer row is outdated.
+ * Decides which values to keep. The customer row and its value rows are written together. A value row with an older
+ * version than the customer row names is therefore outdated. A value row that is newer, or not named at all, shows that
+ * the customer row is outdated.
  */
 function diagnoseValues({ record, values: found, valuesErasedTo }: CustomerEvidence): {
   values: readonly ValueHead[];
@@ -164,7 +165,7 @@ function diagnoseTombstone(
     else streams.set(aggregateType, { ...gone, lastRecordedAtMs: known?.lastRecordedAtMs ?? 0 });
     isRaised = true;
   }
-  // Without a tombstone, a late retry would bring a removed value back.
+  // A customer whose values were all removed needs a tombstone too, or a late retry would bring a value back.
   const hadOnlyValues =
     record === undefined &&
     commits.size + values.size === 0 &&
@@ -210,8 +211,8 @@ function isOfRemoved({ record }: FoundAppend, streams: readonly RemovedStream[])
 }
 
 /**
- * Revisions are consecutive, so a missing commit shows as a gap. A missing last commit shows in the head, which is
- * written with every commit.
+ * Decides which commits of a stream can be served. Revisions are consecutive, so a missing commit shows as a gap. A
+ * missing last commit shows in the head, which is written with every commit.
  */
 function diagnoseStream(
   aggregateType: string,
@@ -228,7 +229,7 @@ function diagnoseStream(
   const resurfaced = removed.some(({ lastRevision }) => lastRevision > clearedUpTo) ? removed : [];
   const unremoved = commits.filter(({ lastRevision }) => lastRevision > removedUpTo);
   const diagnosis = { aggregateType, head: undefined, kept: [], lost: [], resurfaced };
-  // Events that may have been removed are withheld, and a person decides about them.
+  // Events that may have been removed are withheld, and the operator decides about them.
   if (known === undefined && mayBeRemoved)
     return { ...diagnosis, stranded: unremoved, strandedBy: 'removal' };
 
@@ -288,8 +289,8 @@ function isSameRecord(one: CustomerRecord | undefined, other: CustomerRecord | u
 }
 
 /**
- * An append id reveals lost events, as a gap does, but does not name their stream. Events that may lie in a gap must
- * not be counted twice.
+ * Whether an append's revisions lie within a gap. An append id does not name its stream, so its lost events may be
+ * those of the gap, and must not be counted twice.
  */
 function isWithin(record: RevisionSpan, gaps: readonly RevisionSpan[]): boolean {
   return gaps.some(

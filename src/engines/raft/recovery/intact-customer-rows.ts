@@ -142,7 +142,7 @@ class CustomersOfHash {
   private readonly hash: number;
   private readonly digest: Digest;
   private readonly byDigest = new Map<string, CustomerEvidence>();
-  /** The commits of a customer are adjacent, so the next row usually belongs to the same customer. */
+  /** The customer of the previous row. A customer's commits are adjacent, so the next row usually has the same one. */
   private latest: CustomerEvidence | undefined;
 
   constructor(hash: number, digest: Digest) {
@@ -154,7 +154,7 @@ class CustomersOfHash {
     return this.byDigest.values();
   }
 
-  /** Returns false if the row is unusable. */
+  /** Adds a row to its customer's evidence. Returns false if the row is unusable. */
   add(kind: RowKind, { key, value, damaged }: FoundRow): boolean {
     try {
       if (!damaged && this.recordRow(kind, key, value)) return true;

@@ -25,8 +25,8 @@ import type { FoundReplica } from './store-layout.js';
 import { decodeIntact, type Recovery } from './store-under-recovery.js';
 
 /**
- * Returns the index at which a recovered log continues. It is a multiple, so a later recovery does not count the jump
- * as loss.
+ * Returns the index at which a recovered log continues. It is a multiple of `INDEXES_SKIPPED`, so that a later recovery
+ * does not mistake the jump for lost entries.
  */
 export function indexAfterJump(highestIndex: number): number {
   return (Math.floor(highestIndex / INDEXES_SKIPPED) + 2) * INDEXES_SKIPPED;
@@ -65,7 +65,7 @@ export class PartitionRecovery {
     this.keys = new SlotKeys(slot);
     this.keys.range = range ?? this.keys.range;
     this.wasSplit = range !== undefined;
-    // All earlier entries may belong to customers that a split has moved.
+    // Start from the split or the log's start, because all earlier entries may belong to customers that a split moved.
     this.highestIndex = Math.max(rows.range.value?.index ?? 0, rows.state.value?.logStart.index ?? 0);
   }
 
@@ -118,7 +118,7 @@ export class PartitionRecovery {
     };
   }
 
-  /** Missing rows are no loss here, and nothing needs repairing: the restore writes all rows again when it continues. */
+  /** Deletes the damaged rows of a partly restored partition. Nothing is lost: the restore writes all rows again. */
   private async checkPartlyRestored(recordUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
     const { recovery, keys } = this;
     recovery.log.note(
@@ -130,7 +130,7 @@ export class PartitionRecovery {
         for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);
   }
 
-  /** The node deletes the rows that a split leaves behind, but it would stop at a damaged one. */
+  /** Deletes damaged rows among those that a split left behind. The node's own cleanup would stop at them. */
   private async checkLeftovers(): Promise<void> {
     const { recovery, keys } = this;
     const { start, end } = keys.range;
@@ -170,7 +170,7 @@ export class PartitionRecovery {
     await repairCustomer(recovery, diagnosis, this.keys);
   }
 
-  /** All rows of an entry belong to one customer, so no index is counted twice. */
+  /** Counts the log indexes in a customer's rows. An entry's rows belong to one customer, so none is counted twice. */
   private recordIndexes({ commits, appends, tombstone }: CustomerEvidence): void {
     const indexes = new Set<number>();
     for (const ofStream of commits.values()) for (const { index } of ofStream) indexes.add(index);
@@ -192,7 +192,7 @@ export class PartitionRecovery {
     raise(removedValueVersion(tombstone), tombstone?.customerRemovedIndex ?? 0);
   }
 
-  /** If the offset's row is lost, new versions must still be above all that were given out. */
+  /** Rebuilds a lost offset of value versions, so that new versions are above all that were given out. */
   private async repairVersions(): Promise<void> {
     const { recovery, keys, highestVersion } = this;
     await recovery.flush();
@@ -238,7 +238,7 @@ export class PartitionRecovery {
   private async repair(checkpoints: CheckpointRecovery, mark: number | undefined): Promise<void> {
     const { recovery, keys } = this;
     await checkpoints.repair();
-    // Delete them all: it is not worth finding out which were derived from lost rows.
+    // Delete all rows that the node can rebuild. It is not worth finding out which were derived from lost rows.
     for (const kind of kindsWhere('recover', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key } of page) recovery.delete(key);

@@ -124,7 +124,7 @@ async function checkReplica(
   damage(`entries after a gap in its log, which may have been acknowledged, are given up: ${log.cutOff}`);
 }
 
-/** @param due the range that the row should hold, or undefined if there should be no row */
+/** Checks a partition's range row and split copy. `due` is the expected range, or undefined if no row should exist. */
 async function checkSplits(
   recovery: Recovery,
   { range, splitCopy }: FoundReplica,
@@ -194,7 +194,7 @@ function entryOf(group: number, keys: SlotKeys, key: Uint8Array, value: Uint8Arr
   return entry;
 }
 
-/** A split entry depends on copies that recovery discards, so the split is done again. */
+/** Whether an entry is a split. Recovery drops such entries with their copies, so the split must be done again. */
 function isSplit(group: number, payload: Uint8Array): boolean {
   return group !== CLUSTER_GROUP && decodeLogEntry(payload).kind === 'split';
 }
@@ -244,7 +244,7 @@ export async function repairRaftRows(
       const keys = new SlotKeys(slot);
       if (due === undefined) recovery.delete(keys.rangeRow());
       else recovery.put(keys.rangeRow(), encodeRange({ ...due, index: range.value?.index ?? appliedIndex }));
-      // A split copies its part again. The old copy's slot is cleared like any slot without a replica.
+      // Forget the copy of an unfinished split. Its slot is cleared like any slot without a replica.
       recovery.delete(keys.splitCopy());
       continue;
     }
@@ -275,7 +275,7 @@ export async function repairRaftRows(
   await recovery.flush();
 }
 
-/** Returns the group's applied index. */
+/** Makes a replica the only voter of its group, and rewrites its log. Returns the group's applied index. */
 async function repairReplica(
   recovery: Recovery,
   replica: FoundReplica,

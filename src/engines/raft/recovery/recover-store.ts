@@ -1,10 +1,11 @@
 /**
  * The second step of `ringfold recover`, on the copy that `adapters/leveldb/rescue/` has made. For each customer it
- * collects the intact rows (`intact-customer-rows.ts`), decides what can be served (`diagnose-customer.ts`), and rewrites the
- * rows to match (`repair-customer.ts`).
+ * collects the intact rows (`intact-customer-rows.ts`), decides what can be served (`diagnose-customer.ts`), and
+ * rewrites the rows to match (`repair-customer.ts`).
  *
- * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event never
- * returns. A repaired partition's log jumps ahead, so that no subscriber mistakes a new commit for a lost one.
+ * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event stays
+ * removed, unless the record of its removal is damaged or lost (docs/reference/recovery.md). A repaired partition's log
+ * jumps ahead, so that no subscriber mistakes a new commit for a lost one.
  */
 
 import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
@@ -51,7 +52,7 @@ export interface StoreRecoveryOptions extends RecoveryParts {
 export async function recoverStore(options: StoreRecoveryOptions): Promise<RecoveryReport> {
   const { storage, log, acceptsLoss } = options;
   await describeMissingBatches(options);
-  // This comes first, because a store with missing batches refuses writes.
+  // Restart the batch sequence before any repair, because a store with missing batches refuses writes.
   await storage.restartSequence();
   const recovery = new Recovery(options);
   if (options.salvageLog !== undefined) await takeOverLog(recovery, await options.salvageLog());
@@ -66,7 +67,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   for (const replica of layout.replicas) {
     const { group, place } = replica;
     if (group === CLUSTER_GROUP) continue;
-    // It is unknown what was lost together with the row that names the slot.
+    // If nothing of the replica is left, it is unknown what it held, so the partition is treated as suspect.
     const isUnsure = isSuspect || place === 'new';
     const { phase, restoreId, restoredAtIndex } = await restorationOf(recovery, replica);
     const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
@@ -101,7 +102,9 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   };
 }
 
-/** A gap in the batch numbers reveals missing batches. Only a damaged write-ahead file reveals missing final ones. */
+/**
+ * Reports missing batches. Gaps in the numbers reveal most, but only a damaged write-ahead file reveals the last ones.
+ */
 async function describeMissingBatches(options: StoreRecoveryOptions): Promise<void> {
   const { storage, log, suspicion, damagedFiles } = options;
   const missing = suspicion === undefined ? 0 : await storage.missingBatches();

@@ -1,6 +1,6 @@
 import type { Finding, Losses, Severity } from '../../../core/recovery-report.js';
 
-/** Further findings are only counted, because a store can have millions of rows. */
+/** The most findings that are listed. Further ones are only counted, because a store can have millions of rows. */
 const FINDINGS_MAX = 1000;
 
 /** Collects the findings for the report, in bounded memory. */

@@ -73,7 +73,7 @@ export class StoreLayout {
   foundedCount = 0;
   /** The ranges by partition number. Set only when this store is the last copy. */
   divided: readonly KeyRange[] | undefined;
-  /** No slot from here on was ever used. */
+  /** The lowest slot number above all that were ever used. */
   nextSlot = 1;
   private readonly recovery: Recovery;
   private readonly found = new Map<number, FoundReplica>();
@@ -236,7 +236,7 @@ export class StoreLayout {
     this.divided = dividedHashes(here, elsewhere);
     for (const [number, { start, end }] of this.divided.entries()) {
       const group = groupOf(number);
-      // This replica was waiting for rows that another replica in the store still has.
+      // Drop a replica with an empty range. It was waiting for rows that another replica in the store still has.
       if (end === start) this.found.delete(group);
       else if (!this.found.has(group)) await this.add(group, this.nextSlot++, 'new');
     }
@@ -309,7 +309,7 @@ async function slotsInUse(recovery: Recovery): Promise<Map<number, SlotContents>
   return slots;
 }
 
-/** Leaves `hashes` empty. */
+/** Reads the rows that describe a slot. `hashes` stays empty: `slotsInUse` fills it. */
 async function contentsOf(recovery: Recovery, slot: number): Promise<SlotContents> {
   const keys = new SlotKeys(slot);
   return {
@@ -337,7 +337,10 @@ async function intactEdge(
   return undefined;
 }
 
-/** A partition keeps its start. Its slot can hold rows of hashes that it has lost, but none before the start. */
+/**
+ * Whether a slot may hold the partition with this range. A range row must have the same start, which a split never
+ * changes. Without that row, all hashes must lie in the range.
+ */
 function couldBeOf(contents: SlotContents | undefined, { start, end }: KeyRange): boolean {
   if (contents?.range.value !== undefined) return contents.range.value.start === start;
   return contents?.hashes.every((hash) => hash >= start && hash < end) ?? true;

@@ -23,14 +23,14 @@ export interface EraseScheduleOptions {
   withinMs: number;
 }
 
-/** A log that takes no part in this many batches is dropped in a later round. */
+/** The most batches that erasure waits for a log to drop its entries. After that, it tries again in a later round. */
 const BATCHES_MAX = 10;
 
 /** Erases removed data where only this engine keeps it: in logs, and in the slots of replicas that have left. */
 export class EraseSchedule implements LogErasure {
   private readonly options: EraseScheduleOptions;
   private readonly stopping = new AbortController();
-  /** The snapshots that were in flight when a log was first to be dropped. */
+  /** For each log, the snapshots that were in flight when erasure first tried to drop its entries. */
   private readonly awaited = new WeakMap<DroppableLog, ReadonlySet<unknown>>();
   private running: Promise<void> | undefined;
 
@@ -47,7 +47,10 @@ export class EraseSchedule implements LogErasure {
     await this.running;
   }
 
-  /** Returns false while the log is paused, the node is busy, or a snapshot is in flight. */
+  /**
+   * Drops the applied entries of a partition's log. Returns false if that is not possible yet, because the log is
+   * paused, the node is busy, or a snapshot is in flight.
+   */
   async dropApplied(partition: number): Promise<boolean> {
     const { groups, writes } = this.options;
     const group = groupOf(partition);
@@ -63,8 +66,8 @@ export class EraseSchedule implements LogErasure {
   }
 
   /**
-   * The receiver of a snapshot needs the entries after it. Wait only for snapshots already in flight, or a slow follower
-   * could block erasure for ever.
+   * Whether erasure must wait, because the receiver of a snapshot needs the entries after it. Wait only for snapshots
+   * already in flight, or a slow follower could block erasure for ever.
    */
   private awaitsSnapshots(log: DroppableLog, inFlight: ReadonlySet<unknown>): boolean {
     const awaited = this.awaited.get(log) ?? inFlight;
@@ -87,7 +90,7 @@ export class EraseSchedule implements LogErasure {
     }
   }
 
-  /** Returns whether something waits for scans to end. */
+  /** Clears the slots of replicas that have left. Returns true if a slot still waits for open scans to end. */
   private async clearSlots(): Promise<boolean> {
     try {
       return !(await this.options.slots.clear(() => this.stopping.signal.aborted));

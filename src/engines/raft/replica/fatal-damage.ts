@@ -16,7 +16,7 @@ export function refusalToStart(what: string, thrown: unknown): RingfoldError {
 }
 
 /**
- * A damaged replica of the cluster group waits for other nodes to replace it. Without other nodes it would wait for
+ * Refuses to start if no other node can replace the damaged replica of the cluster group. The replica would wait for
  * ever, and the node would never learn its partitions.
  *
  * @throws STORAGE_DAMAGED if no group is known to have a replica elsewhere

@@ -38,7 +38,9 @@ const ASK_AGAIN_MS = 500;
 
 /** A leader announces itself to every node at least every two seconds. One that is silent for this long counts as gone. */
 const LEADER_SILENT_MS = 5000;
-/** A group whose voter here has lost its leader counts as led for this many election timeouts: elections are routine. */
+/**
+ * After a local voter loses its leader, `hasLeader` stays true for this many election timeouts: elections are routine.
+ */
 const ELECTION_GRACE_TIMEOUTS = 2;
 
 /** Runs all Raft groups of a node: ticks them, passes them incoming frames, and tracks their leaders. */
@@ -61,14 +63,14 @@ export class GroupRuntime {
   /** When the replica here last knew a leader, by group. Infinite while it knows one. */
   private readonly ledUntilMs = new Map<number, number>();
   private readonly ticksPerQuestion: number;
-  /** Counted since the start. */
+  /** The number of changes to the table of leaders that local replicas have caused since the node started. */
   leaderChanges = 0;
   elections = 0;
 
   constructor(options: GroupRuntimeOptions) {
     const { clock, cluster, frames, heartbeatMs, electionTimeoutMs, seed, messageBounds } = options;
     const tickMs = Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
-    // `Replicas` fills this map. Parts that it depends on read it.
+    // The open replicas. `Replicas` fills the map, but the parts that are created before it need to read it.
     const open = new Map<number, Replica>();
     this.options = options;
     this.table = cluster.table;
@@ -174,7 +176,7 @@ export class GroupRuntime {
       if (replica === undefined) this.reported.delete(group);
       else this.reported.set(group, replica);
       onReplica(group, replica);
-      // The replica may have been removed while it was being created, and that update will not come again.
+      // Check the last leader update again, because the replica may have been removed while it was being created.
       const known = this.table.get(group);
       if (known !== undefined) this.belonging.askLeader(known);
     }

@@ -3,7 +3,7 @@ import type { Raft } from '../consensus/raft.js';
 
 /** A leader can delay its commit index this long, and a follower can then delay applying for as long again. */
 export const LAZY_MS_MAX = 25;
-/** A follower applies this many entries without further delay, so that it never blocks its node for long. */
+/** A follower stops postponing once this many entries wait, so that applying them never blocks its node for long. */
 export const BACKLOG_MAX = 256;
 
 type LazyRaft = Pick<Raft<unknown>, 'isLazy' | 'backlog' | 'hasCommitToSend'>;

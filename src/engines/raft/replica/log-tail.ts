@@ -2,7 +2,7 @@
 const ENTRY_OVERHEAD_BYTES = 400;
 /** An oversized log is truncated to this share of its limit, so that it is not truncated again at once. */
 const TRUNCATE_TO = 0.75;
-/** A held log can grow to this multiple of its limit. */
+/** While a snapshot's receiver needs its entries (`hold`), a log can grow to this multiple of its limit. */
 const HELD_SIZE_FACTOR = 16;
 
 /** Tracks the sizes of a log's entries and decides which to drop. The rows hold the whole history. */
@@ -26,7 +26,7 @@ export class LogTail {
     this.sizeBytes += sizeBytes;
   }
 
-  /** Entries from this index on were replaced. */
+  /** Forgets the entries from this index on, because they were replaced. */
   truncate(from: number): void {
     const kept = Math.max(0, from - this.firstIndex);
     for (const sizeBytes of this.sizes.splice(kept)) this.sizeBytes -= sizeBytes;

@@ -32,7 +32,7 @@ export class PartitionMachine implements ReplicatedMachine<LogEntry, Outcome> {
     return this.partition.machine;
   }
 
-  /** The new partition of a split cannot serve until its followers have applied the split. */
+  /** Followers must not lag during a split, because the new partition cannot serve until they have applied it. */
   get mayLag(): boolean {
     return this.partition.splitting.copy === undefined;
   }

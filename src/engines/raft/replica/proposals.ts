@@ -58,9 +58,9 @@ export class Proposals<Value, Outcome> {
   private readonly clock: Clock;
   private readonly waitingMax: number;
   private readonly waiting = new Queue<Span<Value, Outcome>>();
-  /** In log order. */
+  /** The proposals that are in the log but not applied yet, in log order. */
   private readonly placed = new Queue<Placed<Value, Outcome>>();
-  /** Their outcomes wait for the next batch, because no other replica has their entries. */
+  /** Applied proposals whose answers wait until the next batch is durable, because the group has only one voter. */
   private held: Span<Value, Outcome>[] = [];
   private takenRun: Run<Value, Outcome> | undefined;
   private takenAt = 0;

@@ -32,7 +32,7 @@ const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
  * keep its promises. A failover can wait this long.
  */
 const PROMISE_MS_MAX = 150;
-/** Short election timeouts get shorter promises. */
+/** A promise not to vote lasts at most the election timeout divided by this. */
 const PROMISES_PER_ELECTION_TIMEOUT = 4;
 
 /** The timing and limits that all groups of a node share. */
@@ -67,7 +67,7 @@ export class RaftTiming {
     return this.ticks % this.heartbeatTicks === 0;
   }
 
-  /** @param seen the group as the replica sees it when it draws a timeout */
+  /** Returns a replica's timing and limits. `seen` returns its view of the group, each time that it draws a timeout. */
   raftOptions(
     group: number,
     replicaId: ReplicaId,
@@ -94,7 +94,7 @@ export class RaftTiming {
   }
 }
 
-/** The first tick may come at once, so it does not count. The others are at least `tickMs` apart. */
+/** Converts a duration to ticks that last at least as long. It adds one, because the first tick may come at once. */
 function promiseLength(durationMs: number, tickMs: number): PromiseLength {
   return { durationMs, ticks: 1 + Math.ceil(durationMs / tickMs) };
 }

@@ -22,7 +22,10 @@ export class RemovedReplicaDetector {
     this.frames = frames;
   }
 
-  /** Asks a leader whose configuration omits the local replica. The update is no proof, because it may be uncommitted. */
+  /**
+   * Asks the leader whether the local replica was removed, if the leader's configuration omits it. That configuration
+   * alone is no proof, because it may be uncommitted.
+   */
   askLeader({ group, leaderNodeId, configuration }: LeaderUpdate): void {
     const replica = this.replicas.stored(group);
     const leader = configuration.replicas.find(({ nodeId }) => nodeId === leaderNodeId);
@@ -55,9 +58,10 @@ export class RemovedReplicaDetector {
   }
 
   /**
-   * Ids only grow along a log, and a leader has every entry committed before its term (§3.6). If the leader has not assigned
-   * the replica's id yet, the change that added the replica was never committed. If the replica has not reached the leader's
-   * term either, none of its votes or acknowledgements has counted.
+   * Whether the replica's addition was undone. Ids only grow along a log, and a leader has every entry committed before
+   * its term (§3.6). If the leader has not assigned the replica's id yet, the change that added the replica was never
+   * committed. If the replica has not reached the leader's term either, none of its votes or acknowledgements has
+   * counted.
    */
   private wasNeverAdded(replica: Replica, { term, leaderNodeId, configuration }: LeaderUpdate): boolean {
     const { replicaId, log } = replica;

@@ -73,14 +73,14 @@ export class ReplicaMessages {
   }
 
   private step(fromNodeId: string, replica: Replica, log: AnyLog, message: Message<Command<unknown>>): void {
-    // A follower gets this only after asking whether it was removed, from a replica that does not know. It must keep
-    // its term, because in a later one it would seem to have heard from that term's leader.
+    // A follower ignores vote responses, such as the answer to its question whether it was removed. It must not adopt
+    // their term, because it would then seem to have heard from that term's leader.
     if (message.kind === 'vote_response' && log.raft.role === 'follower') return;
     this.options.replicas.logs.recordSender(replica.group, message.from, fromNodeId);
     try {
       log.step(message);
     } catch (thrown) {
-      // A healthy group never sends such a message, so one of the two replicas has lost state. Other groups continue.
+      // The message broke an invariant, so one of the two replicas has lost state. Stop only this replica.
       log.stop(notSound(thrown));
       return;
     }
@@ -90,7 +90,7 @@ export class ReplicaMessages {
 
   private receiveForStopped(fromNodeId: string, { group, replicaId, state }: Replica): void {
     const { replicas, frames } = this.options;
-    // A full disk is temporary, and the store will be reopened intact. A failed read can be temporary too.
+    // Do not report the replica as damaged after a full disk or a recent failed read, because both can be temporary.
     if (replicas.isStoreStopped) return;
     if (state.quarantine === undefined && replicas.failedReads.mayPass(group)) return;
     frames.failure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
@@ -139,7 +139,7 @@ const UNKNOWN_CODEC: CommandCodec<unknown> = {
   sizeBytes: () => 0,
 };
 
-/** The error is retryable, so that callers try another replica. */
+/** Returns the error of a replica that contradicts its group. It is retryable, so that callers try another replica. */
 function notSound(thrown: unknown): RingfoldError {
   const { message } = RingfoldError.from(thrown);
   return new RingfoldError(

@@ -63,7 +63,7 @@ export class ReplicaRows {
     // An entry that was applied in the batch that appended it was never stored.
     const mayHaveGone = stored.length === 0 || this.entries.dropsApplied;
     const logStart = mayHaveGone ? startAmong(stored, state.logStart, applied) : state.logStart;
-    // A payload can be a view of a whole segment of the write-ahead log.
+    // Copy each payload, because a view could keep a whole segment of the write-ahead log in memory.
     const commandOf = (bytes: Uint8Array) => Command.fromBytes(Buffer.from(bytes), codec);
     const entries = stored
       .filter(({ index }) => index > logStart.index)
@@ -138,7 +138,7 @@ function startAmong(entries: readonly Position[], stored: Position, applied: Pos
   return first.index === stored.index + 1 ? stored : { index: first.index, term: first.term };
 }
 
-/** Lost entries show as gaps or as decreasing terms. */
+/** Throws STORAGE_DAMAGED if the log has a gap or a falling term, or does not cover the applied index. */
 function checkFit(entries: readonly Position[], logStart: Position, applied: Position): void {
   let before = logStart;
   for (const entry of entries) {

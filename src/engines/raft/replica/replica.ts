@@ -88,12 +88,12 @@ export class Replica {
     return log === undefined || log.stopped !== undefined ? 'stopped' : reached;
   }
 
-  /** Undefined if its rows were found damaged when it opened. */
+  /** The replica's log. Undefined if the replica's rows were found damaged when it opened. */
   get log(): AnyLog | undefined {
     return this.ownLog;
   }
 
-  /** Undefined unless it takes part in its group. */
+  /** The replica's log, but only while the replica takes part in its group. */
   get activeLog(): AnyLog | undefined {
     const { phase } = this;
     return phase === 'running' || phase === 'switching' ? this.log : undefined;
@@ -201,7 +201,7 @@ export class Replica {
       newMark: () => host.logs.newMark(),
     });
     opened = raft;
-    // Promises are not stored, so the replica keeps the longest one that it can have made before it was closed.
+    // Promises not to vote are not stored, so assume the longest one that the replica can have made before it closed.
     raft.promiseNoElection(host.timing.longestPromise.ticks);
     host.logs.observer?.restored(group, replicaId, persisted.hardState, raft.lastIndex);
     return new ReplicatedLog({

@@ -49,7 +49,7 @@ export class Replicas {
   /** Groups whose replica is being created, switched or removed. Each promise resolves when that ends. */
   private readonly inTransition = new Map<number, Promise<void>>();
   private opening: Promise<void> = Promise.resolve();
-  /** As `findUnnamedCopies` found them before the first replica opened. */
+  /** Slots that may hold a split's copy whose row is damaged, by replica slot. Set before the first replica opens. */
   private unnamedCopies: Map<number, number[]> | undefined;
   private isClosed = false;
 
@@ -180,7 +180,7 @@ export class Replicas {
     try {
       await this.inTransitionOf(group, () => this.replace(replica, successor, metadata));
     } finally {
-      // The successor may be in place although a group that was split off could not be opened.
+      // Notify even after an error: the switch may have succeeded, and only the opening of a split-off group failed.
       this.logs.onChange(group);
     }
   }
@@ -192,7 +192,7 @@ export class Replicas {
     try {
       await this.places.put(group, { ...this.places.of(group), slot, replicaId }, (batch) => {
         replica.beginSwitch(batch, successor, snapshot);
-        // This reads rows and can throw. Earlier puts are written regardless, so the slots change only afterwards.
+        // `putMissedSplit` can throw, and earlier puts would still be written. So change the slots only after it.
         child = putMissedSplit(batch, storage, replica, state.keys);
         slots.switchOn(batch, slot);
         slots.discard(batch, replica.slot);
@@ -202,7 +202,7 @@ export class Replicas {
     } catch (thrown) {
       replica.cancelSwitch();
       const error = RingfoldError.from(thrown);
-      // The next snapshot would hit the same row.
+      // Quarantine the replica, because the next snapshot would fail on the same damaged row.
       if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     }
@@ -292,7 +292,7 @@ export class Replicas {
     const { slots } = this.options;
     const replica = this.replicas.get(group);
     if (replica !== undefined) this.end(replica, 'the partition has moved to other nodes');
-    // The two slots differ if the replica stopped while it was switching to a snapshot.
+    // The stored slot and the open replica's slot differ if the replica stopped while switching to a snapshot.
     const before = this.places.of(group);
     assert(removedReplicaId >= before.removedReplicaId, 'what was removed stays so');
     const discarded = new Set([before.slot, replica?.slot ?? 0]);
@@ -315,7 +315,8 @@ export class Replicas {
       const row = this.options.storage.getSync(new SlotKeys(slot).splitCopy());
       if (row !== undefined) this.options.slots.discard(batch, decodeSplitCopy(row).slot);
     } catch {
-      // An unreadable replica must still be removed, and its copy must not keep data that is removed later.
+      // The row that names the copy is unreadable. Discard every slot that may be the copy, or it would keep data that
+      // is removed later.
       for (const unnamed of this.unnamedCopies?.get(slot) ?? [])
         if (holdsNoReplica(this.options.storage, unnamed)) this.options.slots.discard(batch, unnamed);
     }

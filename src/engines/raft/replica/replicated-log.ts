@@ -69,7 +69,7 @@ interface Applied<Value, Outcome> {
 /** The work that waits for the batch to become durable. */
 interface BatchUnderWay<Value, Outcome> {
   readonly ready: Ready<Command<Value>>;
-  /** The batch has the rows of all entries up to here. */
+  /** The batch has the rows of all entries up to this index. */
   readonly appliedTo: number;
   readonly answers: readonly Span<Value, Outcome>[];
   readonly applied: readonly Applied<Value, Outcome>[];
@@ -99,7 +99,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private isPaused = false;
   /** The rows of applied entries, for the next batch. */
   private readonly waitingRows = new AppliedRowBuffer();
-  /** Entries to report to the observer after that batch. */
+  /** Applied entries to report to the observer once the next batch is durable. */
   private appliedNow: Applied<Value, Outcome>[] = [];
   /** The configuration at the entry being applied. */
   private configuration: Configuration;
@@ -185,10 +185,11 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /**
-   * Every entry up to the result is committed, so it is durable on a majority. The machine has applied it, and has either
-   * published it or found that it leaves the customer alone. The published rows are therefore the customer's rows at that
-   * index. A read index covers all that any replica has acknowledged or shown, so a lookup is linearizable as soon as the
-   * result has reached its read index.
+   * Returns the highest committed index at which the published rows of this hash's customer are current. Every entry up
+   * to it is applied, and is either published or leaves the customer alone.
+   *
+   * A read index covers all that any replica has acknowledged or shown. A lookup is therefore linearizable as soon as
+   * this index has reached its read index.
    */
   visibleIndexOf(hash: number): number {
     const published = this.applied.index;
@@ -389,7 +390,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // Publish first, so that a caller that reads after its answer sees its write.
     this.machine.publish();
     if (this.failure === undefined) this.persisted(underWay);
-    // An only voter still serves reads, and they see the rows of this batch.
+    // Advance even though the log has stopped: a sole voter still serves reads, which see this batch's rows.
     else this.applied.advance(underWay.appliedTo);
     confirmSpans(underWay.answers);
     if (this.failure === undefined) this.pump();
@@ -446,7 +447,9 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     assert(typeof position !== 'string', 'a leader that has no reason to refuse takes proposals');
   }
 
-  /** Returns the applied index that the batch will make durable. */
+  /**
+   * Moves the rows of the applied entries into the batch. Returns the applied index that the batch will make durable.
+   */
   private writeRows(batch: RowBatch): number {
     const { lastApplied } = this;
     this.waitingRows.moveTo(batch);
@@ -476,7 +479,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     rows.putState(batch, ready.hardState, raft.logStart);
   }
 
-  /** Returns the error that stops this replica, if any. */
+  /** Applies committed entries to the state machine. Returns the error that stops this replica, if any. */
   private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
     const { proposals, machine, rows } = this;
     const waitingRows = this.waitingRows.rows;
@@ -506,7 +509,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return machine.stoppedBy;
   }
 
-  /** An entry on a majority is already safe. An only voter's entry is safe once its batch is durable. */
+  /** Answers the proposer of an applied entry. A sole voter holds the answer back until its batch is durable. */
   private answer(outcome: Outcome): void {
     if (this.isOnlyVoter) this.proposals.hold(outcome);
     else this.proposals.answer(outcome);
@@ -530,7 +533,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   stop(error: RingfoldError): void {
     if (this.failure !== undefined) return;
     this.askSuccessor();
-    // The other replicas may still apply what this one cannot.
+    // The outcome of open proposals is unknown, because the other replicas may still apply them.
     if (!this.isOnlyReplica) this.proposals.rejectAll(fateUnknown());
     this.close(stoppedBy(error, this.isOnlyReplica));
     this.options.host.onStopped(this, error);
@@ -565,7 +568,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.raft.role === 'leader' ? electionUnderWay() : this.whyNotLeader();
   }
 
-  /** A non-voter whose addition was undone never hears from a leader, but the node may still know one. */
+  /**
+   * Returns the error for a request that needs the leader. A non-voter never reports an election: if its addition was
+   * undone, it hears from no leader, but the node may still know one.
+   */
   private whyNotLeader(): RingfoldError {
     const { leader, isVoter } = this.raft;
     return leader === 0 && isVoter ? electionUnderWay() : this.options.host.notOwner(this.group);
@@ -584,7 +590,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 }
 
-/** Allocates nothing in the usual case of an empty list. */
+/** Empties the list and returns its items. It allocates nothing in the usual case of an empty list. */
 function takeAll<Item>(items: Item[]): readonly Item[] {
   return items.length === 0 ? NONE : items.splice(0);
 }

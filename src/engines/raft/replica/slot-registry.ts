@@ -9,7 +9,7 @@ import { refusalToStart } from './fatal-damage.js';
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;
-/** Slots that share a compaction. It cannot be interrupted, and other erasures wait for it. */
+/** The most slots in one compaction. A compaction cannot be interrupted, and other erasures wait for it. */
 const SLOTS_PER_RUN_MAX = 16;
 
 /**
@@ -122,12 +122,13 @@ export class SlotRegistry {
       if (isStopped()) break;
       if (unreadable === undefined) emptiedNow.push(slot);
     }
-    // The rows can belong to a removed customer. After a crash they can be in files even if none was left to delete.
+    // Clear the files of every emptied slot, because they may hold a removed customer's rows. After a crash, that is
+    // possible even if no row was left to delete.
     for (const run of runsOf(emptiedNow)) this.emptied.set(run, new FileClearing(rangesOf(run)));
     return damage;
   }
 
-  /** Returns the damage that prevented deleting a range, if any. */
+  /** Deletes the rows of these ranges. Returns the damage that prevented deleting a range, if any. */
   private async deleteReadable(
     ranges: readonly ByteRange[],
     isStopped: () => boolean,
@@ -144,7 +145,10 @@ export class SlotRegistry {
     return damage;
   }
 
-  /** Never scans a row twice: the store keeps a deleted row, even a damaged one, until the write-ahead log is flushed. */
+  /**
+   * Deletes a range in batches. It never scans a row twice, because the store keeps a deleted row, even a damaged one,
+   * until the write-ahead log is flushed.
+   */
   private async deleteRows({ start, end }: ByteRange, isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
       const found = await this.firstKeys({ start, end });
@@ -156,7 +160,7 @@ export class SlotRegistry {
     }
   }
 
-  /** A slot may have been discarded because of a damaged row. That row is deleted like the others. */
+  /** Returns the first keys of a range. It also returns the key of a damaged row, so that this row is deleted too. */
   private async firstKeys(range: ByteRange): Promise<Uint8Array[]> {
     const scan = this.storage.scan(range, { limit: ROWS_PER_BATCH });
     try {

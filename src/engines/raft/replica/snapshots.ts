@@ -37,7 +37,7 @@ const SENT_AT_ONCE_MAX = 4;
 const FETCH_TIMEOUT_MS = 3_600_000;
 /** Time for which the entries after a sent snapshot are kept, unless they grow too large. */
 const HOLD_AFTER_SENT_MS = 10_000;
-/** Time for which even erasure keeps those entries, while the receiver switches to the snapshot and catches up. */
+/** Time for which even erasure keeps the entries after a sent snapshot, so that its receiver can catch up. */
 const SWITCHED_ON_MS = 1000;
 /** Rows per chunk. The store bounds the bytes. */
 const CHUNK_ROWS_MAX = 512;
@@ -113,7 +113,7 @@ export class Snapshots {
       yield* this.chunksOf(replica.keys);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // No other reader may ever hit this row, and no replica can be added while this one leads.
+      // Quarantine now. No other reader may ever find the damage, and while this replica leads, none can be added.
       if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     } finally {
@@ -213,7 +213,7 @@ function metadataOf(storage: Storage, keys: SlotKeys): SnapshotMetadata {
   return { ...decodeApplied(applied), configuration: decodeConfiguration(configuration) };
 }
 
-/** Uses the range on disk, because the partition may have applied a split that is not durable yet. */
+/** Opens a snapshot's scans. It uses the range on disk, because an applied split may not be durable yet. */
 function scansOf(storage: Storage, slot: number): RowScan[] {
   const keys = new SlotKeys(slot);
   const range = storage.getSync(keys.rangeRow());

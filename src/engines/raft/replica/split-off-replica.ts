@@ -107,9 +107,10 @@ export function putSplitOff(
 }
 
 /**
- * Only one row of a replica names the copy that it has made for a split. If that row is damaged, the copy is in a slot
- * that no replica uses or names. Returns such slots, keyed by the slot of the damaged replica.
- * No replica may be running, or a copy that is just becoming one would be among them.
+ * Finds the slots that may hold a split's copy, for each replica whose row that names the copy is damaged. These are
+ * the later slots that no replica uses or names. The result is keyed by the damaged replica's slot.
+ *
+ * Call it while no replica runs, or it could include a copy that is just becoming a replica.
  */
 export function findUnnamedCopies(
   storage: Storage,
@@ -123,7 +124,7 @@ export function findUnnamedCopies(
       const row = storage.getSync(new SlotKeys(slot).splitCopy());
       if (row !== undefined) named.add(decodeSplitCopy(row).slot);
     } catch (thrown) {
-      // After a failed read, a copy that is still needed would seem unnamed.
+      // Give up after a failed read, because a copy that is still needed would seem unnamed.
       if (RingfoldError.from(thrown).code !== 'STORAGE_DAMAGED') return new Map();
       damaged.push(slot);
     }

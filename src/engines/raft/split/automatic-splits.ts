@@ -23,7 +23,7 @@ export interface AutomaticSplitsOptions {
   membership: Pick<Membership, 'members'>;
   placement: Pick<CurrentPlacement, 'wantedOf'>;
   commands: Pick<PartitionCommands, 'split'>;
-  /** A larger partition is split. 0 turns automatic splits off. */
+  /** A partition that grows beyond this size is split. 0 turns automatic splits off. */
   splitSizeBytes: number;
 }
 
@@ -46,8 +46,8 @@ export function pollIntervalMs(nodeId: string): number {
 }
 
 /**
- * Measures this node's partitions, and splits a partition that it leads once that is too large. The cluster runs one
- * automatic split at a time.
+ * Measures this node's partitions, and splits a partition that it leads once that is too large. It begins no split
+ * while the cluster record lists another one.
  */
 export class AutomaticSplits {
   private readonly options: AutomaticSplitsOptions;
@@ -57,7 +57,7 @@ export class AutomaticSplits {
     this.options = options;
   }
 
-  /** Called periodically. */
+  /** Measures the partitions, and begins a split where one is due. Called periodically. */
   async poll(partitions: readonly Partition[]): Promise<void> {
     if (this.isPolling) return;
     this.isPolling = true;

@@ -3,8 +3,8 @@
  * it, the leader proposes the entry that turns the copies into a partition. When that has a leader, the record is
  * updated. A new leader continues what its predecessor began.
  *
- * The partition serves throughout, and the new one starts with all of its voters. `automatic-splits.ts` decides when to
- * split automatically, and `partition/split/` makes the copies.
+ * The partition keeps serving while the copies are made, and the new one gets the same voters. `automatic-splits.ts`
+ * decides when to split automatically, and `partition/split/` makes the copies.
  */
 
 import { encodePeerRequest } from '../../../codec/peer-request.js';
@@ -78,7 +78,7 @@ export class PartitionSplitter implements PartitionSplits {
     this.isStopped = true;
   }
 
-  /** Called periodically, and after each step of a split. */
+  /** Takes the next step of each split. Called periodically, and after each step. */
   poll(): void {
     const { cluster, partitions } = this.options;
     const here = new Map(Array.from(partitions(), (partition) => [partition.number, partition]));
@@ -172,7 +172,7 @@ export class PartitionSplitter implements PartitionSplits {
   private goOn(partition: Partition, split: PartitionSplit): void {
     const replica = this.replicaOf(partition.number);
     const raft = replica?.activeLog?.raft;
-    // A closed partition refuses the split, and a copy would double the work of the restore.
+    // Wait while the partition is being restored: it would refuse the split, and a copy would double the work.
     if (raft === undefined || this.isStopped || partition.restoration.isClosed) return;
     const { copy } = partition.splitting;
     if (copy === undefined) {
@@ -198,7 +198,7 @@ export class PartitionSplitter implements PartitionSplits {
     const others = voters.filter(({ nodeId }) => nodeId !== cluster.nodeId);
     const answers = await Promise.all(others.map(({ nodeId }) => this.isReady(nodeId, child)));
     if (answers.includes(false)) return;
-    // A voter that the log no longer reaches is about to get a snapshot, and loses its copy with it.
+    // Wait if a voter is behind the log's start. It is about to get a snapshot, and will lose its copy with it.
     const voterProgress = raft.progress().filter(({ replica }) => replica.role === 'voter');
     if (voterProgress.some(({ matchIndex }) => matchIndex < raft.logStart.index)) return;
     await partition.splitting.propose(
