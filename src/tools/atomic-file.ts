@@ -37,7 +37,7 @@ export class AtomicFile {
     }
   }
 
-  /** Makes it durable and gives it its name. */
+  /** Syncs the draft to disk, and renames it to the final name. */
   async commit(): Promise<void> {
     try {
       this.stream.end();

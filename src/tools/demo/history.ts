@@ -25,7 +25,7 @@ export const ANA = { customerId: 'ana', email: 'ana@example.com' } as const;
 
 const DAY_MS = 86_400_000;
 const HISTORY_DAYS = 540;
-/** Older orders have no tracked visit. That halves the events, and so the time to start. */
+/** Only the visits of this many recent days are tracked. That halves the events, and so the demo's start-up time. */
 const TRACKED_DAYS = 60;
 const SHARES = { accounts: 0.6, guests: 0.1 };
 
@@ -41,7 +41,7 @@ export function inventHistory(shoppers: Shoppers, personCount: number, nowMs: nu
   return [...others, ana(shoppers, endMs)];
 }
 
-/** Recent times are more likely, so the shop grows. */
+/** Picks a random time in the shop's past. Recent times are more likely, so the shop grows. */
 function pastTime({ prng }: Shoppers, endMs: number): number {
   return endMs - Math.floor(HISTORY_DAYS * DAY_MS * prng.float() ** 1.3);
 }
@@ -109,7 +109,10 @@ function account(shoppers: Shoppers, endMs: number): PersonHistory {
   return [...earlier, { ids, events: byTime(events), activity }];
 }
 
-/** She ordered as a guest, opened an account, and has not ordered for months. Two days ago she looked at a teapot. */
+/**
+ * Returns Ana's history. She ordered as a guest, opened an account, and has not ordered for months. Two days ago she
+ * looked at a teapot.
+ */
 function ana(shoppers: Shoppers, endMs: number): PersonHistory {
   const daysAgo = (days: number) => endMs - Math.round(days * DAY_MS);
   const { sencha, matcha, oolong, cups, teapot } = PRODUCTS;

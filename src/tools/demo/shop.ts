@@ -34,7 +34,7 @@ export const SEGMENTS = {
       { not: { did: 'order-placed', within: '90d' } },
     ],
   },
-  // A real shop waits for an hour. Here, persons should enter while the user watches.
+  // A real shop would wait for an hour. The demo waits 30 seconds, so that the user sees persons enter the segment.
   'left-a-cart': {
     all: [
       { did: PRODUCT_ADDED, aggregate: 'activity', within: '1d' },

@@ -1,4 +1,7 @@
-/** Invents the people who come to the demo's shop, and what they do in one visit. The past and the present share it. */
+/**
+ * Invents the people who come to the demo's shop, and what they do in one visit. Both the shop's history and its live
+ * visits use this module.
+ */
 
 import type { Address, OrderItem } from '../../core/model/index.js';
 import type { Prng } from '../../lib/numbers/prng.js';
@@ -28,7 +31,7 @@ export interface Action {
 
 export interface Visit {
   readonly actions: readonly Action[];
-  /** It follows the last action. */
+  /** The order, if any, that is placed after the last action. */
   readonly order?: Order;
 }
 
@@ -59,7 +62,7 @@ export class Shoppers {
     return uuidText(this.prng.uuid());
   }
 
-  /** Each has its own email address, because an address would link two of them. */
+  /** Invents a profile with a unique email address, because a shared address would link two customers. */
   newProfile(): Profile {
     let person = inventPerson(this.prng);
     // A machine without Japanese fonts would show these names as boxes.

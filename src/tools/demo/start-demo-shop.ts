@@ -38,7 +38,7 @@ export async function startDemoShop(
   for (const [name, condition] of Object.entries(SEGMENTS))
     await client.segments.define(name, condition, options);
   const { key } = await admin.writeKeys.create('website', { ...options, isBrowser: true });
-  // Ana stays away, so that the suggested commands keep their answers.
+  // Ana makes no live visits, so that the answers to the commands that the demo suggests do not change.
   const accountIds = persons
     .flatMap((customers) => customers.flatMap(({ ids, isGuest }) => (isGuest ? [] : (ids.customerId ?? []))))
     .filter((id) => id !== ANA.customerId);
@@ -46,7 +46,10 @@ export async function startDemoShop(
   return { keepVisiting: (signal) => keepVisiting(website, shoppers, accountIds, signal) };
 }
 
-/** Appends, because tracking and reports compare each record with the store, and take several times as long. */
+/**
+ * Stores a person's history with plain appends. Tracking and reports would take several times as long, because they
+ * compare each record with the store.
+ */
 async function store(client: Client, person: PersonHistory, options: CallOptions): Promise<void> {
   for (const { ids, isGuest = false, events, activity } of person) {
     const { customerId } = await client.identify(ids, { ...options, guest: isGuest });

@@ -1,4 +1,4 @@
-/** The present of the demo's shop. Its website tracks visits, and its server reports sign-ups and orders. */
+/** The live traffic of the demo's shop. Its website tracks visits, and its server reports sign-ups and orders. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../client/types.js';
@@ -14,7 +14,7 @@ export interface Website {
 }
 
 const VISIT_EVERY_MS = 2000;
-/** Eight hours of visits. The node keeps everything in memory. */
+/** Visits stop after about eight hours, because the demo's node keeps everything in memory. */
 const VISITS_MAX = 14_400;
 const OUTCOMES: readonly Outcome[] = ['looks', 'looks', 'fills-cart', 'fills-cart', 'orders'];
 const SOURCE = 'shop';
@@ -29,7 +29,7 @@ export async function keepVisiting(
   const failed = new AbortController();
   const signal = AbortSignal.any([stopped, failed.signal]);
   const visits = new Set<Promise<void>>();
-  // The first visits are already under way, so that a cart is left within seconds.
+  // Backdate the first visits, so that the first abandoned cart appears within seconds.
   let startMs = Date.now() - VISIT_MS_MAX;
   for (let count = 0; count < VISITS_MAX && !signal.aborted; count++) {
     const userId = shoppers.prng.chance(0.7) ? shoppers.prng.pick(accountIds) : undefined;

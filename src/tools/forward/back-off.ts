@@ -2,7 +2,10 @@ const FIRST_DELAY_MS = 100;
 /** @limit consumer Delay of `ringfold forward` between requests to a failing receiver. The delay stops growing. */
 const DELAY_MS_MAX = 60_000;
 
-/** Doubles with each failure. Its second half is random, so that processes do not retry together. */
+/**
+ * Returns a delay that doubles with each failure. Up to half of it is taken off at random, so that processes do not
+ * retry together.
+ */
 export function backOffMs(failures: number): number {
   return (Math.min(DELAY_MS_MAX, FIRST_DELAY_MS * 2 ** (failures - 1)) * (1 + Math.random())) / 2;
 }

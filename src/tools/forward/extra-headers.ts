@@ -1,8 +1,11 @@
 import { RingfoldError } from '../../core/errors.js';
 
-/** RFC 9110, section 5, without the values that are not ASCII. */
+/** Matches a header line as in RFC 9110, section 5, but only with a value in ASCII. */
 const HEADER = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([!-~][\t -~]*)$/;
-/** The signature or the framing of a request depends on these. Through a proxy, `Host` would replace the URL's host. */
+/**
+ * Headers that the user cannot set. The signature or the framing of a request depends on these. Through a proxy, `Host`
+ * would replace the URL's host.
+ */
 const OWN_NAMES =
   /^(webhook-(id|timestamp|signature)|content-(length|encoding)|host|transfer-encoding|connection|upgrade|expect|trailer)$/;
 

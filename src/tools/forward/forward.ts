@@ -33,7 +33,7 @@ export async function forward(
 ): Promise<never> {
   const { name, segment } = settings;
   const stop = new AbortController();
-  // Each call in flight has a listener.
+  // Lift the limit on listeners, because every call in flight listens to this signal.
   setMaxListeners(0, stop.signal);
   const interrupt = () => stop.abort(new RingfoldError('CANCELLED', 'stopped'));
   if (session.stopped.aborted) interrupt();
@@ -43,7 +43,7 @@ export async function forward(
   const shared = new SharedState(client, name, receiver.url, callOptions);
   const parts = { client, log, callOptions, sender: new Sender(receiver, shared, log, stop) };
 
-  // A misspelt segment would otherwise look like one that nobody enters.
+  // Look up any member to check that the segment exists. A misspelt one would look like one that nobody enters.
   if (segment !== undefined) await client.segments.member(segment, shared.customerId, callOptions);
   const removals = new RemovalFeed(parts, settings, shared);
   await removals.open();

@@ -31,7 +31,7 @@ export function eventMessage(key: string, event: RecordedEvent, contact: Contact
   };
 }
 
-/** Omits the customer's id, because the receiver may never have seen it. */
+/** Builds the message for a removal. It omits the customer's id, because the receiver may never have seen it. */
 export function removalMessage(forwarder: string, removal: StreamRemoval): Message {
   const { customerDigest, aggregate, lastRevision, lastRecordedAt } = removal;
   return {
@@ -61,7 +61,7 @@ export function sampleMessage({ segment, aggregates, eventTypes }: Selection): M
   return { ...eventMessage(event.appendId, event, contact), test: true };
 }
 
-/** A key can contain dots, which separate the signed parts. */
+/** Derives a message id by hashing, because a key can contain dots, which separate the parts of the signed text. */
 function messageId(key: string): string {
   return `msg_${createHash('sha256').update(key).digest('hex').slice(0, 32)}`;
 }

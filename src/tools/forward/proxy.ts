@@ -20,7 +20,10 @@ export function proxyFor(url: URL, environment: Environment): URL | undefined {
   );
 }
 
-/** As in curl, a name also covers its subdomains, and an address can have a prefix length. */
+/**
+ * Whether an entry of `NO_PROXY` matches a URL. As in curl, a name also covers its subdomains, and an address can have
+ * a prefix length.
+ */
 function covers(entry: string, url: URL): boolean {
   if (entry === '*') return true;
   const host = unbracketed(url.hostname);

@@ -16,10 +16,10 @@ const BODY_MS_MAX = 1_000;
 const BODY_BYTES_MAX = 64 * 1024;
 /** @limit consumer Pause that a receiver can ask for with `Retry-After`. One request is sent after this time. */
 const RETRY_AFTER_MS_MAX = 24 * 3_600_000;
-/** Many servers close an idle connection after 5 s, which would race with the next request. */
+/** Close idle connections after 4 s. Many servers do so after 5 s, which would race with the next request. */
 const AGENT_OPTIONS = { keepAlive: true, timeout: 4_000 };
 
-/** These statuses blame the message. Any other failure may be an outage. */
+/** These statuses mean that the message itself is at fault. Any other failure may be an outage. */
 const REFUSALS = [400, 409, 413, 422];
 
 export interface Answer {
@@ -68,20 +68,22 @@ export class Receiver {
       let problem = 'the connection was closed';
       const request = this.#transport.request(this.url, { method: 'POST', headers, agent: this.#agent });
       const fail = () => resolve({ kind: 'failed', text: `${this.name} did not answer: ${problem}` });
-      // A request that still waits for a proxy has no socket, and does not close when it is destroyed.
+      // Report the failure without waiting for `close`. A request that still waits for a proxy has no socket, and emits
+      // no `close` when it is destroyed.
       const giveUp = (reason: string) => {
         problem = reason;
         fail();
         request.destroy();
       };
       let timer = setTimeout(() => giveUp(`timed out after ${STATUS_MS_MAX / 1000} s`), STATUS_MS_MAX);
-      // The agent would pass the refusal of a tunnel on as the receiver's answer.
+      // Catch a proxy's refusal to open a tunnel, which the agent would pass on as the receiver's answer.
       request.on('proxyConnect', ({ statusCode = 200 }: { statusCode?: number }) => {
         if (statusCode !== 200) giveUp(`the proxy refused the connection with status ${statusCode}`);
       });
       request.on('response', (response) => {
         answer = answerOf(this.name, response);
-        // A failure must start the back-off at once. A success waits for its connection, which bounds their number.
+        // Report a failure at once, so that the back-off starts. Report a success only when the request has closed,
+        // which bounds the number of connections.
         if (answer.kind !== 'accepted') resolve(answer);
         clearTimeout(timer);
         timer = setTimeout(() => request.destroy(), BODY_MS_MAX);
@@ -120,7 +122,7 @@ function answerOf(name: string, { statusCode: status = 0, headers }: http.Incomi
   const text = `${name} answered ${status}`;
   if (status >= 200 && status < 300) return { kind: 'accepted', text };
   if (status === 410) return { kind: 'wrong-url', text: `${text}: it wants no more messages` };
-  // The receiver may have acted before it redirected, so each retry could repeat the action.
+  // Do not retry after a redirect. The receiver may have acted before it, so each retry could repeat the action.
   if (status >= 300 && status < 400)
     return { kind: 'wrong-url', text: `${text}, a redirect: --url must be an address that answers with 2xx` };
   const retryAfterMs = parseRetryAfter(headers, Date.now());
@@ -129,7 +131,10 @@ function answerOf(name: string, { statusCode: status = 0, headers }: http.Incomi
   return { kind: isThrottled ? 'throttled' : 'failed', text, retryAfterMs };
 }
 
-/** The header has seconds, or a date by the receiver's clock (RFC 9110, 10.2.3). */
+/**
+ * Returns the delay that `Retry-After` asks for. The header has seconds, or a date by the receiver's clock (RFC 9110,
+ * 10.2.3).
+ */
 export function parseRetryAfter(headers: http.IncomingHttpHeaders, nowMs: number): number | undefined {
   const { 'retry-after': text = '', date = '' } = headers;
   const delayMs = /^\d+(\.\d+)?$/.test(text)

@@ -8,9 +8,12 @@ import { removalMessage } from './messages.js';
 import type { SharedState } from './shared-state.js';
 
 const SAVE_INTERVAL_MS = 1_000;
-/** Each save leaves a permanent record. Without removals, it only shortens the next start. */
+/**
+ * The time between saves of the checkpoint while no removals arrive. It is long, because each save leaves a permanent
+ * record and only speeds up the next start.
+ */
 const IDLE_SAVE_INTERVAL_MS = 600_000;
-/** Removals pass any filter of event types, and this one keeps the events out. */
+/** A filter of event types that matches no event. Removals pass any such filter. */
 const NO_EVENTS = ['$none'];
 
 /** Sends removals one at a time, and never gives one up. */
@@ -28,7 +31,10 @@ export class RemovalFeed {
     this.#shared = shared;
   }
 
-  /** Must finish before the first event is sent, or a crash could lose the removal of its customer. */
+  /**
+   * Loads the saved checkpoint, or saves a first one. This must finish before any event is sent, or a crash could lose
+   * the removal of that event's customer.
+   */
   async open(): Promise<void> {
     const checkpoint = await this.#shared.checkpoint(async () => {
       for await (const item of this.#subscribe('now')) return item.checkpoint;
@@ -83,7 +89,7 @@ export class RemovalFeed {
     const streams: StreamRemoval[] = [];
     for await (const item of subscription) {
       if (item.kind === 'removed') {
-        // The subscription's own checkpoint is already past this removal.
+        // Hold the position before this removal until it is delivered. The subscription is already past it.
         this.#position = finished;
         streams.push(item.removal);
         if (item.continues) continue;
@@ -133,8 +139,9 @@ export class RemovalFeed {
 }
 
 /**
- * Chooses among the streams that one call has removed from one customer. A receiver may act only on `customer`, and needs
- * the last revision of each forwarded stream to tell a late event from that of a customer who has returned.
+ * Chooses which of the streams that one call has removed from a customer are reported to the receiver. A receiver may
+ * act only on `customer`, and needs the last revision of each forwarded stream to tell a late event from that of a
+ * customer who has returned.
  */
 function announced(
   streams: readonly StreamRemoval[],

@@ -81,7 +81,7 @@ export class Sender {
   }
 
   async #slowDown(permit: Permit, { id }: Message, { kind, text, retryAfterMs }: Answer): Promise<void> {
-    // A single message that keeps failing has delays of its own, and must not hold up the others.
+    // Do not pause all requests when the same message fails twice in a row: it has its own retry delays.
     if (kind === 'throttled' || id !== this.#lastFailedId) this.#backOff.fail(permit);
     this.#lastFailedId = id;
     if (kind === 'throttled') this.#log.warn('throttle', `${text}; slowing down`);

@@ -34,7 +34,10 @@ export class SharedState {
     return this.#pauseLookup;
   }
 
-  /** Never shortens a pause. Like all writes here, it continues while the process stops. */
+  /**
+   * Stores a pause for all processes, unless a longer one is stored. Like all writes of this class, it ignores the
+   * signal that stops the process.
+   */
   async pauseUntil(untilMs: number): Promise<void> {
     for (;;) {
       const stored = await this.#values.get<Pause>(this.customerId, PAUSE_VALUE);
@@ -63,7 +66,7 @@ export class SharedState {
 
   /** Each process sends every removal, so overwriting a later checkpoint causes only repeats. */
   async saveCheckpoint(checkpoint: string): Promise<void> {
-    // A cluster without the value may be waiting for a restore, which any write would prevent.
+    // Write only if the value exists. A cluster without it may await a restore, which any write would prevent.
     if ((await this.#values.get(this.customerId, CHECKPOINT_VALUE)) === undefined)
       throw new RingfoldError(
         'UNAVAILABLE',
@@ -72,7 +75,7 @@ export class SharedState {
     await this.#values.put(this.customerId, CHECKPOINT_VALUE, checkpoint);
   }
 
-  /** Returns false if the account may not store it. */
+  /** Stores the segment's name for the console. Returns false if the account lacks the right. */
   async saveSegment(segment: string): Promise<boolean> {
     try {
       if ((await this.#get<string>(SEGMENT_VALUE))?.value !== segment)

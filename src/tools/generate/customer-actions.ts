@@ -62,7 +62,7 @@ function hasPaid(life: CustomerLife): boolean {
   return life.paid.length > 0;
 }
 
-/** Most pay at once; the others get an invoice. */
+/** Places an order. Most customers pay at once, and the others pay an invoice later. */
 function placeOrder(life: CustomerLife): CustomerEvent[] {
   life.ordersPlaced += 1;
   const orderId = `${life.customerId}-${life.ordersPlaced}`;

@@ -16,7 +16,7 @@ import { beginLife, type CustomerEvent, type CustomerLife, register } from './cu
 export interface ShopPlan {
   /** An integer. The same plan gives the same shop, on every machine. */
   seed: number;
-  /** 0 to 9,999,999. */
+  /** The number of customers, from 0 to 9,999,999. */
   customers: number;
   /** The exact number for each customer, 1 to 10,000. Default: random, mostly 5 to 50. */
   eventsPerCustomer?: number;
@@ -50,12 +50,12 @@ export function* generateShop(plan: ShopPlan): Generator<ShopAppend, void, undef
   for (let index = 0; index < plan.customers; index++) yield* customerAppends(plan, index);
 }
 
-/** `c-0000001` is the first one. */
+/** Returns the id of the customer at an index. Index 0 gives `c-0000001`. */
 export function shopCustomerId(index: number): string {
   return `c-${String(index + 1).padStart(7, '0')}`;
 }
 
-/** Each customer has its own generator, and so does not depend on the customers before it. */
+/** Each customer has its own random number generator, and so does not depend on the customers before it. */
 function* customerAppends(plan: ShopPlan, index: number): Generator<ShopAppend, void, undefined> {
   const prng = Prng.seeded(plan.seed, index);
   const life = beginLife(prng, shopCustomerId(index));
@@ -97,7 +97,7 @@ const EVENTS_MAX = 300;
 
 /** The distribution is skewed: half of all customers have up to 18 events, and one in a hundred has over 100. */
 function inventEventCount(prng: Prng): number {
-  // Counting up needs no logarithm, whose last digit may differ between machines.
+  // Draw the count in a loop. A formula would need a logarithm, whose last digit may differ between machines.
   let count = EVENTS_MIN;
   while (count < EVENTS_MAX && prng.chance(0.955)) count++;
   return count;

@@ -22,7 +22,7 @@ import { momentText, utcMoment } from '../../lib/time/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
 import { jsonFields } from './split-json-object.js';
 
-/** This many fit into one request, together with the rest of the line. */
+/** The most append ids on one line, so that the whole line still fits into one request. */
 const APPENDS_PER_LINE_MAX = 1000;
 
 /** Writes each part of a history on its own lines, removals first. */
@@ -90,7 +90,7 @@ function eventLine(event: RecordedEvent, { stream, recordedAt, appendId }: Share
   const occurredAt = occurredAtMs === recordedAtMs ? recordedAt : momentText(occurredAtMs);
   const by = actor === undefined ? '' : `,"actor":${JSON.stringify(actor)}`;
   const mark = event.isImported ? ',"imported":true' : '';
-  // For all other events, `isTimeGiven` follows from the two times.
+  // Write `isTimeGiven` only if it is false although the two times differ. Otherwise the parser infers it from them.
   const isStamped = !isTimeGiven && occurredAtMs !== recordedAtMs;
   return (
     `{${stream},` +
@@ -151,7 +151,8 @@ function appendsLine(
 
 /** Removes white space between JSON tokens. Numbers and strings stay as written. */
 function compact(json: string): string {
-  // Space between tokens always touches a structural character or an end. Space within a string rarely does.
+  // Skip the replacement if no white space touches a bracket, colon, comma or end of the text. Space between tokens
+  // always does, and space within a string rarely.
   if (!/\s(?:[[\]{}:,]|$|(?<=(?:^|[[\]{}:,])\s))/.test(json)) return json;
   return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\s+/g, (part) => (part.startsWith('"') ? part : ''));
 }
@@ -166,7 +167,10 @@ const time = z.string().transform((text, context) => {
   return z.NEVER;
 });
 const revision = z.int().min(0);
-/** Has no upper bound: a line with too high a version is still an export line, and is refused as one. */
+/**
+ * A value's version. It has no upper bound: a line with too high a version is still an export line, and is refused as
+ * one.
+ */
 const version = z.number().min(0).refine(Number.isInteger);
 const hex = z.hex().transform((text) => Buffer.from(text, 'hex'));
 const uuid = z.string().transform((text, context) => {
@@ -239,10 +243,10 @@ const VALUE = z.strictObject({
   base64: z.base64().optional(),
 });
 
-/** Most other lines fail this quick test. An escape may spell any name. */
+/** A quick test for lines that may be from an export. `\u` passes too, because an escape may spell any name. */
 const EXPORT_FIELD = /"(?:recordedAt|removed|value|appends)"|\\u/;
 
-/** The events of the following lines can be added to it. */
+/** A history whose list of events is mutable, so that the events of the following lines can be added. */
 export type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
 
 /**

@@ -39,12 +39,12 @@ export class BadLines {
     const shown = { ...report, text: shorten(report.text, TEXT_SHOWN_MAX) };
     if (report.lineNumber < (this.#first?.lineNumber ?? Number.POSITIVE_INFINITY)) this.#first = shown;
     if (!this.keepsGoing) return;
-    // Batches are answered in any order.
+    // Sort the reports by line, because batches are answered in any order.
     this.#reports.push(shown);
     this.#reports.sort((a, b) => a.lineNumber - b.lineNumber).splice(REPORTS_MAX);
   }
 
-  /** A record counts once, however many of its events are refused. */
+  /** The number of refused records. A record with several refused events is counted once. */
   get count(): number {
     return this.#count;
   }

@@ -6,8 +6,10 @@
  * Invariants:
  * - Importing a file again changes nothing, because each append id is derived from its line (append-ids.ts). These ids are a
  *   stored format.
- * - A customer's appends are written in the order of the file.
- * - A removed person stays removed, unless the user asks for `--on-removed restore` or the record is new.
+ * - A customer's appends are written in the order of the file. Only corrections, the statements of list rows, and
+ *   repeated names and email addresses may be written later.
+ * - A removed customer comes back only with a new record, or with `--on-removed restore`. If the whole person was
+ *   removed, its older records stay out even with that option.
  * - A stage changes only its own result. Any stage can refuse a line, through `BadLines`.
  */
 import { resolve } from 'node:path';

@@ -4,7 +4,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../terminal/session.js';
 import { probeAppends } from './probe-appends.js';
 
-/** The client retries until the deadline, so this is long enough for a node to restart. */
+/** The default deadline of an import's calls. The client retries until then, so a node has time to restart. */
 export const BATCH_DEADLINE_MS = 120_000;
 
 /** The calls that an import makes. A dry run answers them without writing. */

@@ -47,11 +47,11 @@ export interface SourceRecord {
   readonly rowCount: number;
   /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
   movements?: (Movement & { readonly customerId: string })[];
-  /** Likewise, what it has added to the counts of persons. */
+  /** What the record has added to the summary's counts of customers. It is subtracted if the record is refused. */
   countedCustomers?: CountedCustomer[];
 }
 
-/** A figure of the import's summary, and the customer who counts for it. */
+/** A counter in the import's summary, and the digest under which a customer was counted in it. */
 export interface CountedCustomer {
   readonly figure: { count: number };
   readonly digest: string;

@@ -59,7 +59,10 @@ function headIn(outcome: AppendOutcome): StreamHead | undefined {
   return revision === 'none' ? NO_STREAM : { status: 'found', revision: BigInt(revision) };
 }
 
-/** A conflict does not distinguish a removed stream from a new one. An account that may only append cannot find out. */
+/**
+ * Looks up which streams were removed, because a revision conflict does not tell a removed stream from a new one. Finds
+ * none for an account that may only append.
+ */
 async function readRemovedHeads(client: Client, items: readonly AppendItem[], options?: CallOptions) {
   const heads = new Map<string, StreamHead>();
   for (const [aggregate, some] of groupBy(items, (item) => item.aggregate)) {

@@ -8,7 +8,7 @@ export const EVENT_INPUT_SHAPE = {
   type: z.string().min(1, 'it is empty'),
   data: z.unknown().refine((data) => data !== undefined, 'it is missing'),
   version: z.int().min(1).optional(),
-  // z.record would copy the metadata, which must be kept exactly as it is.
+  // Use z.custom, because z.record would copy the metadata, which must be kept exactly as it is.
   metadata: z.custom<Record<string, unknown>>(isJsonObject, 'it should be a JSON object').optional(),
   occurredAt: z.string().transform(momentOf).optional(),
 };

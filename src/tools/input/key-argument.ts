@@ -68,7 +68,7 @@ function isNumber(word: string): boolean {
   return word.trim() !== '' && Number.isFinite(Number(word)) && !isRounded(word);
 }
 
-/** A long id must not be rounded and then match a neighbouring number. */
+/** Whether an integer would lose digits as a number. A long id would then match a neighbouring one. */
 function isRounded(word: string): boolean {
   return /^-?[1-9]\d*$/.test(word) && !isExactNumber(word);
 }

@@ -32,7 +32,7 @@ export class LineDecoder {
   decode(bytes: Uint8Array, lineNumber: number): Decoded {
     if (isUtf8(bytes)) {
       const text = utf8Text(bytes);
-      // Text outside ASCII has more bytes than UTF-16 units.
+      // Equal lengths mean pure ASCII, which fits both encodings. Other text has more bytes than UTF-16 units.
       if (text.length === bytes.length) return { text };
       if (this.legacyLine === undefined) {
         this.#utf8Line ??= lineNumber;

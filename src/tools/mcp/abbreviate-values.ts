@@ -1,4 +1,7 @@
-/** Writes stored values for an assistant, whose context is small, and which would read 4990 cents as 4,990 euros. */
+/**
+ * Formats stored values for an AI assistant. They are shortened to fit its context. Money is shown in major units, so
+ * that 4990 cents are not read as 4,990 euros.
+ */
 import { childOf, currencyOf, type Field, isTime } from '../../core/display-fields.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
 import { moneyText } from '../../lib/numbers/money.js';

@@ -17,7 +17,10 @@ export function lenient(input: z.ZodObject) {
   }, input);
 }
 
-/** If no reading fits, it returns the value itself, so that the error describes what was sent. */
+/**
+ * Returns the first interpretation of a value that fits the field. If none fits, returns the value itself, so that the
+ * error describes what was sent.
+ */
 function asMeant(value: unknown, field: z.ZodType): unknown {
   const readings = value === null || value === '' ? [undefined] : [value, ...otherReadings(value)];
   const at = readings.findIndex((reading) => field.safeParse(reading).success);
@@ -25,7 +28,7 @@ function asMeant(value: unknown, field: z.ZodType): unknown {
 }
 
 function otherReadings(value: unknown): unknown[] {
-  // A larger number has lost digits, and would be another customer's id.
+  // Convert only safe integers. A larger number may have lost digits, and would be another customer's id.
   if (Number.isSafeInteger(value)) return [String(value)];
   if (typeof value !== 'string') return [];
   try {

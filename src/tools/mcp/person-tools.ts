@@ -29,7 +29,7 @@ export const search = tool({
     const limit = page * PAGE_ITEMS_MAX + 1;
     const found = await client.find(index, prefix ? { prefix: text } : text, { ...options, limit }).toArray();
     const { items, nextPage } = await pageOf(found, page);
-    // A customer can hold an address that no profile has, such as a former one.
+    // Fall back to a lookup by identifier, which also finds an address that no profile has, such as a former one.
     if (found.length === 0 && (index === 'email' || index === 'phone')) {
       const holder = await client.person({ [index]: text }, options);
       if (holder !== undefined) items.push({ customerId: holder.id, key: text });
@@ -53,7 +53,7 @@ export const person = tool({
     const lookUp = (further = {}) => client.person(customerId, { ...options, aggregate, ...further });
     const include = { segments: true, orders: LATEST_ORDERS };
     let lacks: string | undefined;
-    // A mask, a limit or an older node may refuse only the included parts.
+    // Ask again without segments and orders, because a mask, a limit or an older node may refuse only those.
     const withoutParts = (thrown: unknown) => {
       const { code, retryable } = RingfoldError.from(thrown);
       if (retryable) throw thrown;
@@ -128,7 +128,7 @@ function briefEvent({ occurredAt, type, customerId, actor, data, metadata }: Rec
   };
 }
 
-/** A wrong id must not look like a person without events. */
+/** Throws for an unknown customer, so that a wrong id does not look like a person without events. */
 async function checkExists(client: Client, customerId: string, options: CallOptions & { aggregate: string }) {
   if ((await client.person(customerId, options)) === undefined) throw nobody();
 }

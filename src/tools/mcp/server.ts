@@ -46,7 +46,7 @@ export function mcpServer(
           return resultOf(await withClient((client) => run(client, input, { deadlineMs, signal })));
         } catch (thrown) {
           const { code, message } = RingfoldError.from(thrown);
-          // A failed fold can quote an event.
+          // The message of a failed fold is marked as untrusted, because it can quote an event.
           return {
             ...resultOf({ error: code, [code === 'FOLD_FAILED' ? 'untrusted' : 'message']: message }),
             isError: true,
@@ -59,6 +59,6 @@ export function mcpServer(
 
 function resultOf(answer: Answer): CallToolResult {
   const json = JSON.stringify({ ...('untrusted' in answer && { notice: NOTICE }), ...answer });
-  // Tag characters spell text that an assistant reads and its user cannot see.
+  // Replace Unicode tag characters, which spell text that an assistant reads and its user cannot see.
   return { content: [{ type: 'text', text: json.replace(/[\u{e0000}-\u{e007f}]+/gu, '\ufffd') }] };
 }

@@ -15,7 +15,7 @@ export interface RefusedAppends {
   readonly aggregate: string;
   /** `*` stands for all unlisted types. */
   readonly event: string;
-  /** `version` applies only to appends that name no version. */
+  /** The check that refuses the events. `version` applies only to appends that name no version. */
   readonly cause: 'schema' | 'version' | 'stage' | 'rule';
   count: number;
   latest: { customerId: string; revision: number; recordedAtMs: number; reason: string };
@@ -27,7 +27,7 @@ interface Trial {
   /** Returns a new copy each time, because an author's function may change or freeze it. */
   readonly read: () => FoldedEvent;
   readonly next: EventOutline;
-  /** Undefined if the node does not describe its model. */
+  /** The event's definition in the running model. Undefined if that lacks it, or the node does not describe it. */
   readonly old: EventOutline | undefined;
 }
 
@@ -39,12 +39,13 @@ const TRIED_CHANGES: readonly ModelChange['kind'][] = [
 ];
 
 /**
- * Takes stored events as samples of what running programs append. A definition that looks unchanged may call a function
- * that has changed. It is tried only on events that the running model has accepted, since older ones may predate it.
+ * Checks whether the new model would accept the stored events, as samples of what running programs append. A schema or
+ * rule that looks unchanged is tried too, because it may call a changed function. It gets only the events stored under
+ * the running model, since older ones may predate it.
  */
 export class AppendTrials {
   readonly #comparison: ModelComparison;
-  /** Stored events have passed the other stages already. */
+  /** The stages that the new model adds or changes. Stored events have already passed the others. */
   readonly #newStages: readonly Stage[];
   readonly #refused = new Map<string, RefusedAppends>();
   readonly #unchecked = new Map<string, string>();
@@ -86,7 +87,7 @@ export class AppendTrials {
     const { running } = this.#comparison;
     const next = eventIn(this.#comparison.next, aggregate.type, stored.type);
     const old = eventIn(running?.previous ?? running?.current ?? [], aggregate.type, stored.type);
-    // Events of an earlier version show what programs used to append.
+    // Skip events of an earlier version, which show only what programs used to append.
     if (next === undefined || stored.version < (old?.version ?? 0)) return;
     this.#sampled.add(next);
     const stages = stagesFor(this.#newStages, aggregate.type, stored.type);
@@ -127,7 +128,7 @@ export class AppendTrials {
     });
   }
 
-  /** Counts a refusal, and then returns undefined. */
+  /** Returns the result of `run`. If that throws, records a refusal and returns undefined. */
   #attempt<Result>(
     { aggregate, stored, next }: Trial,
     cause: RefusedAppends['cause'],

@@ -16,7 +16,7 @@ export interface Consequences {
   readonly deployment: Deployment;
 }
 
-/** In the order of the output. */
+/** The sections of the report, in the order in which they are printed. */
 const SECTIONS = {
   segments: { heading: 'Segments that would fail', isWarning: true },
   lost: { heading: 'What would be lost', isWarning: true },

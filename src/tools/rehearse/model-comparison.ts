@@ -13,7 +13,7 @@ export interface Unchecked {
 
 export type Deployment = 'one-step' | 'two-steps' | 'second-step' | 'incompatible' | 'unknown';
 
-/** The new model beside the node's. */
+/** The result of comparing the new model with the one that the node runs. */
 export interface ModelComparison {
   readonly next: ModelOutline;
   /** Undefined if the node does not describe its model. */
@@ -51,7 +51,10 @@ export function isUnknownCall(thrown: unknown): boolean {
   return RingfoldError.from(thrown).code === 'INVALID_CONFIGURATION';
 }
 
-/** During a rollout, the store and the running programs still follow the previous model, so that is compared. */
+/**
+ * Compares the new model with the running one. During a rollout, the store and the running programs still follow the
+ * previous model, so that is compared.
+ */
 export function compareModels(running: RunningModel, model: Model): ModelComparison {
   const { current, previous } = running;
   const next = outlineWithSchemas(model);
@@ -64,7 +67,7 @@ export function compareModels(running: RunningModel, model: Model): ModelCompari
   );
   const all = [...modelChanges(previous, next), ...losses];
   const changes = [...new Map(all.map((change) => [JSON.stringify(change), change])).values()];
-  // In the first step, a node knows only the previous model's stages.
+  // Ignore differences in stages: in the first step of a rollout, a node knows only those of the previous model.
   const isSameModel = sinceCurrent.every(({ kind }) => kind.startsWith('stage-'));
   return { ...common, changes, deployment: isSameModel ? 'second-step' : deploymentOf(changes) };
 }

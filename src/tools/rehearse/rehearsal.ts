@@ -64,7 +64,7 @@ export interface RehearsalOptions {
   onProgress?: (tally: RehearsalTally) => void;
 }
 
-/** Kept low, so that the lookups of other clients hardly wait. */
+/** The number of concurrent lookups. It is low, so that the lookups of other clients hardly wait. */
 const LOOKUPS_AT_ONCE = 16;
 
 /** Folds all history with a new model, and compares each state with the one that the nodes return for that revision. */
@@ -175,7 +175,7 @@ export class Rehearsal {
           if (hasCode(thrown, 'REVISION_NOT_REACHED')) return undefined;
           throw thrown;
         });
-      // A replica that is behind may lack some or all of the events.
+      // Unless the state was found, ask again with the default consistency: a lagging replica may lack the events.
       if (found?.status === 'found') return found;
       return await client.get(stream.customerId, options);
     } catch (thrown) {
@@ -227,7 +227,7 @@ class Pace {
   async keep(count: number, signal?: AbortSignal): Promise<void> {
     const nowMs = performance.now();
     this.nextAtMs = Math.max(this.nextAtMs + (count / this.perSecond) * 1000, nowMs);
-    // If the command is stopped, the next request throws.
+    // An aborted wait can be ignored, because the next request of a stopped command throws.
     if (this.nextAtMs > nowMs) await setTimeout(this.nextAtMs - nowMs, undefined, { signal }).catch(() => {});
   }
 }

@@ -24,7 +24,7 @@ export async function checkSegments(
   const segments = await client.segments.list(callOptions).catch((thrown: unknown) => {
     const { code, message } = RingfoldError.from(thrown);
     if (code === 'CANCELLED') throw thrown;
-    // A release without this call has no segments.
+    // Report nothing if the node does not know the call, because such an old release has no segments.
     if (!isUnknownCall(thrown)) unchecked.push({ what: 'segments', reason: message });
     return [];
   });

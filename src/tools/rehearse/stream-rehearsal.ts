@@ -13,7 +13,7 @@ export interface FailedEvent {
   reason: string;
 }
 
-/** Per stream. Further failures are only counted. */
+/** The most failed events that are listed for one stream. Further failures are only counted. */
 const FAILED_EVENTS_MAX = 20;
 
 /** One stream as the new model folds it, event by event. */

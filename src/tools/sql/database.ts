@@ -65,7 +65,8 @@ export class Database {
     work: () => Promise<Result>,
   ): Promise<Result> {
     const timers: NodeJS.Timeout[] = [];
-    // `process.exit` would wait for DuckDB's thread. Without a listener, the signal ends the process at once.
+    // Kill the process with SIGINT, because `process.exit` would wait for DuckDB's thread. Without a listener, the
+    // signal ends the process at once.
     const kill = () => {
       beforeKill();
       process.removeAllListeners('SIGINT');

@@ -20,9 +20,11 @@ const STATE = JSON.stringify({
 const CONSENTS = '"MAP(VARCHAR, STRUCT(givenAtMs DOUBLE, withdrawnAtMs DOUBLE))"';
 
 /**
- * Replaces the rows of the touched customers in `customers`. As in a segment's list, a customer's own consent ends with a
- * later withdrawal of a linked customer, and does not cover a contact that stands in for its address. A state forgets a
- * withdrawal when its customer agrees again, so the events give the withdrawals too.
+ * Replaces the rows of the touched customers in `customers`.
+ *
+ * `own_consents` follows the rules of a segment's member list. A consent ends when a linked customer withdraws it
+ * later. Only `sms-marketing` applies to a linked customer whose email address is merely an undated contact address.
+ * Withdrawals are also read from the events, because a state forgets one when its customer agrees again.
  */
 export async function deriveCustomers(work: Workspace): Promise<void> {
   await work.run(`

@@ -18,7 +18,7 @@ import { orderRow } from './read-ledgers.js';
 import type { RowWriter } from './row-writer.js';
 import { jsonText } from './update-context.js';
 
-/** A longer stream is better served by the state that its node has stored. */
+/** The longest stream that is folded during the load. For a longer one, the state is looked up on its node. */
 const RUN_EVENTS_MAX = 256;
 
 /** Whether the node has this program's built-in customer, and hides nothing of it. */
@@ -39,24 +39,27 @@ export interface FoldOptions {
 
 export interface FoldTables {
   readonly states: DuckDBAppender;
-  /** Undefined if no wanted table needs them. */
+  /** Writes `folded_orders`. Undefined if no wanted table needs orders. */
   readonly orders: RowWriter | undefined;
-  /** The last revision of each run that is left out of `events`. Undefined if none may be left out. */
+  /** The last revision of each folded stream that is left out of `events`. Undefined if none may be left out. */
   readonly omitted: RowWriter | undefined;
   addEvent(event: RecordedEvent): void;
 }
 
 /**
- * Folds the `customer` streams that a first load receives without interruption, so that nobody reads them again. It
- * fills `states` and the temporary table `folded_orders`. `loadStates` and `readLedgers` do the rest, and replace what
- * is outdated.
+ * During a first load, folds each `customer` stream whose events arrive consecutively, so that it need not be read
+ * again. This fills `states` and the temporary table `folded_orders`. `loadStates` and `readLedgers` handle the other
+ * streams, and replace outdated results.
  */
 export class FeedFolds {
   readonly #tables: FoldTables;
   /** Consecutive events of a stream, from its first on. */
   #run: RecordedEvent[] = [];
   #partition = 0;
-  /** A scan sends a customer's links just after its `customer` events. `readOmitted` covers links that come later. */
+  /**
+   * Whether the customer of `#run` has a link. The feed sends stored links just after the `customer` events, and
+   * `readOmitted` handles links that come later.
+   */
   #isRunLinked = false;
 
   constructor(tables: FoldTables) {
@@ -69,7 +72,8 @@ export class FeedFolds {
     if (isLink && this.#run[0]?.customerId === customerId) this.#isRunLinked = true;
     let isInRun = false;
     if (aggregateType === customer.type) {
-      // Until its partition has moved on, a run may end in the middle of an append.
+      // Treat the collected stream as complete only if the next customer is from the same partition. The feed may
+      // switch partitions in the middle of an append.
       if (this.#run.length > 0 && this.#run[0]!.customerId !== customerId)
         this.#endRun(partition === this.#partition);
       this.#partition = partition;
@@ -128,12 +132,18 @@ function saleEventOf(event: RecordedEvent, { data, metadata }: FoldedEvent): Sal
   };
 }
 
-/** The table `events` has such a number as text, and a later update derives the orders from that table. */
+/**
+ * Whether the metadata has a number that may lose digits. Such a stream is not folded during the load: the table
+ * `events` has that number as text, and later updates derive the orders from that table.
+ */
 function hasLongMetadata({ metadata }: RecordedEvent): boolean {
   return metadata.length > 0 && hasLongNumber(utf8Text(metadata));
 }
 
-/** Undefined if the fold fails. The stream's owner may know the event, and otherwise reports the failure. */
+/**
+ * Returns the folded state as JSON, or undefined if the fold fails or the state is too large. The state is then looked
+ * up on the node, which may know the event or else reports the failure.
+ */
 function stateText(events: readonly FoldedEvent[]): string | undefined {
   try {
     const json = jsonText(

@@ -129,7 +129,10 @@ export async function followEvents(
   return { checkpoint, notices };
 }
 
-/** A subscription waits for a lost node for ever, and a scheduled command would keep its mirror locked. */
+/**
+ * Closes the feed if it makes no progress, and returns a function that stops watching. A subscription would wait for a
+ * lost node for ever, and keep the mirror locked.
+ */
 function closeWhenStalled(feed: Subscription<unknown>, stalledMs: number): () => void {
   let last = feed.checkpoint;
   const timer = setInterval(() => {
@@ -156,7 +159,7 @@ function eventRow(event: RecordedEvent): Cell[] {
   ];
 }
 
-/** Copies the data, unless an escape in it may be half a surrogate pair. */
+/** Returns an event's data as JSON. A text with `\u` is encoded again, because DuckDB refuses lone surrogates. */
 function dataText({ data }: RecordedEvent): string {
   const text = utf8Text(data);
   return text.includes('\\u') ? jsonText(JSON.parse(text)) : text;
@@ -234,7 +237,7 @@ export async function applyRedactions(work: Workspace): Promise<number> {
   });
   const isSame =
     'e.customer_id = r.customer_id and e.aggregate = r.aggregate and e.revision = r.revision::BIGINT';
-  // These were removed or truncated in the meantime.
+  // Delete the redacted events that could not be read again: they were removed or truncated in the meantime.
   const gone = await work.run(`delete from events e using redacted r where ${isSame} and r.data is null`);
   const replaced = await work.run(`
     update events e set data = r.data, metadata = r.metadata from redacted r
@@ -242,7 +245,10 @@ export async function applyRedactions(work: Workspace): Promise<number> {
   return gone + replaced;
 }
 
-/** Feeds do not report truncations, so this asks where the streams begin that are due for one. Returns the number of deleted events. */
+/**
+ * Deletes the events that retention has dropped, and returns their number. Feeds do not report truncations, so this
+ * reads the first revision of each stream that may have been truncated.
+ */
 export async function applyRetention(work: Workspace, { aggregates }: ReadableModel): Promise<number> {
   const due = aggregates.flatMap(({ type, retain }) => {
     if (retain === undefined) return [];
@@ -268,7 +274,7 @@ export async function applyRetention(work: Workspace, { aggregates }: ReadableMo
   );
   const isTruncated =
     'e.customer_id = s.customer_id and e.aggregate = s.aggregate and e.revision < s.revision::BIGINT';
-  // Orders and payments are derived from the events that are left.
+  // Mark truncated streams as changed, so that orders and payments are derived again from the remaining events.
   return await work.run(`
     ${markChangedSql(`from events e semi join starts s on ${isTruncated}`)};
     delete from events e using starts s where ${isTruncated}`);

@@ -61,7 +61,10 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
     ${WITH_FELLOWS}`);
 }
 
-/** If the person's `customer` events cannot be merged, another aggregate still gives its customers, without a state. */
+/**
+ * Looks up a customer's person. If its `customer` events cannot be merged, asks for another aggregate, and returns the
+ * linked customers without a state.
+ */
 async function lookUp(
   work: Workspace,
   model: ReadableModel,

@@ -9,8 +9,8 @@ const BATCH_STATES = 250;
 
 /**
  * Looks up the states of the changed streams.
- * @param hasFolded `states` has only what `FeedFolds` has stored. Such a state stands if its stream is listed once, and
- * the temporary table `folded` then gets its customer.
+ * @param hasFolded whether `FeedFolds` has filled `states`. Such a state is kept if `changed` lists its stream only
+ * once. Its customer is then added to the temporary table `folded`.
  */
 export async function loadStates(work: Workspace, hasFolded: boolean): Promise<void> {
   const { report } = work.source;
@@ -20,7 +20,7 @@ export async function loadStates(work: Workspace, hasFolded: boolean): Promise<v
   await work.run(`delete from states s using ${outdated} c
     where s.customer_id = c.customer_id and s.aggregate = c.aggregate`);
   if (hasFolded) await work.run('insert into folded select customer_id from states');
-  // The feed's order is that of the nodes' keys, so neighbouring lookups read the same blocks.
+  // Look up streams in the feed's order, which is that of the nodes' keys, so neighbours read the same blocks.
   const streams = `select customer_id, aggregate from changed c anti join states using (customer_id, aggregate)
     where aggregate <> '${IDENTITY_AGGREGATE}' group by all order by min(c.rowid)`;
   let count = 0;

@@ -7,7 +7,10 @@ import { createTablesSql, type TableName } from './tables.js';
 import type { Workspace } from './update-context.js';
 import { updateTables } from './update-tables.js';
 
-/** Raise it when the same events would give other rows. Changed columns are noticed without it. */
+/**
+ * Raise this version when the same events would give other rows, so that mirrors are loaded again. Changed columns are
+ * noticed without it.
+ */
 const DERIVATION_VERSION = 5;
 
 /** Identifies the source and the position of the tables. It changes in the same transaction as they do. */
@@ -40,14 +43,15 @@ export class LocalCopy {
     const empty: Position = { clusterId, account: model.account, shape, needsRewrite: false };
     let position = await this.readPosition();
     if (position !== undefined) await this.checkOrigin(position, empty);
-    // A first load that has failed can leave rows in the file's free blocks, where no removal would find them.
+    // Start over if the shape or the cluster has changed, or no load has finished. An existing file is rewritten too:
+    // even a failed load can leave rows in its free blocks, where no removal would find them.
     if (position?.shape !== shape || position.clusterId !== clusterId || position.checkpoint === undefined)
       position = await this.clear({ ...empty, needsRewrite: position !== undefined });
     if (model.aggregates.length === 0) return;
     try {
       await this.follow(position, model, tables);
     } catch (thrown) {
-      // The cluster runs on an older copy of its own data directory.
+      // Load everything again if the checkpoint is refused, as when the cluster runs on an older copy of its data.
       if (RingfoldError.from(thrown).code !== 'INVALID_CHECKPOINT') throw thrown;
       await this.follow(await this.clear({ ...empty, needsRewrite: true }), model, tables);
     }
@@ -77,7 +81,10 @@ export class LocalCopy {
       throw refuse(`made with ${who(stored)}, but you use ${who(own)}`, 'Check RINGFOLD_TOKEN');
   }
 
-  /** A restored cluster has a new id, and recognises the checkpoints of the cluster that was backed up. */
+  /**
+   * Whether this cluster was restored from the mirror's. A restored cluster has a new id, and recognises the
+   * checkpoints of the cluster that was backed up.
+   */
   private async isRestoredFrom({ checkpoint }: Position): Promise<boolean> {
     if (checkpoint === undefined) return true;
     const { client, callOptions } = this.work.source;
@@ -106,7 +113,8 @@ export class LocalCopy {
   ): Promise<void> {
     await this.commit(async () => {
       const updated = await updateTables(this.work, { model, tables, checkpoint: position.checkpoint });
-      // The client resumes after a change of rights, so the rows could be a mix of masked and unmasked ones.
+      // Check that rights and model are unchanged. The client resumes after a change of rights, so the rows could be a
+      // mix of masked and unmasked ones.
       const { client, callOptions } = this.work.source;
       if (shapeOf(await client.readableModel(callOptions)) !== position.shape)
         throw new RingfoldError('UNAVAILABLE', 'your rights or the model changed during the load: try again');
@@ -115,7 +123,10 @@ export class LocalCopy {
     });
   }
 
-  /** Changes the tables and their position atomically. After a crash, the next update does the rewrite. */
+  /**
+   * Changes the tables and their position atomically. Then rewrites the file if it holds erased data. After a crash in
+   * between, the next update rewrites it.
+   */
   private async commit(change: () => Promise<Position>): Promise<Position> {
     const { work, file } = this;
     await work.run('begin');

@@ -20,7 +20,7 @@ import { quoted } from './parse-sql.js';
 
 /** The name of the attached file in SQL. */
 export const MIRROR = 'mirror';
-/** BI tools bring their own DuckDB, which may be older than ours. */
+/** New mirrors use an older storage format, because BI tools bring their own DuckDB, which may be older than ours. */
 const FORMAT = "type duckdb, storage_version 'v1.2.0'";
 const WRITABLE = 'type duckdb, read_write';
 const READ_ONLY = 'type duckdb, read_only';
@@ -32,7 +32,7 @@ const SPILL_PERCENT_MAX = 50;
  * which replaces the file.
  */
 export class MirrorFile {
-  /** As the user wrote it. */
+  /** The mirror's path as the user typed it, for messages. */
   readonly name: string;
   private readonly path: string;
   private readonly draftPath: string;
@@ -156,7 +156,7 @@ export class MirrorFile {
     try {
       await take().catch((thrown: unknown) => {
         if (holderIn(thrown) !== undefined || !existsSync(this.lockPath)) throw thrown;
-        // A command was killed while it created the file.
+        // Replace a lock file that nobody holds and that cannot be opened. A command was killed while creating it.
         deleteDatabase(this.lockPath);
         return take();
       });
@@ -203,8 +203,9 @@ export class MirrorFile {
   }
 
   /**
-   * A killed tool's log may belong to a file that an update has replaced. DuckDB would replay it all the same, erased rows
-   * included. The changes in a killed command's log are simply loaded again.
+   * Deletes a write-ahead log that no process holds, and returns whether it did. A killed tool's log may belong to a
+   * file that was replaced since, and DuckDB would still replay it, erased rows included. If the log is from a killed
+   * `ringfold sql`, its changes are loaded again.
    */
   private async discardAbandonedLog(): Promise<boolean> {
     const logPath = `${this.path}.wal`;
@@ -215,7 +216,7 @@ export class MirrorFile {
     return true;
   }
 
-  /** Reads a copy, because DuckDB cannot open a file without its log. */
+  /** Whether the file is a mirror, ignoring its write-ahead log. Reads a copy, as DuckDB always applies the log. */
   private async isMirrorWithoutLog(): Promise<boolean> {
     try {
       await copyFile(this.path, this.copyPath, constants.COPYFILE_FICLONE).catch((thrown: unknown) => {
@@ -233,7 +234,8 @@ export class MirrorFile {
 
   /** If another process has the file open, attaches a copy and returns that process's name. */
   private async attachWritable(): Promise<string | undefined> {
-    // A tool that writes to a replaced file locks only the log, which DuckDB would replay on the new file.
+    // Check the write-ahead log's lock too. A tool that still writes to a replaced file locks only that log, which
+    // DuckDB would replay on the new file.
     const conflict = await this.lockConflictAt(`${this.path}.wal`);
     if (conflict !== undefined) throw this.attachError(conflict);
     try {
@@ -247,10 +249,13 @@ export class MirrorFile {
     }
   }
 
-  /** Returns false if the file changed meanwhile. @throws UNAVAILABLE if a writer has changes in the log */
+  /**
+   * Copies the mirror. Returns false if the file changed meanwhile.
+   * @throws UNAVAILABLE if a writer has changes in the log
+   */
   private async copyIfIdle(): Promise<boolean> {
     const hasLog = existsSync(`${this.path}.wal`);
-    // Only a writer keeps readers out. Without one, the log is that of a killed command.
+    // Test for a writer by attaching read-only. If that succeeds, the log was left by a killed command.
     if (hasLog) await this.attachReadOnly().then(() => this.detach());
     try {
       const { mtimeMs } = await stat(this.path);
@@ -266,13 +271,16 @@ export class MirrorFile {
     const handle = await open(path, 'r+');
     await handle.sync().finally(() => handle.close());
     await chmod(path, (await stat(this.path)).mode);
-    // The old file's log would be replayed on the new one.
+    // Delete the old file's write-ahead log, which would otherwise be replayed on the new file.
     await rm(`${this.path}.wal`, { force: true });
     await rename(path, this.path);
     await syncDirectory(dirname(this.path));
   }
 
-  /** A killed command leaves files that may hold erased data. While the lock is ours, other commands can only run queries. */
+  /**
+   * Deletes the temporary files of killed commands, which may hold erased data. The caller holds the update lock, so
+   * other commands can only be running queries, whose spill files stay.
+   */
   private async deleteLeftovers(): Promise<void> {
     const [directory, own] = [dirname(this.path), basename(this.path)];
     for (const name of await readdir(directory)) {

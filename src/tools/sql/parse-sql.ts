@@ -20,7 +20,7 @@ export function splitSqlStatements(text: string): Script {
     if (token.startsWith('--')) continue;
     if (token === '/*') {
       const end = endOfComment(text, index);
-      // DuckDB reports an unfinished comment, which may have swallowed statements.
+      // Pass an unfinished comment on to DuckDB, which reports it. It may have swallowed statements.
       if (end === undefined) start ??= index;
       tokens.lastIndex = end ?? text.length;
     } else if (token !== ';') start ??= index;
@@ -52,7 +52,10 @@ export function tablesNamedIn(text: string): TableName[] {
   return TABLE_NAMES.filter((name) => words.has(name));
 }
 
-/** Errs towards too many, because a table that is not loaded would look empty. DuckDB's own list omits tables of some joins. */
+/**
+ * Returns the tables that a query may need. Errs towards too many, because a table that is not loaded would look empty.
+ * DuckDB's own list omits tables of some joins.
+ */
 export function tablesToLoadFor(text: string): readonly TableName[] {
   return COMPUTED_NAMES.test(text) ? TABLE_NAMES : tablesNamedIn(text);
 }

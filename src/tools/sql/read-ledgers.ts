@@ -44,7 +44,7 @@ const ADJUSTMENT_COLUMNS: Columns = [
  * @param whose only linked customers have surplus and adjustments
  */
 export async function readLedgers(work: Workspace, whose: 'all' | 'linked'): Promise<void> {
-  // `FeedFolds` has taken each customer for a whole person.
+  // Discard the orders that `FeedFolds` computed for linked customers, because it treated each as a whole person.
   await work.run('delete from folded where customer_id in (select customer_id from ringfold_sync.links)');
   const orders = await RowWriter.ofNewTable(work, 'ledger_orders', ORDER_COLUMNS);
   const surplus = await RowWriter.ofNewTable(work, 'ledger_surplus', SURPLUS_COLUMNS);
@@ -84,7 +84,10 @@ async function* ledgersOf(pages: AsyncIterable<[json: string][]>): AsyncGenerato
   if (person !== undefined) yield person.ledger;
 }
 
-/** Items are most of the data. The ledger reads their prices only for a refund whose metadata lists products. */
+/**
+ * Returns the query for the ledger's events. It drops the items, which are most of the data, unless the person has
+ * metadata that lists products: the ledger needs item prices only for such a refund.
+ */
 function eventsSql(whose: 'all' | 'linked'): string {
   return `
     with sales as not materialized (
@@ -103,7 +106,7 @@ function eventsSql(whose: 'all' | 'linked'): string {
 }
 
 export function orderRow(order: OrderSums): Cell[] {
-  // The amounts of a user's own model may have another form. They are unknown, not zero.
+  // Without a currency, report amounts as unknown instead of zero. A user's model may store them in another form.
   const ifKnown = (minor: number) => (order.currency === undefined ? undefined : minor);
   return [
     order.customerId,

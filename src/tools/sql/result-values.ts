@@ -53,7 +53,7 @@ export function resultColumn(format: ValueFormat, name: string, type: DuckDBType
   return { name, isNumeric, isDecimal, text, json };
 }
 
-/** A union or a variant holds a value of another type. */
+/** Returns the column that formats the value inside a union or a variant. Undefined for other types. */
 function heldColumn(format: ValueFormat, type: DuckDBType, value: DuckDBValue): ResultColumn | undefined {
   const { duckdb } = format;
   if (value instanceof duckdb.DuckDBVariantValue) return value.type && resultColumn(format, '', value.type);
@@ -89,7 +89,7 @@ export function objectJson(columns: readonly ResultColumn[], row: readonly DuckD
   return `{${columns.map(({ name, json }, at) => `${JSON.stringify(name)}:${json(row[at] ?? null)}`).join(',')}}`;
 }
 
-/** DuckDB also accepts NaN and trailing commas as JSON. Such a text becomes a string. */
+/** Puts a JSON text on one line. DuckDB also accepts NaN and trailing commas as JSON. Such a text becomes a string. */
 function oneLineJson(text: string): string {
   try {
     JSON.parse(text);
@@ -104,7 +104,7 @@ function timeText(nanos: bigint, { offsetMsAt }: ValueFormat): string | undefine
   const rest = ((nanos % NANOS_PER_MS) + NANOS_PER_MS) % NANOS_PER_MS;
   const timeMs = Number((nanos - rest) / NANOS_PER_MS);
   if (Math.abs(timeMs) > TIME_MS_MAX) return undefined;
-  // Old offsets have seconds, which ISO 8601 cannot express.
+  // Truncate the offset to minutes. Historical offsets have seconds, which ISO 8601 cannot express.
   const offsetMs = Math.trunc((offsetMsAt?.(timeMs) ?? 0) / 60_000) * 60_000;
   const clock = new Date(timeMs + offsetMs).toISOString().slice(0, -1);
   const digits = String(rest)

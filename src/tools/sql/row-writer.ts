@@ -1,12 +1,12 @@
 import { jsonText, type Workspace } from './update-context.js';
 
-/** A larger batch would outlive the young generation of the garbage collector. */
+/** Rows per batch. A larger batch would outlive the young generation of the garbage collector. */
 const BATCH_ROWS = 512;
-/** Batches wait for one statement until their texts are about this long. */
+/** Batches are collected until their texts total about this length, and then inserted with one statement. */
 const TEXT_LENGTH_MAX = 8 * 1024 * 1024;
 /** The approximate length of a number, or of the quotes and comma around a text. */
 const CELL_LENGTH = 8;
-/** JSON never has this character unescaped. */
+/** Separates the cells of a JSON column. JSON never has this character unescaped. */
 const SEPARATOR = '\x1f';
 
 /** A cell of type `JSON` is its text, and is never absent. One of type `TIMESTAMPTZ` is milliseconds since 1970. */
@@ -79,7 +79,7 @@ export class RowWriter {
 
 function cellsSql(type: string, text: string): string {
   if (type === 'JSON') return `unnest(string_split(${text}, '${SEPARATOR}'))`;
-  // A cast from `epoch_ms` would ask the calendar for each row.
+  // Use `make_timestamptz`, because a cast from `epoch_ms` would cost a calendar lookup for each row.
   if (type === 'TIMESTAMPTZ') return `make_timestamptz(${cellsSql('BIGINT', text)} * 1000)`;
   return `unnest(from_json(${text}, '["${type}"]'))`;
 }

@@ -130,7 +130,8 @@ export class SqlRunner {
   private async check(statements: readonly string[]): Promise<void> {
     for (const [at, statement] of statements.entries()) {
       const extracted = await this.queries.extractStatements(statement);
-      // A mirror keeps what it loads, and may have the user's own views.
+      // With a mirror, check only the syntax: the query may name the user's own views, and a typo wastes no load,
+      // because the mirror keeps it.
       if (at === 0 && this.file === undefined) (await extracted.prepare(0)).destroySync();
     }
   }
@@ -160,7 +161,8 @@ export class SqlRunner {
       warn(MASKED_SALES);
     for (const warning of warnings) await session.notes.prose(warning);
     if (file === undefined) return;
-    // A statement that changed the mirror would make later answers wrong, or keep data that is erased later.
+    // Queries get the mirror read-only. A statement that changed the mirror would make later answers wrong, or keep
+    // data that is erased later.
     await file.attachReadOnly();
     await this.queries.run(`use ${MIRROR}`);
   }
@@ -205,9 +207,9 @@ export class SqlRunner {
     }
   }
 
-  /** Undefined for UTC. */
+  /** Returns the function that gives the offsets of the session's time zone, or undefined for UTC. */
   private async sessionOffsets() {
-    // This fails in an aborted transaction, which the user's statement may be about to roll back.
+    // Assume UTC if this fails. It does in an aborted transaction, which the user may be about to roll back.
     const setting = await this.queries
       .runAndReadAll("select current_setting('TimeZone')")
       .catch(() => undefined);
@@ -249,7 +251,7 @@ export class SqlRunner {
 const NO_EXTENSIONS =
   '`ringfold sql` installs and loads no extensions. To use one, open a --mirror in your own DuckDB';
 
-/** An interrupted stream may end as if it were complete. */
+/** Yields the pages, and throws on an abort. It also checks at the end, as an interrupted stream may look complete. */
 async function* untilAborted<Page>(pages: AsyncIterable<Page>, signal: AbortSignal): AsyncGenerator<Page> {
   for await (const page of pages) {
     signal.throwIfAborted();
@@ -272,7 +274,7 @@ function checkRights(model: ReadableModel, named: readonly TableName[]): void {
   throw new RingfoldError('PERMISSION_DENIED', message, { details: { account, right } });
 }
 
-/** DuckDB's messages show the place and the nearest name. */
+/** Rethrows DuckDB's error as INVALID_ARGUMENT. Its text is kept, as it shows the position and suggests names. */
 function throwQueryError(cause: unknown): never {
   if (cause instanceof RingfoldError || !(cause instanceof Error)) throw cause;
   const message = cause.message.replace(/^Failed to extract statements: /, '').replaceAll('\n\n', '\n');

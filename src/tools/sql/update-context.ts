@@ -9,7 +9,7 @@ const PAGE_ROWS = 2000;
  * @limit command Time that `ringfold sql` waits for a lookup, or for the next events. Exit code 5. `--deadline` changes it.
  */
 const LOOKUP_DEADLINE_MS = 120_000;
-/** `JSON.stringify` escapes half a surrogate pair, which old events may have and DuckDB refuses. */
+/** Matches an escaped backslash or lone surrogate in JSON. Old events may have the latter, which DuckDB refuses. */
 const ESCAPE = /\\(?:\\|ud[89a-f][0-9a-f]{2})/g;
 
 export interface Source {

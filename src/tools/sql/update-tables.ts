@@ -25,9 +25,11 @@ const LISTED_ROWS_MAX = 10_000;
 
 export interface Update {
   readonly model: ReadableModel;
-  /** The tables to fill. Others stay empty or incomplete, so only an update of all following tables can be continued. */
+  /**
+   * The tables to fill. Others stay empty or incomplete, so only an update of all `FOLLOWING_TABLES` can be continued.
+   */
   readonly tables: readonly TableName[];
-  /** Undefined: the tables are empty. */
+  /** The position in the feed that the tables have reached. Undefined if they are empty. */
   readonly checkpoint: string | undefined;
 }
 
@@ -55,7 +57,7 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     ${markChangedSql('from states where revision is null')};
     create or replace temp table folded (customer_id VARCHAR)`);
   const filter = filterOf(update);
-  // For `customers` alone, states are less to transfer than events.
+  // Fold in this process only if the events are read anyway. For `customers` alone, states are less to transfer.
   const needsBoth = isWanted('states') || (isWanted('customers') && isWanted('events', ...SALES_TABLES));
   const folds = needsBoth && update.checkpoint === undefined && canFoldCustomers(model);
   const withOrders = isWanted('orders', 'order_items');
@@ -85,11 +87,15 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     "select table_name, table_type from information_schema.tables where table_catalog = 'temp'";
   for (const [name, type] of await work.rows<[string, string]>(temporary))
     await work.run(`drop ${type === 'VIEW' ? 'view' : 'table'} temp.${name}`);
-  // A state may be newer than the events, so it can hold erased data although no event had to change.
+  // In an update, assume erased data after any removal or redaction, even if no event changed. A state may be newer
+  // than the loaded events, and so hold that data.
   return { checkpoint, hasErased: erased > 0 || (notices > 0 && update.checkpoint !== undefined) };
 }
 
-/** `count(*)` needs no scan, so it reveals the fault that `markChangedSql` avoids. */
+/**
+ * Whether the table `changed` has rows. It asks both by `count(*)` and by a scan, to detect the DuckDB fault that
+ * `markChangedSql` describes.
+ */
 async function hasChanges(work: Workspace): Promise<boolean> {
   const [row] = await work.rows<[boolean, boolean]>(
     'select (select count(*) from changed) > 0, exists(from changed)',
@@ -127,7 +133,7 @@ function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
   return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...withdrawals, ...LINK_EVENTS] };
 }
 
-/** Listing customers is faster than reading all events for their ids. */
+/** Adds all customers to `changed`. Listing them is faster than reading all events for their ids. */
 async function listCustomers(work: Workspace): Promise<void> {
   const rows: string[][] = [];
   for await (const { customerId } of work.source.client.list(work.source.callOptions))

@@ -50,7 +50,7 @@ export class AcknowledgedOutput implements Delivery {
     const { terminal, stopped, notes } = this.#session;
     await this.#until(() => this.#done === this.handedOver);
     if (stopped.aborted) await this.#awaitLastAcknowledgements();
-    // Otherwise the process would wait for the other end to close it.
+    // Close stdin, or the process would not exit until the other end closes it.
     (terminal.stdin as Readable).destroy();
     if (this.#failure !== undefined) throw this.#failure;
     const left = this.handedOver - this.#done;

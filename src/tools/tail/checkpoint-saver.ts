@@ -82,7 +82,7 @@ export class CheckpointSaver {
     }
   }
 
-  /** The subscription also advances over events that its filter drops. */
+  /** Records the subscription's own position, which also advances over events that its filter drops. */
   #markSilence(): void {
     const { checkpoint } = this.#subscription;
     if (this.#isTaking || checkpoint === '') return;

@@ -19,11 +19,11 @@ export function consumeByCommand(
   const { stopped, notes, callOptions } = session;
   const onError: ConsumeOptions['onError'] = ({ message }, item) => {
     const where = 'revision' in item ? eventName(item) : item.customerId;
-    // If stderr is gone, the cluster still has the message.
+    // Ignore a failure to write to stderr, because the cluster also stores the error message.
     notes.prose(printable(`${where}: ${message}`)).catch(() => undefined);
   };
   return session.withClient(async (client) => {
-    // A consumer waits for its cluster for ever, which would hide a wrong address.
+    // Make one call first, so that a wrong address fails. The consumer itself would wait for its cluster for ever.
     await client.consumers.list(callOptions);
     const consumer = client.consume(
       name,

@@ -3,12 +3,13 @@
  * acknowledgements (`acknowledged-output.ts`), or runs a command (`command-runs.ts`).
  *
  * Each way reports how much is done, and `checkpoint-saver.ts` never saves a position beyond that. After a crash, items
- * may therefore be repeated, but no unfinished one is skipped.
+ * may therefore be repeated, but none is skipped unless it was done. Without acknowledgements, a printed item is done
+ * once it is written or read from the pipe, even if the reader has not processed it.
  */
 
 import type { RedactionItem, RemovalItem, SubscriptionItem } from '../../client/types.js';
 
-/** An event or a removal. */
+/** An event, a removal or a redaction. */
 export type TailItem = Exclude<SubscriptionItem, { kind: 'caughtUp' }> | RemovalItem | RedactionItem;
 
 /** Passes items to a reader, and tracks how far the reader has got. */

@@ -6,7 +6,7 @@ import type { OutputStream } from '../terminal/terminal.js';
 import type { Delivery, TailItem } from './delivery.js';
 import { PipeReader } from './pipe-reader.js';
 
-/** Only root can make a pipe larger on Linux, so all output before this many bytes has been read. */
+/** The most that a pipe holds on Linux, unless root enlarges it. All but this much of the sent output was read. */
 const PIPE_BYTES_MAX = 1024 * 1024;
 const POLL_INTERVAL_MS = 50;
 /** The time allowed for a reader that starts slowly, or belongs to another user. */
@@ -49,7 +49,7 @@ export class PrintedOutput implements Delivery {
     const { sentBytes, writtenBytes } = this.#session.out;
     const isRead =
       this.#reader === undefined || (sentBytes === writtenBytes && (await this.#reader.hasTakenAll()));
-    // After a power loss, the output file must not be behind the checkpoint.
+    // Sync the output file first, so that it is not behind the checkpoint after a power loss.
     if (this.#fileDescriptor !== undefined && sentBytes > this.#done) await flushFile(this.#fileDescriptor);
     this.#done = Math.max(this.#done, isRead ? sentBytes : sentBytes - PIPE_BYTES_MAX);
     return this.#done;

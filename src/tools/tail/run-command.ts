@@ -27,10 +27,10 @@ export function runCommand(
   });
   const end = () => endGroup(child, 'SIGTERM');
   const kill = () => endGroup(child, 'SIGKILL');
-  // Many commands may run at once, each with a listener. That is not a leak.
+  // Raise the limit on listeners to avoid a leak warning: many commands may run at once, each with a listener.
   process.setMaxListeners(process.getMaxListeners() + 1).once('exit', end);
   onAbort(signal, kill);
-  // The command need not read its input. There is no pipe when too many files are open.
+  // Ignore write errors, as the command need not read its input. `stdin` is missing if too many files are open.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(lines.map((line) => `${line}\n`).join(''));
   return new Promise<string | undefined>((resolve) => {
@@ -51,6 +51,6 @@ function endGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
     if (HAS_PROCESS_GROUPS) process.kill(-pid, signal);
     else spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'], { stdio: 'ignore' });
   } catch {
-    // It has just exited.
+    // The command has already exited.
   }
 }

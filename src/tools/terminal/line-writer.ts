@@ -64,7 +64,7 @@ export class LineWriter {
     await new Promise<void>((resolve, reject) => {
       this.#stream.write('', (cause) => {
         if (!cause) resolve();
-        // Let the stream's `error` event come first: it says why.
+        // Reject a little later, so that the stream's `error` event, which gives the reason, is handled first.
         else setImmediate(reject, new RingfoldError('CANCELLED', 'the output cannot be written', { cause }));
       });
     });

@@ -1,11 +1,11 @@
 import { LineWriter } from './line-writer.js';
 
-/** Later lines are only counted. */
+/** The most lines that are held back. Further ones are dropped, and only their number is reported. */
 const HELD_LINES_MAX = 1000;
 
 /** Writes a command's remarks to stderr. It can hold them back, because with `--json` an error must be alone there. */
 export class NoteWriter extends LineWriter {
-  /** Undefined: lines are written at once. */
+  /** The lines that are held back. Undefined while lines are written at once. */
   #held: string[] | undefined;
   #omitted = 0;
 

@@ -16,7 +16,7 @@ export function startProgress(
   name: string,
   total?: number,
 ): Progress {
-  // Scripts need only the summary.
+  // Show no progress with `--json`, because scripts need only the summary.
   if (settings.json) return { update: () => {}, stop: () => {} };
   if (terminal.stderr.isTTY) return barProgress(terminal.stderr, name, total);
   return lineProgress((line) => void notes.line(line), terminal.monotonicMs, name, total);

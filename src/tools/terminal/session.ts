@@ -1,7 +1,7 @@
 /**
  * A session is what a command or tool gets to work with: its output, its signal and its client. Results go to stdout,
- * and notes to stderr. Writers wait for a slow reader, so memory stays bounded. They also escape control characters, so
- * that customers' data cannot control the terminal.
+ * and notes to stderr. Writers wait for a slow reader, so memory stays bounded. Except in `exactLine`, they also escape
+ * control characters, so that customers' data cannot control the terminal.
  */
 
 import type { Colors } from 'picocolors/types.js';

@@ -48,10 +48,10 @@ export function processTerminal(): Terminal {
 }
 
 function ignoreReloadSignal(): void {
-  // Under `> log 2>&1`, only standard input is still the terminal.
+  // Check all three standard streams: under `> log 2>&1`, only standard input is still the terminal.
   const terminals = [0, 1, 2].filter(isatty);
   process.on('SIGHUP', function onHangUp() {
-    // The descriptor of a closed terminal no longer counts as one.
+    // Ignore the signal while the terminal is open. `isatty` turns false once it has closed.
     if (terminals.every(isatty)) return;
     process.off('SIGHUP', onHangUp);
     process.kill(process.pid, 'SIGHUP');

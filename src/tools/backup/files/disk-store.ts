@@ -87,7 +87,7 @@ class DiskReader implements FileReader {
 }
 
 function writerOf(path: string, file: AtomicFile): FileWriter {
-  // The callback of the write gets the error.
+  // Ignore the `error` event, because the callback of the failed write gets the same error.
   file.stream.on('error', () => undefined);
   return {
     write: (bytes) =>

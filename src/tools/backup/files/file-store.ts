@@ -6,7 +6,7 @@ export type DirectoryEntry =
       readonly kind: 'file';
       readonly name: string;
       readonly sizeBytes: number;
-      /** By the clock of the store, which may differ from ours. */
+      /** When the file was last written, by the store's clock, which may differ from this machine's. */
       readonly modifiedAtMs: number;
     };
 
@@ -22,7 +22,7 @@ export interface FileWriter {
   write(bytes: Uint8Array): Promise<void>;
   /** Makes the file durable and visible. */
   commit(): Promise<void>;
-  /** Leaves no trace, and never throws. After `commit` it does nothing. */
+  /** Drops the unfinished file, and never throws. After `commit` it does nothing. */
   discard(): Promise<void>;
 }
 

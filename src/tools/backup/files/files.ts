@@ -20,14 +20,14 @@ let s3Store: Promise<FileStore> | undefined;
 
 /** Called at the start of a command. When the signal aborts, requests to S3 end, and later ones get little time. */
 export function stopRequestsOn(signal: AbortSignal): void {
-  // Each request under way listens to it.
+  // Lift the limit on listeners, because every request in flight listens to this signal.
   setMaxListeners(0, signal);
   [stopped, s3Store] = [signal, undefined];
 }
 
 async function storeOf(location: string): Promise<FileStore> {
   if (!isInS3(location)) {
-    // As a path, this would quietly put the backup into a local directory named `gs:`.
+    // Refuse a URL such as `gs://…`. Read as a path, it would put the backup into a local directory named `gs:`.
     const [, scheme] = /^([a-z][a-z0-9+]+(?=:\/\/)|s3(?=:\/))/i.exec(location) ?? [];
     if (scheme === undefined) return diskStore;
     throw new RingfoldError(
@@ -39,7 +39,7 @@ async function storeOf(location: string): Promise<FileStore> {
   return await s3Store;
 }
 
-/** The SDK takes longer to load than most commands take to run. */
+/** Imports the AWS SDK only when it is needed, because it takes longer to load than most commands take to run. */
 async function openS3(signal: AbortSignal): Promise<FileStore> {
   const { S3Connection } = await import('./s3/s3-connection.js');
   const { S3Store } = await import('./s3/s3-store.js');
@@ -61,7 +61,7 @@ export async function readText(file: string): Promise<string | undefined> {
   return await (await storeOf(file)).readText(file);
 }
 
-/** The caller closes it. @throws INVALID_ARGUMENT if the file is missing */
+/** Opens a file for reading. The caller closes the reader. @throws INVALID_ARGUMENT if the file is missing */
 export async function openFile(file: string, offset = 0): Promise<FileReader> {
   return await (await storeOf(file)).open(file, offset);
 }
@@ -87,7 +87,7 @@ export async function deleteFile(file: string): Promise<void> {
   await (await storeOf(file)).deleteFile(file);
 }
 
-/** Returns whether it is new. */
+/** Creates a directory and its parents. Returns whether the directory is new. */
 export async function makeDirectory(directory: string): Promise<boolean> {
   return await (await storeOf(directory)).makeDirectory(directory);
 }

@@ -27,10 +27,10 @@ const EXCLUDED_BY = {
 export type LockKind = keyof typeof EXCLUDED_BY;
 
 export interface LockRequest {
-  /** It must exist. */
+  /** The directory to lock. It must exist. */
   directory: string;
   kind: LockKind;
-  /** For the messages of other processes, such as `ringfold backup scrub`. */
+  /** The command that takes the lock, such as `ringfold backup scrub`. Other processes name it in their messages. */
   command: string;
   signal: AbortSignal;
   /**
@@ -43,13 +43,19 @@ export interface LockRequest {
 const RENEWAL_MS = 10_000;
 /** @limit backup Age of a lock left by a killed process on another machine. The lock expires. */
 const LOCK_EXPIRY_MS = 60_000;
-/** The holder gives up earlier than its rivals take over, which leaves time for a request that is under way. */
+/**
+ * A holder trusts its lock for this long after a renewal. That is less than `LOCK_EXPIRY_MS`, so a request in flight
+ * has time to finish before another process takes the lock over.
+ */
 const TRUSTED_MS = 45_000;
 const POLL_MS_MIN = 25;
 const POLL_MS_MAX = 2000;
 /** A process that waits for a lock gets it if it is free for this long. */
 export const HANDOVER_MS = 2 * POLL_MS_MAX;
-/** Two processes that arrive together both step back. A rival that is still there after so many attempts holds the lock. */
+/**
+ * Attempts to take a lock before it is reported as in use. One is too few, because two processes that arrive together
+ * both step back.
+ */
 const ATTEMPTS_MIN = 4;
 
 const LOCK_FILE = /^\.lock-([a-z]+)-[0-9a-f-]{36}$/;
@@ -113,7 +119,7 @@ export class Lock {
     this.#text = `${JSON.stringify(holder)}\n`;
   }
 
-  /** The caller releases it. @throws as `withLock` */
+  /** Acquires a lock, and renews it until the caller releases it. @throws as `withLock` */
   static async take(request: LockRequest): Promise<Lock> {
     const lock = new Lock(request);
     try {
@@ -126,7 +132,10 @@ export class Lock {
     return lock;
   }
 
-  /** Call it before each step that would harm another holder. @throws DATA_DIRECTORY_IN_USE if the lock is lost */
+  /**
+   * Checks that this process still holds the lock. Call it before each step that would harm another holder.
+   * @throws DATA_DIRECTORY_IN_USE if the lock is lost
+   */
   async check(): Promise<void> {
     if ((await readText(this.#file)) !== undefined && this.#isFresh()) return;
     const { directory } = this.#request;
@@ -169,7 +178,7 @@ export class Lock {
     }
   }
 
-  /** Deletes the lock files that have expired. */
+  /** Returns another process's lock that excludes this one, if any. Deletes the stale lock files that it meets. */
   async #findRival(): Promise<Rival | undefined> {
     const { directory, kind } = this.#request;
     const files = (await list(directory)).filter((entry) => entry.kind === 'file');
@@ -230,7 +239,10 @@ function inUse(directory: string, message: string): RingfoldError {
   return new RingfoldError('DATA_DIRECTORY_IN_USE', message, { details: { backup: directory } });
 }
 
-/** The lock file of another user may be unreadable, and credentials may lack the right to delete. It expires all the same. */
+/**
+ * Returns `result` if access to a lock file was refused, and rethrows other errors. Another user's lock file may be
+ * unreadable, and credentials may lack the right to delete. Such a lock still expires.
+ */
 function unlessRefused<Result>(thrown: unknown, result: Result): Result {
   const { code } = RingfoldError.from(thrown);
   if (code === 'INVALID_ARGUMENT' || code === 'PERMISSION_DENIED') return result;
@@ -254,7 +266,10 @@ function isHere(holder: Holder | undefined): boolean {
   return holder?.pidSpace === pidSpace();
 }
 
-/** Containers can share a host name and still have process ids of their own. */
+/**
+ * Identifies the namespace of this process's id. The host name is only a fallback, because containers can share it and
+ * still have their own process ids.
+ */
 function pidSpace(): string {
   try {
     return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()} ${readlinkSync('/proc/self/ns/pid')}`;

@@ -41,7 +41,7 @@ const ACCOUNT: z.ZodType<Account> = z.object({
     consumers: names,
     operate: z.boolean(),
     masked: z.boolean(),
-    // Backups of earlier releases lack these.
+    // The following rights have defaults, because backups of earlier releases lack them.
     writeValues: names.default([]),
     links: z.boolean().default(false),
     segments: z.boolean().default(false),
@@ -185,7 +185,10 @@ function checksumOf(manifest: object): string {
   return crc32(JSON.stringify(manifest)).toString(16).padStart(8, '0');
 }
 
-/** A manifest of format 2 without its accounts, for example, would restore a cluster that is open to all. */
+/**
+ * Whether a manifest of format 2 lacks a required field. Without its accounts, for example, it would restore a cluster
+ * that is open to all.
+ */
 function lacksFields({ format, foundedPartitionCount, model, accounts, origins, parts }: Manifest): boolean {
   if (format !== ROW_FORMAT) return false;
   const ofParts = parts.flatMap((part) => [
@@ -213,13 +216,16 @@ export function partFile(start: number): string {
   return `range-${start.toString(16).padStart(8, '0')}.backup`;
 }
 
-/** The name under which a scrub rewrites a part. A reader with an earlier manifest never finds other rows under its names. */
+/**
+ * Returns the file name under which a scrub rewrites a part. The name is new, so a reader that still has the old
+ * manifest never opens the rewritten file by mistake.
+ */
 export function nextPartFile({ start, file }: BackupPart): string {
   const generation = Number(/\.(\d+)\.backup$/.exec(file)?.[1] ?? 0) + 1;
   return partFile(start).replace('.', `.${generation}.`);
 }
 
-/** Only a scrub gives a part another name. */
+/** Whether a scrub has rewritten the backup. Only a scrub changes the file name of a part. */
 export function isScrubbed({ manifest }: Backup): boolean {
   return manifest.parts.some(({ start, file }) => file !== partFile(start));
 }

@@ -16,7 +16,7 @@ const COMPRESSED_AT_ONCE_MAX = 2;
 /** Encoded histories or packed rows. Both can be concatenated. */
 export interface PartContent {
   readonly bytes: Uint8Array;
-  /** The hashes that it covers, both included. */
+  /** The range of customer hashes in `bytes`, including both ends. */
   readonly firstHash: number;
   readonly lastHash: number;
   readonly events: number;
@@ -78,7 +78,7 @@ export class PartWriter {
     return this.#keepersOffset;
   }
 
-  /** Completes the file, and returns what every format says about it in the manifest. */
+  /** Completes the file, and returns the part's entry for the manifest, with the fields that both formats share. */
   async finish(partition: number, since: Pick<BackupPart, 'index'> | undefined): Promise<BackupPart> {
     await this.endCustomers();
     await this.#drain(0);
@@ -107,7 +107,7 @@ export class PartWriter {
   }
 
   async #enqueue(record: Promise<Buffer>): Promise<void> {
-    // It is awaited later. Until then, a rejection must not count as unhandled.
+    // The record is awaited later. Until then, a rejection must not count as unhandled.
     record.catch(() => undefined);
     this.#underWay.push(record);
     await this.#drain(COMPRESSED_AT_ONCE_MAX);

@@ -9,7 +9,7 @@ import { readBackup } from '../repository/repository.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { type BackupRecord, CHUNK_HEADER_BYTES, damaged, readRecord } from './records.js';
 
-/** By default zlib returns 16 KiB at a time, each with a round trip to a thread. */
+/** Decompresses in large chunks. By default zlib returns 16 KiB at a time, each with a round trip to a thread. */
 const decompress = (packed: Buffer) => promisify(inflate)(packed, { chunkSize: 256 * 1024 });
 
 /** Chunks that are read and decompressed ahead of the caller. */
@@ -78,7 +78,7 @@ async function* readChunks<Content>(
       if (last < window.first) continue;
       if (first > window.last) break;
       const content = unpack(source.name, packed, decode);
-      // It is awaited later. Until then, a rejection must not count as unhandled.
+      // The content is awaited later. Until then, a rejection must not count as unhandled.
       content.catch(() => undefined);
       ahead.push(content);
       if (ahead.length > CHUNKS_AHEAD) yield await ahead.shift()!;

@@ -46,7 +46,7 @@ export function encodeRecord(kind: RecordKind, payload: Uint8Array): Buffer {
 
 /** A file or a pipe, read in order. */
 export interface ByteSource {
-  /** For messages. */
+  /** The name of the source in error messages. */
   readonly name: string;
   /** Returns the next `sizeBytes` bytes, or fewer at the end. */
   read(sizeBytes: number): Promise<Buffer>;

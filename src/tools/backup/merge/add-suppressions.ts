@@ -37,8 +37,8 @@ export async function* withSuppressions(pages: Pages, wanted: RemovedCustomers, 
 }
 
 /**
- * Returns a hidden customer's rows, with one more append if they lack something. It is placed at the backup's moment, so a
- * restore that continues sends the same rows.
+ * Returns the rows of the hidden customer that stores a suppression, and adds an append with any events that are
+ * missing. The append takes its time and log index from the backup, so a resumed restore sends the same rows.
  */
 export function completedRows(
   { hash, digest, suppression }: RemovedCustomer,

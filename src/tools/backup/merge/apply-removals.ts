@@ -27,8 +27,9 @@ export function headsWithout(
 }
 
 /**
- * A successor's removal of a whole customer does not list the streams that its predecessor began after the copy was made.
- * If the backup knows such a removal, the customer may have returned since, and then those streams stay.
+ * Removes all remaining streams of a customer that was removed as a whole. A removal made in a successor cluster does
+ * not list the streams that the old cluster began after it was copied. The streams stay if the backup already records a
+ * removal of the whole customer, who may have returned since.
  */
 function withoutOtherStreams(customer: CustomerHeads): CustomerHeads {
   const { record, tombstone } = customer;
@@ -48,7 +49,7 @@ function withoutStream(
   const head = headOf(record, aggregateType);
   // A successor's removal can end before the revision at which this cluster has since truncated the stream.
   const isTruncated = tombstone.cuts?.some((cut) => !isOther(cut)) === true;
-  // The backup knows the removal, or the stream began after it.
+  // Change nothing if the backup already records the removal, or if the stream began after it.
   if (
     removal.lastRevision <= (known?.lastRevision ?? -1) ||
     (!isTruncated && removal.lastRevision < (head?.firstRevision ?? 0))

@@ -66,7 +66,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           const { removedAppends: appends } = history;
           if (appends.some(({ requestDigest }) => requestDigest.length > 0)) yield history;
           else if (appends.length > 0) yield* withoutDigests.add(history, appends);
-          // A removal log has no append ids, so those of the events that it removes must stay.
+          // Keep the append ids of the events that later removals delete, because the removal log does not list them.
           const taken = goneLater.taken(history);
           if (taken.length > 0) yield* withoutDigests.add({ ...history, customerId: '' }, appendsOf(taken));
           const own = redactions.get(hexText(history.customerDigest));
@@ -76,7 +76,8 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           if (history.values === undefined || at > valuesAt) continue;
           const whole = history.values.map((value) => {
             const key = `${value.name}\0${history.customerId}`;
-            // An imported value may have a low version and yet be new.
+            // Reuse an earlier backup's value only if its version is the same. A low version alone is not enough,
+            // because an imported value may have one and yet be new.
             const earlier = value.version <= sinceIndex ? values.get(key) : undefined;
             const known = earlier?.version === value.version ? earlier : value;
             if (at < valuesAt) values.set(key, known);
@@ -94,7 +95,10 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
   }
 }
 
-/** Values have no history. They come from the last backup before a time, or else from the first one. */
+/**
+ * Returns the position in the chain of the backup whose values are restored. Values have no history, so they come from
+ * the last backup up to `untilMs`, or else from the first one.
+ */
 export function valuesBackupAt(chain: readonly Backup[], untilMs: number): number {
   return Math.max(
     0,
@@ -192,13 +196,14 @@ class RemovedCustomers {
       const { aggregateType, revision, recordedAtMs, appendId } = event;
       const key = `${customer} ${aggregateType}`;
       const late = this.#lateStates.get(key);
-      // No earlier backup has any of the stream, so this state is better than none.
+      // No earlier backup has supplied an event of this stream, so use this state although it is after `untilMs`.
       if (late?.at === at) this.#earlierStates.set(key, late);
       const earlier = this.#earlierStates.get(key);
       if (revision <= Math.max(this.#lastRevisions.get(key) ?? -1, earlier?.revision ?? -1)) return [];
       const isFirst = revision - 1 === earlier?.revision;
       if (isFirst) earlier.firstAppendId = appendId;
-      // A state needs an event that follows it: without the first append after it, the stream would be lost.
+      // Keep the first append after a truncated stream's state, even if it is after `untilMs`. The state is restored
+      // with an event, so the stream would otherwise be lost.
       const isNeeded =
         earlier?.firstAppendId !== undefined && compareBytes(appendId, earlier.firstAppendId) === 0;
       if (recordedAtMs > untilMs && !isNeeded) return [];

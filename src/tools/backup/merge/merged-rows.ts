@@ -99,7 +99,8 @@ async function* rowsOfHash(
   for (const cursor of cursors) headRows.push(cursor.hash === hash ? await cursor.takeHeads(hash) : []);
 
   const isUntouched = holders.length === 1 && removed.length === 0 && untilMs === undefined;
-  // Later parts repeat a customer's values and the append ids of index 0. If there are none, one part is enough.
+  // If only one backup has this hash, its rows need no merging. Values are the exception: a later backup without the
+  // customer means that they are gone.
   if (isUntouched && !headRows.flat().some(({ kind }) => kind === 'value')) {
     yield headRows.flat();
     while (holders[0]!.hash === hash) yield await holders[0]!.takePage(hash);
@@ -128,7 +129,7 @@ async function* rowsOfHash(
       yield redacted((await cursor.takePage(hash, isCommit)).filter(isKept));
 
   const removedAppends = removedAppendRows(hash, removed);
-  // Every part repeats the append ids of index 0.
+  // Take append ids with log index 0 only from the newest backup, because every backup repeats them.
   const isCurrent = (row: BackupRow, cursor: HashRowCursor) =>
     cursor === cursors.at(-1) || decodeAppendRecord(row.value).index > 0;
   while (holders.some((cursor) => cursor.hash === hash)) {
@@ -141,8 +142,9 @@ async function* rowsOfHash(
 }
 
 /**
- * An incremental part has a customer's row if anything of the customer has changed, or if it has values. So a customer
- * that is missing has no values any more, and a tombstone without the row means that nothing is left.
+ * Applies the customer rows and tombstones of an incremental backup to those of the backups before it. An incremental
+ * part has a customer's row if anything of the customer has changed, or if it has values. So a customer that is missing
+ * has no values any more, and a tombstone without the row means that nothing is left.
  */
 function continued(before: HashHeads, changes: HashHeads): HashHeads {
   const heads = new Map<string, CustomerHeads>();

@@ -14,7 +14,7 @@ import { type CustomerHeads, digestOfRow, type HashHeads, NO_HEADS } from './cus
 /** The heads of the customers with one hash, after one backup of a chain. */
 export interface Generation {
   readonly heads: HashHeads;
-  /** The moment of the backup's part. */
+  /** The log index at which the backup's part was taken. */
   readonly index: number;
 }
 
@@ -34,7 +34,9 @@ export class PointInTimeRows {
     }
   }
 
-  /** The rows of an earlier backup must come before those of a later one. */
+  /**
+   * Whether a commit or an append id is restored. The rows of an earlier backup must come before those of a later one.
+   */
   keeps(row: BackupRow): boolean {
     const customer = this.#customers.get(digestOfRow(row));
     if (customer === undefined) return row.kind === 'appendId';
@@ -82,7 +84,8 @@ class CustomerUntil {
     const stream = this.#streams.get(aggregateType);
     if (stream === undefined || firstRevision < stream.firstRevision) return false;
     const { recordedAtMs, events, appendId } = decodeCommit(row.value);
-    // A state needs an event that follows it: without the first append after it, the stream would be lost.
+    // Keep the first append after a truncated stream's state, even if it is after `untilMs`. Without an event after the
+    // state, the stream would be lost.
     const isNeeded = stream.cut !== undefined && firstRevision === stream.firstRevision;
     if (firstRevision !== stream.lastRevision + 1 || (recordedAtMs > this.#untilMs && !isNeeded)) {
       this.#droppedAppendIds.add(hexText(appendId));
@@ -109,7 +112,7 @@ class CustomerUntil {
     const cuts = kept.flatMap(({ cut }) => cut ?? []);
     const values = this.#values.record?.values ?? [];
     const { tombstone: known } = this.#newest;
-    // A later event may get the revision of one that is left out.
+    // Drop the redactions of events that are not restored, because new events may reuse their revisions.
     const redactions = known?.redactions?.filter(
       ({ aggregateType, revision }) =>
         revision <= (headOf({ streams: kept }, aggregateType)?.lastRevision ?? -1),

@@ -37,7 +37,7 @@ export class SingleCustomerReader {
     };
   }
 
-  /** Its values and events. */
+  /** Yields the customer's values, and then its events. */
   async *histories(): AsyncGenerator<CustomerHistory> {
     // With `untilMs`, the truncation rows come after the commits, so they need a separate pass.
     const cuts = new Map<string, FoldedState>();
@@ -56,7 +56,7 @@ export class SingleCustomerReader {
       for (const row of rows) yield { ...this.#empty, events: eventsOfRow(row, cuts) };
   }
 
-  /** Its append ids, to be restored after its events. */
+  /** Yields the customer's append ids. Restore them after its events. */
   async *appendIds(): AsyncGenerator<CustomerHistory> {
     const living = new Set<string>();
     for await (const rows of this.#rowsOf('commit'))

@@ -90,7 +90,7 @@ export function takesFromHistory(customer: RemovedCustomer, history: CustomerHis
 
 function takesFromRecord(customer: RemovedCustomer, { streams, values }: CustomerRecord): boolean {
   return (
-    // A successor's removal of the whole customer also takes streams that it does not list.
+    // A successor cluster's removal of the whole customer also deletes the streams that it does not list.
     (streams.length > 0 && customer.values.some(({ isInherited }) => !isInherited)) ||
     streams.some((head) => takesEvent(customer, head.aggregateType, head.firstRevision)) ||
     (customer.redactions ?? []).some(

@@ -43,13 +43,13 @@ export function suppressionLines({ customerId, events }: CustomerHistory): strin
   return [JSON.stringify({ removed: { ...nameOf(customerId), streams: [], appends: [], suppression } })];
 }
 
-/** Returns undefined for any other line. */
+/** Parses a line that holds a suppression. Returns undefined for any other line. */
 export function parseSuppressionLine(text: string): SuppressingCustomer | undefined {
   if (!text.includes('"suppression"')) return undefined;
   try {
     const { hash, digest, suppression } = LINE.parse(JSON.parse(text)).removed;
     const name = nameOf(suppression.customerId);
-    // A restore builds the keys of rows from all three, and writes them unchecked.
+    // Check that the id, the hash and the digest agree. A restore builds row keys from them without checking.
     if (!suppression.customerId.startsWith(HIDDEN_ID_PREFIX) || hash !== name.hash || digest !== name.digest)
       return undefined;
     return { hash, digest, streams: [], values: [], suppression };
@@ -72,7 +72,10 @@ export async function* suppressionsInLines(lines: AsyncIterable<string>): AsyncG
   yield* ofHash.sort(compareCustomers);
 }
 
-/** Returns the append that an import stores for a suppression's line. A second import repeats it. */
+/**
+ * Returns the append that an import stores for a suppression's line. Its id is derived from the events, so a second
+ * import stores nothing new.
+ */
 export function suppressionHistory(text: string): ParsedHistory | undefined {
   const customer = parseSuppressionLine(text);
   if (customer === undefined) return undefined;

@@ -20,7 +20,7 @@ import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './l
 import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
 import type { SpillStore } from './spill-store.js';
 
-/** A partition may be split or lose its node meanwhile. */
+/** Attempts to read one partition's removals. A read can fail because the partition is split or loses its node. */
 const ATTEMPTS_MAX = 5;
 
 const LINE = z.strictObject({
@@ -63,7 +63,7 @@ export async function* removalLines(
     );
 }
 
-/** After an interrupted answer, some lines may be repeated. */
+/** Yields the list's lines without `begin` and `end`. After an interrupted answer, some lines may be repeated. */
 async function* unmarkedLines(
   admin: AdminClient,
   clusterId: string,
@@ -88,7 +88,7 @@ async function* unmarkedLines(
         removalsOnly: true,
         withSuppressions: true,
       })) {
-        // A partition that was split since ends earlier.
+        // Take the end of the range from the snapshot, because the partition may have been split since it was listed.
         if (moment !== undefined) end = moment.end;
         if (moment !== undefined && !hasSuppressions) onEarlierNode();
         for (const history of decodeHistories(histories)) {
@@ -112,7 +112,7 @@ export interface RemovalsFile {
   readonly checksum: string;
   /** False if a command or a node of an earlier release has taken part in writing it. */
   readonly hasSuppressions: boolean;
-  /** Reads a copy, so the file may change meanwhile. */
+  /** Yields the removals from a copy that was made on opening, so later changes to the file have no effect. */
   read(): AsyncGenerator<CustomerHistory>;
   suppressions(): RemovedCustomers;
 }

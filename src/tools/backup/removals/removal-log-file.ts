@@ -30,12 +30,15 @@ export interface RemovalLog extends RemovalLogHeader {
   readonly customers: Kept<RemovedCustomer>;
 }
 
-/** It is a hidden file, so that `ls | tail -1` still names the newest backup. */
+/**
+ * Returns the location of a cluster's removal log. It is a hidden file, so that `ls | tail -1` still names the newest
+ * backup.
+ */
 export function removalLogFile(repository: string, clusterId: string): string {
   return join(repository, `.removals-${encodeURIComponent(clusterId)}.ledger`);
 }
 
-/** Returns undefined for the name of any other file. */
+/** Returns the cluster id in a removal log's file name, or undefined for any other file. */
 export function clusterOfRemovalLog(name: string): string | undefined {
   return /^\.removals-([\w.-]+)\.ledger$/.exec(name)?.[1];
 }

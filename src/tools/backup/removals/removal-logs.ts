@@ -124,7 +124,10 @@ export class RemovalLogs {
     return this.#options.backups.filter(({ manifest }) => manifest.clusterId === clusterId);
   }
 
-  /** Completes the removal log of an earlier release. A suppression never ends, so the newest chain has them all. */
+  /**
+   * Adds the suppressions that a removal log from an earlier release lacks. A suppression never ends, so the newest
+   * chain has them all.
+   */
   async #withSuppressions(removalLog: RemovalLog): Promise<RemovalLog> {
     const { spill, signal, onWarning } = this.#options;
     let { customers } = removalLog;
@@ -179,8 +182,9 @@ export async function recordRemovals(backup: Backup, options: RecordOptions): Pr
 }
 
 /**
- * The predecessor may have written values and made backups after the backup that its successor began with. None of its
- * backups knows these removals, so they count as later than all of them.
+ * Adapts a successor's removals to the backups of the cluster that it replaced. That cluster may have written more
+ * values and backups after it was copied. So the removals are dated after all its backups, and those that the successor
+ * made itself cover all its value versions.
  */
 async function* forPredecessor(
   customers: RemovedCustomers,

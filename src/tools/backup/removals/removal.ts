@@ -21,7 +21,7 @@ const count = z.int().min(0);
 const TIMES = {
   /** The time in the removal's audit record, or `seenAtMs` if it has none. */
   removedAtMs: z.int(),
-  /** The moment of the first backup that had it, by the cluster's clock. */
+  /** The time of the first backup that contained the removal, by the cluster's clock. */
   seenAtMs: z.int(),
 };
 
@@ -33,10 +33,10 @@ const REMOVED_STREAM = z.object({
   ...TIMES,
 });
 
-/** The removal of a whole customer also takes the values up to a version. */
+/** The removal of a whole customer also deletes the values up to a version. */
 const REMOVED_VALUES = z.object({
   lastVersion: count,
-  /** It happened before a restore made this cluster. */
+  /** The removal happened in an earlier cluster, from whose backup this one was restored. */
   isInherited: z.literal(true).optional(),
   ...TIMES,
 });
@@ -44,7 +44,10 @@ const REMOVED_VALUES = z.object({
 const REDACTED_EVENT = REDACTION.extend(TIMES);
 type RedactedEvent = z.infer<typeof REDACTED_EVENT>;
 
-/** What a hidden customer holds to keep removed persons out. Its id is a keyed digest, or the name of the keys. */
+/**
+ * The data of a hidden customer that keeps removed persons from coming back. Such a customer either stands for one
+ * identifier, whose keyed digest is in its id, or stores the keys for these digests.
+ */
 export const SUPPRESSION = z.object({
   customerId: z.string(),
   /** When the identifier's person was last removed. 0 for the customer that has the keys. */
@@ -54,10 +57,13 @@ export const SUPPRESSION = z.object({
 
 export type Suppression = z.infer<typeof SUPPRESSION>;
 
-/** A customer who came back and was removed again has several removals, since each is due for a scrub at its own time. */
+/**
+ * All removals of one customer. A customer who came back and was removed again has several removals, since each is due
+ * for a scrub at its own time.
+ */
 export const REMOVED_CUSTOMER = z.object({
   hash: count,
-  /** In hexadecimal. The id is never stored. */
+  /** The digest of the customer's id, in hexadecimal. The id itself is never stored. */
   digest: z.hex(),
   streams: z.array(REMOVED_STREAM),
   values: z.array(REMOVED_VALUES),
@@ -154,7 +160,10 @@ export function joinSuppressions(
   return { ...known, atMs: Math.max(known.atMs, found.atMs), ...(keys.length > 0 && { keys }) };
 }
 
-/** A second redaction of an event is due as early as the first, and concerns all backups before its own. */
+/**
+ * Adds a redaction to a list, and merges two of the same event. The merged one is due for a scrub at the earlier time,
+ * and applies to all backups before the later one.
+ */
 function withRedaction(known: RedactedEvent[], found: RedactedEvent): RedactedEvent[] {
   const earlier = known.find((one) => isOfSameEvent(one, found));
   if (earlier === undefined) return [...known, found];
@@ -167,8 +176,9 @@ function withRedaction(known: RedactedEvent[], found: RedactedEvent): RedactedEv
 }
 
 /**
- * A replacement may be personal data too, which the removal log must not keep after the removal of its stream. The
- * redaction itself is still needed, because `restore --customer` undoes removals.
+ * Blanks a redaction's replacement values if its event was removed. A replacement may be personal data too, which the
+ * removal log must not keep after the removal of its stream. The redaction itself is still needed, because
+ * `restore --customer` undoes removals.
  */
 function blankIfRemoved(redaction: RedactedEvent, customer: RemovedCustomer): RedactedEvent {
   if (!takesEvent(customer, redaction.aggregateType, redaction.revision)) return redaction;
@@ -266,7 +276,10 @@ export class HashLookup<Item extends { readonly hash: number }> {
     return this.#found;
   }
 
-  /** Returns the lowest hash from `first` on that has an item, or Infinity. It counts as a call for that hash. */
+  /**
+   * Returns the lowest hash from `first` on that has an item, or Infinity. Later calls must not ask for a hash below
+   * `first`.
+   */
   async firstFrom(first: number): Promise<number> {
     if ((await this.at(first)).length > 0) return first;
     return this.#next!.done ? Number.POSITIVE_INFINITY : this.#next!.value.hash;

@@ -35,10 +35,10 @@ import { removalsInChain } from './tombstones.js';
 export interface RemovalsRequest {
   /** The oldest first. */
   chain: readonly Backup[];
-  /** `--removals` */
+  /** The path given with `--removals`. */
   file?: string | undefined;
   ignoreLedger?: boolean | undefined;
-  /** `--until` may leave out the backup's own suppressions, although their persons stay removed. */
+  /** Whether `--until` is given. It may cut off suppressions in the backup, which must then be added again. */
   hasUntil?: boolean;
   /** The backup came through a pipe, so it has no repository. */
   isStreamed?: boolean | undefined;
@@ -46,11 +46,11 @@ export interface RemovalsRequest {
 }
 
 export interface RemovalsToApply {
-  /** In the order of hashes, from the beginning each time. Undefined: there are none. */
+  /** Reads the removals in the order of hashes, from the beginning on each call. Undefined if there are none. */
   readonly read: (() => AsyncIterable<CustomerHistory>) | undefined;
-  /** For the rows of views and consumers: true for a removal that the backup does not know. */
+  /** Tests for a removal that the backup does not record. It filters the rows of views and consumers. */
   readonly isRemoved: IsRemoved;
-  /** Equal for the same removals, also after a scrub. Null: there are none. */
+  /** A digest of the removals to apply, which a scrub does not change. Null if there are none. */
   readonly digest: string | null;
   /** The suppressions and keys that the restored cluster must have. Undefined: only those of the backup. */
   readonly suppressions: RemovedCustomers | undefined;
@@ -286,7 +286,7 @@ async function checkUnmarked(
   );
 }
 
-/** Within a hash, the histories of `first` come first. */
+/** Merges two sequences in the order of hashes. Within a hash, the histories of `first` come first. */
 async function* byHash(
   first: AsyncIterable<CustomerHistory>,
   second: AsyncIterator<CustomerHistory>,

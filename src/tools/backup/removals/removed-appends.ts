@@ -2,8 +2,8 @@ import type { CustomerHistory, RecordedEvent, RemovedAppend } from '../../../cor
 import { compareBytes, NO_BYTES } from '../../../lib/binary/bytes.js';
 
 /**
- * The most append ids that wait for a digest. Further ones may lose it, and a retry with other events then counts as a
- * repeat.
+ * The most append ids that are held back in case a later backup has their request digest. Beyond this, an id may be
+ * restored without its digest, and a retry with other events is then taken for a repeat.
  */
 const DEFERRED_APPENDS_MAX = 10_000;
 
@@ -21,7 +21,10 @@ export function appendsOf(events: readonly RecordedEvent[]): RemovedAppend[] {
   return appends;
 }
 
-/** A cluster keeps the first row that it gets for an append id. So ids without a digest wait, in case a later backup has it. */
+/**
+ * Holds back append ids without a request digest, in case a later backup has the digest. A cluster keeps only the first
+ * row that it gets for an append id.
+ */
 export class DeferredAppends {
   #histories: CustomerHistory[] = [];
   #count = 0;

@@ -32,7 +32,7 @@ export class ChainBase {
       command: 'ringfold backup --since',
       signal,
     }).catch((thrown) => {
-      // A base may be read-only. `checkContinuedBy` covers that case.
+      // Go on without a lock if the base cannot be written to. `checkContinuedBy` checks the chain again at the end.
       const { code } = RingfoldError.from(thrown);
       if (code === 'INVALID_ARGUMENT' || code === 'PERMISSION_DENIED' || code === 'STORAGE_FULL')
         return undefined;
@@ -48,7 +48,11 @@ export class ChainBase {
     }
   }
 
-  /** A backup can take hours, and other programs respect no lock. @throws as `open` */
+  /**
+   * Checks the chain again before the new backup is completed. A backup can take hours, and other programs respect no
+   * lock.
+   * @throws as `open`
+   */
   async checkContinuedBy(next: Backup): Promise<void> {
     const chain = await this.#check(async (chain) => {
       for (const backup of chain) await checkFiles(backup);

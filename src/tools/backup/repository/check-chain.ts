@@ -4,7 +4,7 @@ import type { Backup } from '../format/manifest.js';
 import { checkPart } from '../format/read-part.js';
 import { damaged, readRecord } from '../format/records.js';
 
-/** A small file counts as this much, because each one takes a request. */
+/** The least that a file uses of the check's byte budget, because even a small file costs a request. */
 const FILE_COST_BYTES = 256 * 1024;
 const FILES_AT_ONCE = 4;
 

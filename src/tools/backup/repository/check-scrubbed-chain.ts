@@ -15,7 +15,8 @@ export async function checkNotTakenOver(chain: readonly Backup[]): Promise<void>
   for (const repository of new Set(chain.map(({ directory }) => parentOf(directory)))) {
     const oldest = chain.find(({ directory }) => parentOf(directory) === repository)!;
     const succession = await readSuccession(repository, oldest.manifest.clusterId).catch((thrown) => {
-      // The user may have rights for the backups alone, and a damaged file lets no successor scrub.
+      // Ignore an unreadable succession file. The user may have rights only for the backups, and a damaged file does
+      // not allow a successor to scrub.
       const { code } = RingfoldError.from(thrown);
       if (!['PERMISSION_DENIED', 'INVALID_ARGUMENT', 'STORAGE_DAMAGED'].includes(code)) throw thrown;
     });
@@ -47,8 +48,9 @@ export async function checkFits(
 }
 
 /**
- * Earlier releases let a restored copy scrub its origin's backups, and then continued these without `checkFits`. This
- * reads a chain only if that may have happened to it.
+ * Checks that no scrub has erased rows that the chain's last backup needs. Earlier releases let a restored copy scrub
+ * its origin's backups, and then continued these without `checkFits`. This reads a chain only if that may have happened
+ * to it.
  * @throws STORAGE_DAMAGED
  */
 export async function checkOlderFit(

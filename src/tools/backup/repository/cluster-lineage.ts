@@ -47,7 +47,10 @@ export class Lineage {
     return reachableFrom(clusterId, (id) => this.#declared(id));
   }
 
-  /** Also returns the restored clusters whose origin has made no backup since. A restore applies their removals. */
+  /**
+   * Returns a cluster's declared successors, and the clusters restored from it if it has made no backup since. A
+   * restore applies their removals too.
+   */
   successorsOf(clusterId: string): string[] {
     return reachableFrom(clusterId, (id) => [...this.#declared(id), ...this.#inferred(id)]).sort();
   }

@@ -11,7 +11,7 @@ import { chainIn, type Repository, readBackup, startOf, subdirectoriesOf } from 
 import { isScheduled, scheduledTimeMs } from './scheduled-backup-name.js';
 
 export interface DeletionContext {
-  /** Read under the lock. */
+  /** The repository's contents, read while `lock` was held. */
   repository: Repository;
   /** The cluster that was just backed up. */
   ownerId: string;
@@ -24,7 +24,10 @@ export interface DeletionContext {
   unrestorable: Set<string>;
 }
 
-/** A program that copies a backup into the repository takes no lock, and needs less time than this. */
+/**
+ * An unfinished backup is deleted only after this long without a change. It may be a copy in progress, by a program
+ * that takes no lock.
+ */
 const UNFINISHED_MS_MIN = 24 * 60 * 60 * 1000;
 
 /**
@@ -72,7 +75,10 @@ function unneeded(backups: readonly Backup[], candidates: readonly Backup[]): Ba
   }
 }
 
-/** Reads every byte of the chain, which is affordable because it happens about once for each full backup. */
+/**
+ * Returns the newest backup that can be restored. Reads every byte of the chain, which is affordable because it happens
+ * about once for each full backup.
+ */
 async function newestRestorable(
   { repository, signal, note, unrestorable }: DeletionContext,
   backups: readonly Backup[],
@@ -109,7 +115,7 @@ async function deleteInOrder(context: DeletionContext, backups: readonly Backup[
   }
 }
 
-/** Another process may have continued the backup since the repository was read. */
+/** Whether another process has continued the backup with this id since the repository was read. */
 async function hasNewSuccessor({ location, backups }: Repository, id: string): Promise<boolean> {
   const known = new Set(backups.map(({ directory }) => directory));
   for (const directory of await subdirectoriesOf(location))

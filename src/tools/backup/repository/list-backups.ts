@@ -91,7 +91,7 @@ function describer(
       await check(backup);
       listed.state = 'broken';
       const chain = await openItsChain();
-      // It may have been renamed.
+      // Show the base's current name, because it may have been renamed since the manifest was written.
       if (since !== undefined) listed.continues = nameOf(chain.at(-2)!.directory);
       for (const link of chain) await check(link);
       if (lineage !== undefined) await checkOlderFit(chain, lineage, signal);

@@ -2,8 +2,10 @@
  * Finds and opens backups. A repository is a directory or prefix that holds backups as subdirectories. It has no
  * catalog: the manifests say which backups exist, and which continue which.
  *
- * Several clusters may share a repository. Only a backup's own cluster or its declared successor may rewrite or delete
- * it (`cluster-lineage.ts`). A backup is not deleted while another one continues it (`delete-old.ts`).
+ * Several clusters may share a repository. A scheduled run rewrites or deletes only the backups of its own cluster, and
+ * of the clusters whose declared successor it is (`cluster-lineage.ts`). A manual scrub rewrites any backup, with the
+ * removals of that backup's cluster and of its declared successors. A backup is not deleted while another one continues
+ * it (`delete-old.ts`).
  */
 
 import { RingfoldError } from '../../../core/errors.js';
@@ -52,7 +54,7 @@ export async function readRepository(location: string): Promise<Repository> {
       else backups.push(backup);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // The store is failing, which says nothing about this backup.
+      // Rethrow a failure of the store, because it does not show that this backup is unreadable.
       if (error.code !== 'STORAGE_DAMAGED' && error.code !== 'INVALID_ARGUMENT') throw error;
       unreadable.push({ directory, error });
     }
@@ -66,7 +68,10 @@ export async function readRepository(location: string): Promise<Repository> {
   };
 }
 
-/** Returns the refusal if the user may read only the backup itself. @throws when the store fails */
+/**
+ * Reads the repository around a backup. Returns the error if the user may read only the backup itself.
+ * @throws when the store fails
+ */
 export async function repositoryOf({ directory }: Backup): Promise<Repository | RingfoldError> {
   try {
     return await readRepository(parentOf(directory));
@@ -116,7 +121,7 @@ async function reasonForNone(directory: string): Promise<string> {
   if (newest === undefined) return `it has no ${MANIFEST_FILE}, so it is no backup`;
   const contents = `it contains ${counted(backups.length, 'backup')}`;
   const clusterCount = new Set(backups.map(({ manifest }) => manifest.clusterId)).size;
-  // The newest backup may then be that of a node that has lost its data.
+  // With several clusters, do not suggest the newest backup: it may come from a node that has lost its data.
   if (clusterCount > 1)
     return `${contents} of ${clusterCount} clusters. Name the directory of one; \`ringfold backup list\` shows them`;
   return `${contents}. Name the directory of one; the newest is ${newest.directory}`;

@@ -16,7 +16,7 @@ export function successionFile(repository: string, clusterId: string): string {
   return join(repository, `.successor-of-${encodeURIComponent(clusterId)}.json`);
 }
 
-/** Returns undefined for the name of any other file. */
+/** Returns the replaced cluster's id from a succession file's name, or undefined for any other file. */
 export function clusterOfSuccession(name: string): string | undefined {
   return /^\.successor-of-([\w.-]+)\.json$/.exec(name)?.[1];
 }

@@ -18,7 +18,8 @@ export function checkReaches(chain: readonly Backup[], untilMs: number): void {
 }
 
 /**
- * Also refuses an `--until` before the first event: that would leave a cluster without events that no restore can fill.
+ * Runs `checkReaches`, and also refuses an `--until` before the first event. Such a restore would store no events, and
+ * the cluster would accept no second restore.
  * @throws INVALID_ARGUMENT
  */
 export async function checkUntil(chain: readonly Backup[], untilMs: number): Promise<void> {
@@ -63,12 +64,15 @@ export function untilNotes(chain: readonly Backup[], untilMs: number): string[] 
   return notes;
 }
 
-/** Partitions are read at different moments, and only the earliest holds for all of them. */
+/** Returns the time up to which the chain has all events: that of the earliest part of its last backup. */
 function reachOf(chain: readonly Backup[]): number {
   return Math.min(...chain.at(-1)!.manifest.parts.map(({ takenAt }) => Date.parse(takenAt)));
 }
 
-/** Yields times that include that of the first event. A manifest of format 1 lacks it, so the parts are read. */
+/**
+ * Yields event times whose minimum is the time of the chain's first event. A manifest of format 1 lacks that time, so
+ * its parts are read.
+ */
 async function* earlyEventTimes(chain: readonly Backup[]): AsyncGenerator<number> {
   for (const backup of chain) {
     for (const part of backup.manifest.parts) {
@@ -84,7 +88,7 @@ async function* earlyEventTimes(chain: readonly Backup[]): AsyncGenerator<number
   }
 }
 
-/** Exact, so that it can be pasted into `--until`. */
+/** Formats a time with milliseconds, so that it can be pasted into `--until`. */
 function timeText(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }

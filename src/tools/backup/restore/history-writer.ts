@@ -7,14 +7,20 @@ import type { RestoreTarget } from './restore-target.js';
 
 /** Writers that run concurrently. */
 export const WRITER_COUNT = 8;
-/** The batches of all writers together must leave room in the mailbox of a single partition. */
+/**
+ * The most appends in one request. The batches of all writers together must leave room in the mailbox of a single
+ * partition.
+ */
 const BATCH_APPENDS_MAX = 100;
-/** Per request. A single append may be larger. */
+/** The size limit of one request. A single append may exceed it. */
 const BATCH_BYTES_MAX = 512 * 1024;
 /** The approximate size of an event without its data. */
 const EVENT_BYTES = 150;
 const REMOVED_APPEND_BYTES = 50;
-/** Within each attempt the client retries until its deadline. A pause follows each failed attempt. */
+/**
+ * Attempts to store a batch. Within each attempt the client retries until its deadline. A pause follows each failed
+ * attempt.
+ */
 const ATTEMPTS_MAX = 10;
 
 export interface RestoredTotals {
@@ -126,7 +132,7 @@ function appendsIn({ events, values = [] }: CustomerHistory): number {
   let count = values.length;
   for (const [at, { appendId }] of events.entries())
     if (at === 0 || compareBytes(appendId, events[at - 1]!.appendId) !== 0) count++;
-  // Removals take an entry as well.
+  // A history with only removals also needs a log entry, so count at least one.
   return Math.max(1, count);
 }
 

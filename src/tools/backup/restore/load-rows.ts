@@ -25,7 +25,10 @@ export interface LoadOptions {
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   suppressions?: RemovedCustomers | undefined;
   untilMs?: number | undefined;
-  /** The caller has compared the digests. It must do so if rows are left out. */
+  /**
+   * Whether the caller has already checked the chain against the manifest's digests. It must if `removals` or `untilMs`
+   * leave rows out.
+   */
   isVerified?: boolean;
   rate?: ByteRate;
   callOptions: CallOptions;

@@ -36,7 +36,7 @@ export interface CheckpointsRestoreOptions {
 export interface CheckpointsTarget {
   /** The target's partitions, in the order of their hashes. */
   ranges: readonly KeyRange[];
-  /** Takes one step in the partition that has the hash. A step may be repeated. */
+  /** Sends one restore request to the partition that has the hash. The request is safe to repeat. */
   send: (hash: number, content: Uint8Array) => Promise<void>;
 }
 
@@ -44,9 +44,9 @@ interface Section extends ListedPart {
   readonly read: () => AsyncIterable<Uint8Array>;
 }
 
-/** Partitions that get a step at the same time. */
+/** The most partitions that are read from the backup, or written to, at the same time. */
 const CALLS_MAX = 8;
-/** Rows that wait for a step, in all partitions together. */
+/** Buffered rows are sent when they reach this size, summed over all partitions. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 
 /** Brings back the views and consumers of a backup. */
@@ -103,7 +103,10 @@ export class CheckpointsRestore {
     return lines;
   }
 
-  /** Call it when the target has all rows of customers. It may be repeated after it broke off. */
+  /**
+   * Sends the views and consumers to the target, which must already have all rows of customers. It is safe to repeat
+   * after an interruption.
+   */
   async run(target: CheckpointsTarget): Promise<void> {
     await inGroups(target.ranges, async (range) => {
       const keepers = this.plan.checkpointsOf(range);
@@ -188,7 +191,7 @@ interface WaitingRows {
 /** Gathers the rows of one view or consumer at a time into steps for the partitions that they belong to. */
 class DerivedRowSender {
   private readonly target: CheckpointsTarget;
-  /** By position in the target's ranges. */
+  /** The rows that are not sent yet, by their partition's position in `target.ranges`. */
   private waiting = new Map<number, WaitingRows>();
   private waitingBytes = 0;
   private current: Pick<DerivedRowsChunk, 'keeperId' | 'asOfIndex'> | undefined;
@@ -221,7 +224,7 @@ class DerivedRowSender {
     );
   }
 
-  /** Readers merge the totals of all partitions, so any one partition can take those of a part. */
+  /** Sends a part's shared totals to one partition. Any would do, because readers merge the totals of all of them. */
   private async sendShared(chunk: DerivedRowsChunk, source: KeyRange): Promise<void> {
     const name = `${findKeyRange(this.target.ranges, source.start)}/${chunk.keeperId}`;
     const totalsBefore = this.totalsSent.get(name) ?? 0;

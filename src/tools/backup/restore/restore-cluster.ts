@@ -1,7 +1,7 @@
 /**
- * Restores a chain of backups into an empty cluster, without the customers who were removed since. Format 2 is sent as
- * rows (`restore-rows.ts`), and the cluster stays closed until it has them all. Format 1 is sent as histories
- * (`restore-histories.ts`).
+ * Restores a chain of backups into an empty cluster. Customers who were removed after the backup are left out only if
+ * the repository or `--removals` lists them. Format 2 is sent as rows (`restore-rows.ts`), and the cluster stays closed
+ * until it has them all. Format 1 is sent as histories (`restore-histories.ts`).
  *
  * The same command continues an interrupted restore. Only `restore-customer.ts` writes to a cluster that is in use.
  */
@@ -100,7 +100,10 @@ export async function restoreCluster(
   }
 }
 
-/** Other restores compare the digests while they send the rows. A scrubbed base may no longer fit its chain. */
+/**
+ * Whether the digests must be checked before the restore, instead of while the rows are sent. They must if rows are
+ * left out, or if a base was scrubbed and may no longer fit its chain.
+ */
 function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): boolean {
   return (
     chain.at(-1)!.manifest.format === ROW_FORMAT && (leavesRowsOut || chain.slice(0, -1).some(isScrubbed))
@@ -110,7 +113,7 @@ function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): bool
 async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {
   const { callOptions, notes } = session;
   const { directory, manifest } = what.chain.at(-1)!;
-  // A bar that began at once would run into the notes.
+  // Start the progress bar at the first update, so that it does not mix with the notes printed before.
   let progress: ReturnType<typeof startProgress> | undefined;
   const onProgress = (share: number, events: number) => {
     progress ??= startProgress(session, 'restore', 100);

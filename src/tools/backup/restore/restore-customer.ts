@@ -73,7 +73,8 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   }
   await writer.flush();
   const keepsVersions = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.keptVersions;
-  // Before the upgrade, values get new versions. An older node takes a removed one only if it seems newer than the removal.
+  // Below that feature level, values get a new, high version. An older node restores a removed value only if it seems
+  // newer than the removal.
   const version = Date.now();
   for await (const { values = [], ...history } of historiesOf(options)) {
     if (values.length === 0) continue;
@@ -105,7 +106,7 @@ function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): SingleC
     : undefined;
 }
 
-/** Skips removals from before the backup, because the cluster knows them. */
+/** Yields the customer's events and values. Skips removals from before the backup, because the cluster knows them. */
 async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<CustomerHistory> {
   const rows = rowsOf(options);
   if (rows !== undefined) return yield* rows.histories();
@@ -118,9 +119,12 @@ async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<Cus
 }
 
 interface PresentAppends {
-  /** Events by aggregate. */
+  /** The number of the customer's events in the cluster, by aggregate. */
   counts: ReadonlyMap<string, number>;
-  /** `cut`: retention has dropped the event, but the state of its stream includes it. */
+  /**
+   * Looks for a backup's event in the cluster. `cut`: retention has dropped the event, but the state of its stream
+   * includes it.
+   */
   find(event: RecordedEvent): 'there' | 'cut' | 'missing';
   /** Returns the append id that a backup's event has in the cluster, or a new one if its own was removed. */
   idOf(event: RecordedEvent): Uint8Array;
@@ -134,7 +138,7 @@ async function presentAppends(
   const streams = new Map<string, Set<string>>();
   const counts = new Map<string, number>();
   const truncatedStreams = new Set<string>();
-  /** First revisions by append id, and last ones by aggregate. */
+  /** The first revision of each append whose events are gone, by append id. */
   const goneAppends = new Map<string, number>();
   const removals = new Map<string, number>();
   for await (const history of client.histories({ ...callOptions, customerId })) {

@@ -69,8 +69,8 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
 }
 
 /**
- * Restores the customers of a range in the order of their hashes. With enough partitions, each range is in different
- * ones.
+ * Restores the customers of a range in the order of their hashes. With enough partitions, no two ranges write to the
+ * same partition.
  */
 async function restoreRange(
   { client, chain, removals, untilMs, rate, callOptions, onProgress }: RestoreOptions,
@@ -93,7 +93,10 @@ async function restoreRange(
   nextHashes[at] = end;
 }
 
-/** A backup of format 1 has no hidden customers. A cluster below their feature level checks no suppressions. */
+/**
+ * Writes the hidden customers that store suppressions, which a backup of format 1 lacks. Skips a cluster whose feature
+ * level is too low to check suppressions.
+ */
 async function restoreSuppressions({
   client,
   chain,
@@ -121,7 +124,10 @@ function shareOf(nextHashes: readonly number[]): number {
   return done / HASH_SPACE_SIZE;
 }
 
-/** Runs before the first event is written: without the file, another attempt would refuse the cluster as not empty. */
+/**
+ * Creates the progress file, and returns whether that succeeded. Runs before the first event is written: without the
+ * file, another attempt would refuse the cluster as not empty.
+ */
 async function beginProgressFile(
   { progress, onNoProgressFile }: RestoreOptions,
   nextHashes: readonly number[],

@@ -18,7 +18,7 @@ export type RestoreSelection = z.infer<typeof SELECTION>;
 export class RestoreProgress {
   readonly #path: string;
   readonly #selection: RestoreSelection;
-  /** A write to S3 can be slow, and must not land after a later one, or after the end. */
+  /** Keeps writes in order. A slow write to S3 must not land after a later one, or after the file is deleted. */
   readonly #writeLock = new Semaphore(1);
 
   constructor(directory: string, clusterId: string, selection: RestoreSelection) {

@@ -15,7 +15,7 @@ import { CheckpointsRestore } from './restore-checkpoints.js';
 
 export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'checkpoints'> {
   isRemoved?: IsRemoved | undefined;
-  /** Equal for the same removals; null without any. */
+  /** A digest of the removals to apply, or null if there are none. */
   removalsDigest: string | null;
   /** Prints a sentence that the user should read before anything is written. */
   onNote: (note: string) => Promise<void>;
@@ -56,7 +56,8 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
     const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
     return { totals, finished: await finish(options, { kind: 'finish', restoreId, accounts, origins }) };
   } catch (thrown) {
-    // A refusal or a damaged backup has a remedy of its own. The output may be gone after an interruption.
+    // Advise running the command again, except after a refusal or damage, whose messages give other advice. Printing
+    // may fail, because the output may be closed after an interruption.
     if (!['INVALID_ARGUMENT', 'STORAGE_DAMAGED'].includes(RingfoldError.from(thrown).code))
       await onNote(BROKE_OFF_NOTE).catch(() => undefined);
     throw thrown;
@@ -66,7 +67,8 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
 async function finish(options: RowRestoreOptions, step: RestoreStep): Promise<FinishedRestore> {
   const { finished } = await takeStep(options, step).catch((thrown: unknown) => {
     if (RingfoldError.from(thrown).code !== 'UNAUTHENTICATED') throw thrown;
-    // An earlier attempt may have brought the accounts. Without a token, a node then reads only short requests.
+    // An earlier attempt may have finished and restored the accounts. Ask with a `check` step, because a node then
+    // reads only short requests from a caller without a token.
     return takeStep(options, { kind: 'check', restoreId: step.restoreId, cutVersions: [] });
   });
   if (finished !== undefined) return finished;
@@ -89,7 +91,7 @@ async function checkTarget(options: RowRestoreOptions, restoreId: string): Promi
   }
 }
 
-/** It takes a pass over the backup, but only if that has truncated streams. */
+/** Returns the state versions of the truncated streams. Reads the whole chain, but only if it has such streams. */
 async function truncationVersionsOf({
   chain,
   removals,
@@ -108,7 +110,10 @@ async function truncationVersionsOf({
   return [...versions.values()];
 }
 
-/** Events are restored as they are, whatever the model. Views have notes of their own. */
+/**
+ * Returns a warning if the target's model lacks parts of the backup's. Events are restored as they are, whatever the
+ * model. Views have notes of their own.
+ */
 function modelNote(target: ModelSummary, source: ModelSummary): string | undefined {
   const gaps = modelGaps(target, source).filter(
     ({ index, projection }) => (index ?? projection) === undefined,

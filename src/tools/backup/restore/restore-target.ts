@@ -5,7 +5,10 @@ import type { Session } from '../../terminal/session.js';
 /** The calls that a restore makes. */
 export type RestoreTarget = Pick<Client, 'histories' | 'restore' | 'featureLevel'>;
 
-/** Warns before the first imported event is written to a cluster that cannot keep its mark. */
+/**
+ * Wraps a client so that it warns once before it restores imported events to a cluster whose feature level cannot mark
+ * them as imported.
+ */
 export function restoreTarget(client: Client, { callOptions, notes }: Session): RestoreTarget {
   let checked: Promise<void> | undefined;
   const check = async () => {

@@ -1,7 +1,7 @@
 import type { KeyRange } from '../../../core/key-range.js';
 import { type BackupRow, packedSizeBytes, packRows } from '../../../partition/backup/backup-rows.js';
 
-/** The rows of one request, unless a single row is larger. A node handles them without a pause. */
+/** The size limit of one request, unless a single row is larger. A node handles a request's rows without a pause. */
 const BATCH_BYTES_MAX = 256 * 1024;
 /** Requests under way. Rows can be stored in any order, so none waits for another. */
 const CALLS_MAX = 16;

@@ -59,7 +59,10 @@ async function beginsLikeBackup(file: string): Promise<boolean> {
   }
 }
 
-/** A killed scrub leaves parts that the manifest does not name yet, or not any more. */
+/**
+ * Whether a backup's directory has leftover files. A killed scrub leaves parts that the manifest does not name yet, or
+ * not any more.
+ */
 export async function hasOrphanedFiles({ directory, manifest }: Backup): Promise<boolean> {
   const named = new Set(manifest.parts.map(({ file }) => file));
   return (await namesIn(directory)).some(

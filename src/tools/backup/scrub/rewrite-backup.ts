@@ -23,7 +23,7 @@ export interface PartChange {
 export interface BackupChanges {
   /** The removed customers that the backup had. */
   readonly customers: number;
-  /** In the order of the parts. Each is read once, in that order. */
+  /** The changes, in the order of the manifest's parts. Each is read once, in that order. */
   readonly parts: ReadonlyMap<BackupPart, PartChange>;
 }
 
@@ -55,13 +55,13 @@ export async function rewriteBackup(
       parts.push(change === undefined ? part : await rewritePart(backup, part, change, { signal, lock }));
     }
   } catch (thrown) {
-    // This frees a full disk. If it fails too, the next scrub deletes the new parts.
+    // Delete the new parts, which may have filled the disk. If that fails too, the next scrub deletes them.
     await deleteOrphanedFiles(directory, lock).catch(() => undefined);
     throw thrown;
   }
   const rewritten = { directory, manifest: { ...manifest, parts } };
   await Promise.all([lock.check(), repositoryLock.check()]);
-  // A write that fails may still arrive, so both generations of parts stay then.
+  // If this write fails, both the old and the new parts stay, because the new manifest may still arrive.
   await writeText(join(directory, MANIFEST_FILE), manifestText(rewritten.manifest));
   await deleteOrphanedFiles(directory, lock);
   const [before, after] = [contentsOf(backup), contentsOf(rewritten)];

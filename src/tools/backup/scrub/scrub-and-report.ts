@@ -12,7 +12,7 @@ export interface ScrubRequest {
   location: string;
   /** The age from which a removal is erased. */
   ageMs: number;
-  /** In a round, nothing is printed when there was nothing to do. */
+  /** Set when `--every` or `--once` runs the scrub. No summary is then printed if there was nothing to do. */
   round?: ScrubOptions['round'];
 }
 

@@ -42,12 +42,15 @@ export async function historyChanges(
   return { customers, parts };
 }
 
-/** An earlier removal still has the customer's id if some data remained at that time. */
+/**
+ * Whether a history must be rewritten. That includes the record of an earlier removal that still has the customer's id,
+ * because some data remained at that time.
+ */
 function isAffected(customer: RemovedCustomer, history: CustomerHistory): boolean {
   return takesFromHistory(customer, history) || (isOnlyRemoval(history) && history.customerId !== '');
 }
 
-/** This format has no record of redactions. Its events are just rewritten. */
+/** Returns a customer's removals as a history. Redactions are left out: format 1 only rewrites their events. */
 function removalHistoryOf(customer: RemovedCustomer): CustomerHistory[] {
   const { hash, digest, streams, values } = customer;
   return streams.length + values.length === 0 ? [] : [historyOf({ hash, digest, streams, values })];

@@ -54,11 +54,11 @@ import { RowChanges } from './scrub-rows.js';
 export interface ScrubOptions {
   /** A repository, or one backup: then its chain is scrubbed, with all backups that continue it. */
   location: string;
-  /** Removals after this time can still be undone. */
+  /** Only removals up to this time are erased. Later ones can still be undone. */
   removedUntilMs: number;
   /**
-   * Set in a round of `--every` or `--once`, whose time limit applies only to the backups that its cluster owns. The id is
-   * undefined if the cluster has not answered.
+   * Set when `--every` or `--once` runs the scrub, which then rewrites only the backups that this cluster owns. The id
+   * is undefined if the cluster has not answered.
    */
   round?: { clusterId: string | undefined } | undefined;
   signal: AbortSignal;
@@ -74,7 +74,7 @@ export interface ScrubReport {
   deleted: string[];
   /** Customers with a removal that is too recent, and the time of the oldest such removal. */
   notDue: { customers: number; oldestAtMs: number | undefined };
-  /** These may still hold removed customers. */
+  /** The backups that could not be scrubbed. They may still hold removed customers. */
   failures: { directory: string; error: RingfoldError }[];
   /** Backups that may hold removed customers, because only their cluster or its declared successor may change them. */
   left: { clusterId: string; backups: number; removedBy: string[]; successorId?: string }[];
@@ -99,7 +99,7 @@ export async function scrubRepository(options: ScrubOptions): Promise<ScrubRepor
 interface Due {
   readonly customers: Kept<RemovedCustomer>;
   readonly checksum: string;
-  /** A backup from after this time knows them all. */
+  /** When the last of these removals first appeared in a backup. Later backups need no scrub. */
   readonly lastSeenAtMs: number;
 }
 
@@ -144,7 +144,7 @@ class Scrub {
       const mayRewrite = this.#mayRewrite(lineage, clusterId, backups);
       if (mayRewrite) await this.#scrubCluster(removalLogs, successorIds, chains, own, single !== undefined);
       const copyIds = lineage.copiesOf(clusterId).filter((id) => !successorIds.includes(id));
-      // A round whose cluster owns these backups has no use for the removals of test copies.
+      // A scheduled run of the cluster that owns these backups does not report removals made in its test copies.
       const isOwnRound = mayRewrite && this.#options.round?.clusterId !== undefined;
       const removedBy = isOwnRound ? [] : await this.#removersAmong(copyIds, removalLogs, clusterId);
       const successorId = successorIds.at(-1);
@@ -182,7 +182,10 @@ class Scrub {
     return removerIds;
   }
 
-  /** It comes first, because it waits for the backups that are still running. */
+  /**
+   * Deletes unfinished backups, and warns of single-file backups, which cannot be scrubbed. This runs before the scrub,
+   * because it also waits for the backups that are still running.
+   */
   async #clearRepository(): Promise<void> {
     const { removedUntilMs, onWarning } = this.#options;
     for (const directory of (await readRepository(this.#repository)).others) {
@@ -313,8 +316,9 @@ class Scrub {
 }
 
 /**
- * Leaves out a successor's redactions of events that the cluster itself has removed. They would change the rows of append
- * ids that the backups after the removal count as they are. The scrub of the removal erases these events.
+ * Leaves out a successor's redactions of events that the cluster itself has removed. They would change rows of append
+ * ids, and the digests of the backups after the removal would no longer match. The scrub of the removal erases these
+ * events.
  */
 async function* withoutMootRedactions(all: RemovedCustomers, ofCluster: RemovedCustomers): RemovedCustomers {
   const lookup = new HashLookup(ofCluster);
@@ -330,7 +334,10 @@ async function* withoutMootRedactions(all: RemovedCustomers, ofCluster: RemovedC
   }
 }
 
-/** It changes when the backup is replaced by an earlier copy, or when more removals are due. */
+/**
+ * Returns the fingerprint that marks a backup as scrubbed. It changes when the backup is replaced by an earlier copy,
+ * or when more removals are due.
+ */
 function fingerprintOf({ directory, manifest }: Backup, due: Due): string {
   const text = [nameOf(directory), manifestText(manifest), due.checksum].join('\n');
   return createHash('sha256').update(text).digest('base64url').slice(0, 22);

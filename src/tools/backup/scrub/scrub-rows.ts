@@ -84,7 +84,7 @@ export class RowChanges {
     return { customers: await countOf(affected), parts };
   }
 
-  /** Call this once all backups that continue this one are done. */
+  /** Frees the cached rows of a backup. Call this once all backups that continue this one are done. */
   forget({ directory }: Backup): void {
     this.#extracts.get(directory)?.drop();
     this.#extracts.delete(directory);
@@ -185,7 +185,10 @@ async function* contentsOf(pages: Pages, { sinceIndex }: BackupPart): AsyncGener
   }
 }
 
-/** A part without removed customers of its own may hold a write that a consumer has for one. */
+/**
+ * Whether the removals drop any row of a part's views and consumers. Even a part without removed customers may hold a
+ * consumer's pending write to one.
+ */
 async function losesDerivedRows(backup: Backup, part: BackupPart, isRemoved: IsRemoved): Promise<boolean> {
   let hasLost = false;
   const onDropped = () => {

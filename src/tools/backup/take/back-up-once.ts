@@ -87,7 +87,7 @@ async function recordBackup(
   admin: AdminClient,
   { directory, manifest }: Backup,
 ): Promise<void> {
-  // The cluster is below the feature level that remembers backups.
+  // A cluster that gives format 1 is below the feature level that records backups.
   if (manifest.format === HISTORY_FORMAT) return;
   const backup = {
     id: manifest.id,

@@ -10,7 +10,7 @@ import type { BackupTarget } from './backup-target.js';
 
 export interface BackupRun {
   readonly id: string;
-  /** The cluster that answered first. */
+  /** The id of the cluster that answered when the backup began. */
   readonly clusterId: string;
   /** Only what is new since this backup is taken. */
   readonly base: Backup | undefined;
@@ -34,7 +34,7 @@ export async function prepareNextAttempt(run: BackupRun, thrown: unknown, failur
   const error = RingfoldError.from(thrown);
   if (run.base !== undefined && error.details.unknownPosition !== undefined)
     throw ofAnotherHistory(run.base, error);
-  // The full disk is either the backup's own, or that of a node for which the client has already waited.
+  // Do not retry STORAGE_FULL. Either the backup's own disk is full, or the client has already waited for the node.
   if (!error.retryable || error.code === 'STORAGE_FULL' || failures >= ATTEMPTS_MAX) throw error;
   await run.target.forget();
   await beforeNextAttempt(run.callOptions);

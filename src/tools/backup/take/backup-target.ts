@@ -25,7 +25,7 @@ import { encodeRecord } from '../format/records.js';
 import { ChainBase } from '../repository/chain-base.js';
 import { checkFiles } from '../repository/check-chain.js';
 
-/** The destination of a backup. Parts are written one at a time, and each counts only after `keep`. */
+/** The destination of a backup. Parts are written one at a time, and each is complete only after `keep`. */
 export interface BackupTarget {
   /** @param start the start of the part's range */
   begin(start: number): Promise<void>;
@@ -62,7 +62,7 @@ export class DirectoryTarget implements BackupTarget {
   }
 
   /**
-   * @throws INVALID_ARGUMENT unless it is empty, or has only what is left of a backup that broke off; with
+   * @throws INVALID_ARGUMENT unless the directory is empty, or has only what is left of a backup that broke off; with
    * `details.cannotContinue` if the chain of the base is broken
    * @throws DATA_DIRECTORY_IN_USE if another process is writing there
    */
@@ -121,14 +121,14 @@ export class DirectoryTarget implements BackupTarget {
 
   async discard(): Promise<void> {
     await this.forget();
-    // The directory may be gone or full. What is left has no manifest, and the next backup there clears it.
+    // Ignore a failed clean-up: the directory may be gone or full. The next backup there deletes leftover parts.
     if (this.#isUnfinished) await this.#clear().catch(() => undefined);
     await this.#unlock();
     if (this.#isNew) await deleteEmptyDirectory(this.#directory).catch(() => undefined);
   }
 
   async #clear(): Promise<void> {
-    // After a lost lock, the files may be those of another process.
+    // Delete nothing if the lock was lost, because the files may then belong to another process.
     await this.#lock!.check();
     // A write of the manifest that was reported as failed may still have arrived.
     await deleteFile(join(this.#directory, MANIFEST_FILE));
@@ -183,7 +183,7 @@ export class PipeTarget implements BackupTarget {
             : new RingfoldError('CANCELLED', 'the output cannot be written', { cause }),
         );
       if (this.#failed.aborted) refuse(this.#failed.reason);
-      // Let the stream's `error` event come first: it says why.
+      // Reject a little later, so that the stream's `error` event, which gives the reason, is handled first.
       else this.#stream.write(record, (error) => (error ? setImmediate(refuse, error) : resolve()));
     });
   }
@@ -201,7 +201,7 @@ export class PipeTarget implements BackupTarget {
   async discard(): Promise<void> {}
 }
 
-/** Other commands exit quietly on EPIPE, but a partial backup is useless. */
+/** Returns the error for a closed pipe. Other commands exit quietly on EPIPE, but a partial backup is useless. */
 function readerEnded(cause: unknown): RingfoldError {
   const message =
     'the program that reads the backup ended early, so the backup is incomplete. Check that program';

@@ -11,12 +11,12 @@ import type {
 import { RingfoldError } from '../../../core/errors.js';
 import type { MarkedPosition } from '../../../core/stream/term-marks.js';
 
-/** Nodes end a moment after a minute of silence. */
+/** The time between keep-alive calls. Nodes close a snapshot after a minute of silence. */
 const KEEP_INTERVAL_MS = 15_000;
-/** A node that misses the end of a moment ends it by itself. */
+/** The deadline of the call that closes a snapshot. A node that misses the call closes it later by itself. */
 const END_MS_MAX = 1000;
 
-/** One moment of a cluster, kept open on all nodes while its parts are read. The caller closes it. */
+/** A snapshot ("moment") of a cluster, kept open on all nodes while its parts are read. The caller closes it. */
 export class ClusterSnapshot {
   readonly description: BackupMoment;
   readonly #calls: BackupCalls;
@@ -24,7 +24,10 @@ export class ClusterSnapshot {
   readonly #signal: AbortSignal | undefined;
   readonly #unread: Set<OpenPart>;
   readonly #timer: NodeJS.Timeout;
-  /** An open moment keeps removed data on the nodes' disks, so a backup that is stuck lets it end. */
+  /**
+   * Whether data has arrived since the last keep-alive call. A stuck backup lets its snapshot expire, because an open
+   * snapshot keeps removed data on the nodes' disks.
+   */
   #hasProgressed = true;
   #isPausing = false;
 
@@ -76,7 +79,7 @@ export class ClusterSnapshot {
     return summary;
   }
 
-  /** Keeps the moment open during a pause that the backup makes on purpose. */
+  /** Keeps the snapshot open during a pause that the backup makes on purpose. */
   async keepDuring(pause: Promise<void>): Promise<void> {
     this.#isPausing = true;
     try {
@@ -86,7 +89,7 @@ export class ClusterSnapshot {
     }
   }
 
-  /** Never rejects. */
+  /** Closes the snapshot on the nodes that still have unread parts. Never rejects. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
     if (this.#unread.size > 0)

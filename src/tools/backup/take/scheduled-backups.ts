@@ -20,11 +20,11 @@ import { backUpOnce } from './back-up-once.js';
 export interface ScheduledBackupOptions {
   session: Session;
   admin: AdminClient;
-  /** Each backup is a directory in it, named by its time. */
+  /** The repository. Each backup is a subdirectory, named by its time. */
   directory: string;
-  /** 0: only one round, whose first failure is the exit code. */
+  /** The time between backups. With 0, only one round runs, and its first failure decides the exit code. */
   everyMs: number;
-  /** Undefined: all are kept. */
+  /** The age from which backups may be deleted. Undefined: all are kept. */
   keepMs: number | undefined;
   /** The age from which removals are erased from the backups. Undefined: never. */
   scrubAfterMs: number | undefined;
@@ -81,7 +81,10 @@ class Schedule {
   /** Undefined until the cluster has answered. */
   #clusterId: string | undefined;
   readonly #reportedUnreadable = new Set<string>();
-  /** `--keep` reads more of a chain than the check before a backup does. */
+  /**
+   * The ids of the backups that `--keep` found unrestorable. They are remembered, because the check before a backup
+   * reads less of a chain and may miss the damage.
+   */
   readonly #unrestorable = new Set<string>();
 
   constructor(options: ScheduledBackupOptions) {
@@ -106,7 +109,7 @@ class Schedule {
         (lock) => this.#runLocked(lock),
       );
     });
-    // Removals also become due while the cluster is unreachable.
+    // Scrub even if the backup failed, because removals also become due while the cluster is unreachable.
     if (ageMs !== undefined)
       await this.#reportingFailure('no scrub', async () => {
         const exitCode = await scrubAndReport({
@@ -142,7 +145,8 @@ class Schedule {
     this.#previous = made;
     if (previous !== undefined) await this.#reportOtherCluster(previous, made);
     await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
-    // `--every` starts a new chain in its next round. The next `--once` would not know of the damage.
+    // With `--once`, replace a damaged chain now, because the next run would not know of the damage. `--every` starts a
+    // new chain in its next round.
     if (everyMs === 0 && this.#unrestorable.has(made.manifest.id)) {
       await this.#note('making a full backup, because the chain is damaged');
       await this.#backUp(undefined);
@@ -162,7 +166,7 @@ class Schedule {
 
   async #canContinue(repository: Repository, backup: Backup): Promise<boolean> {
     if (this.#unrestorable.has(backup.manifest.id)) return false;
-    // The backup itself checks the chain, and reports what is wrong with it.
+    // Ignore a broken chain for now. Taking the backup checks the chain again, and reports the fault.
     const chain = await chainIn(repository, backup).catch((thrown) => void faultOf(thrown));
     return chain === undefined || chain.length < CHAIN_LENGTH_MAX;
   }
@@ -222,7 +226,7 @@ class Schedule {
     if (keepMs !== undefined) await deleteOld(context, Math.min(Date.now() - keepMs, startOf(made)));
   }
 
-  /** Returns undefined after a failure. */
+  /** Runs `work`. If it fails, records and prints the error, and returns undefined. A cancellation is rethrown. */
   async #reportingFailure<Result>(
     consequence: string,
     work: () => Promise<Result>,

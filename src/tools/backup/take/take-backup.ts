@@ -1,8 +1,9 @@
 /**
- * Takes a backup from a running cluster. The nodes hold a snapshot of each partition open (`cluster-snapshot.ts`), while
- * the parts are read one at a time and written to a directory or a pipe (`backup-target.ts`).
+ * Takes a backup from a running cluster. The nodes hold a snapshot of each partition open (`cluster-snapshot.ts`),
+ * while the parts are read one at a time and written to a directory or a pipe (`backup-target.ts`).
  *
- * A part that breaks off is dropped and read again. The manifest comes last, so a failure leaves nothing that looks
+ * A part that breaks off is dropped, and it and the remaining parts are read from new snapshots. If the cluster has
+ * consumers, a backup of format 2 starts over instead. The manifest comes last, so a failure leaves nothing that looks
  * like a backup. `scheduled-backups.ts` repeats this on a schedule.
  */
 

@@ -20,7 +20,7 @@ export async function takeHistories(run: BackupRun): Promise<BackupPart[]> {
       await prepareNextAttempt(run, thrown, ++failures);
     }
   }
-  // A snapshot does not name its cluster, so the cluster is asked before and after each one.
+  // A snapshot does not name its cluster, so the cluster's id is checked before and after each one.
   await partitionsOf(run);
   return parts;
 }

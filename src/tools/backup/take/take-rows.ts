@@ -12,8 +12,9 @@ import { ClusterSnapshot } from './cluster-snapshot.js';
 type RowContents = Pick<Manifest, 'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'parts'>;
 
 /**
- * Writes the parts of format 2. When a part breaks off, the remaining parts are taken at a new moment. With consumers, all
- * parts are: an effect that was under way could otherwise be in neither its source nor its target.
+ * Writes the parts of format 2. When a part breaks off, the remaining parts are read from a new snapshot. With
+ * consumers, the backup starts over: a consumer's write from one partition to another could otherwise be missing from
+ * both parts.
  */
 export async function takeRows(run: BackupRun): Promise<RowContents> {
   const { admin, clusterId, callOptions } = run;

@@ -69,14 +69,14 @@ export async function verifyChainDigests(chain: readonly Backup[], signal: Abort
   checkDigests(chain.at(-1)!, await digestsOf(chain, signal));
 }
 
-/** As `verifyChainDigests`, but returns the answer. */
+/** As `verifyChainDigests`, but returns false instead of throwing if the digests differ. */
 export async function addsUp(chain: readonly Backup[], signal: AbortSignal): Promise<boolean> {
   return wrongKinds(chain.at(-1)!, await digestsOf(chain, signal)).length === 0;
 }
 
 /**
- * As `verifyChainDigests`, before a restore. A backup that a scrub has missed counts rows that its base
- * no longer has. It is accepted if no customer that the removals leave has lost an event or a value.
+ * As `verifyChainDigests`, before a restore. If a scrub rewrote a base but missed this backup, its digests include rows
+ * that are gone. It is still accepted if the customers that remain after the removals have all their events and values.
  * @returns a warning in that case
  */
 export async function verifyRemainingRows(
@@ -145,7 +145,10 @@ async function countHistories(backup: Backup, part: BackupPart): Promise<Counts>
   return found;
 }
 
-/** Also checks the order and the range of the rows, and reads the views and consumers. */
+/**
+ * Counts a part's events, values and removals. Also checks the order and the range of the rows, and reads the views and
+ * consumers.
+ */
 async function countRows(backup: Backup, part: BackupPart): Promise<Counts> {
   const found = { events: 0, values: 0, removals: 0 };
   const file = fileOf(backup, part);
@@ -173,7 +176,7 @@ async function countRows(backup: Backup, part: BackupPart): Promise<Counts> {
 /** Adds a row of a part to the numbers that the manifest has for the part. */
 export function countRow(counts: Counts, { kind, value }: BackupRow, sinceIndex = -1): void {
   if (kind === 'commit') counts.events += outlineOfCommit(value).eventCount;
-  // An incremental part has no row for a value that has not changed.
+  // Count values from the customer's row, because an incremental part has no row for an unchanged value.
   if (kind === 'customer') counts.values += decodeCustomerRecord(value).values.length;
   if (kind !== 'tombstone') return;
   const tombstone = decodeTombstone(value);

@@ -33,8 +33,8 @@ export interface TemporaryNode {
 
 /**
  * Restores a chain into a temporary node, and compares what the node has stored with the digests of the backup. The
- * node has the backup's ranges, so it needs no model to merge totals. It is never opened, so no timer, expiry or
- * consumer changes it.
+ * node has the backup's ranges, so it needs no model to merge totals. The restore is never finished and the node stays
+ * closed, so no timer, expiry or consumer changes it.
  *
  * @throws STORAGE_DAMAGED
  */

@@ -15,7 +15,7 @@ import { changeOf, type EventContent, withoutItems } from './event-difference.js
 import { StoredVersions } from './stored-versions.js';
 
 const AT_ONCE_MAX = 64;
-/** With more than this waiting, corrections are written before the end of the file. */
+/** If more corrections than this are waiting, they are written before the end of the file. */
 const WAITING_MAX = 50_000;
 
 const MISREAD_STAYS: Remark = {

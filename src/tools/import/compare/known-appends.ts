@@ -13,7 +13,9 @@ export interface KnownAppend {
   readonly isRemoved: boolean;
 }
 
-/** Finds out what became of the lines that were imported before. It remembers enough to ask about few of them. */
+/**
+ * Finds out what became of the lines that were imported before. It caches results by stream, to save calls to the node.
+ */
 export class KnownAppends {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
@@ -27,7 +29,10 @@ export class KnownAppends {
     this.#callOptions = callOptions;
   }
 
-  /** Finds the lines with a business key that an earlier import stored before they had one, under their content's id. */
+  /**
+   * Finds the lines that have a business key now, but that an earlier import stored under an id derived from their
+   * content.
+   */
   async underContentIds(batch: readonly NumberedAppend[]): Promise<Map<NumberedAppend, KnownAppend>> {
     const candidates = await this.#ofExistingStreams(
       batch.filter(({ contentAppendId }) => contentAppendId !== undefined),
@@ -61,7 +66,7 @@ export class KnownAppends {
       }
     };
     const undecided = [...repeats.keys()].filter(isUndecided);
-    // The first line of a stream is usually its oldest, and then decides for all others.
+    // Check one line per stream first. It is usually the oldest, and if it is still stored, so are the later ones.
     await ask(Array.from(groupBy(undecided, streamOf).values(), ([first]) => first!));
     await ask(undecided.filter(isUndecided));
     return removed;

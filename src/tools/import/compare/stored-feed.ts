@@ -16,7 +16,8 @@ export async function readStoredFeed(
   take: (event: RecordedEvent) => boolean,
 ): Promise<boolean> {
   const feed = store.subscribe({ from: 'beginning', aggregates: ['customer'], eventTypes, signal });
-  // A feed waits for a lost node for ever. A long feed may exceed the deadline as long as it makes progress.
+  // Close the feed if it stalls, because it would wait for a lost node for ever. A long feed may exceed the deadline as
+  // long as it makes progress.
   let checkpoint = feed.checkpoint;
   let hasStalled = false;
   const watch = setInterval(() => {

@@ -31,7 +31,7 @@ export interface StoredStream extends StreamHead {
 export class StoredStreams {
   readonly #store: ReadStore;
   readonly #callOptions: CallOptions;
-  /** A batch holds its streams in memory anyway. Reading a long one again for each batch would take quadratic time. */
+  /** Caches streams between batches, because reading a long one again for each batch would take quadratic time. */
   readonly #events = new EventCache(REMEMBERED_BYTES_MAX, REMEMBERED_BYTES_MAX / 4);
 
   constructor(store: ReadStore, callOptions: CallOptions) {
@@ -102,7 +102,10 @@ export class StoredStreams {
     return { status: 'found', revision, state, events };
   }
 
-  /** The client abandons a read after a short silence. An import retries until the deadline that its appends have. */
+  /**
+   * Reads a stream's remaining events into `events`. The client abandons a read after a short silence, so this retries
+   * until the import's deadline for a call.
+   */
   async #readRest(
     { customerId, aggregate }: StreamName,
     events: RecordedEvent[],

@@ -64,7 +64,7 @@ export class StoredVersions {
       const message = `it was corrected ${CORRECTIONS_MAX} times, which is the most; append an event for the difference`;
       throw new RingfoldError('RESOURCE_EXHAUSTED', message);
     }
-    // The items have their own event, and a second copy might not fit into the request.
+    // Leave the items out of the metadata: they have their own event, and a copy might not fit into the request.
     const correctedTo = append.events.map(({ type, data }) => withoutItems({ type, data }));
     const { customerId, aggregate } = append;
     const item: AppendItem = {
@@ -87,7 +87,7 @@ export class StoredVersions {
       if (check.status === 'refused') throw check.error;
       if (check.status === 'new') return undefined;
       const revision = firstRevisionOf(check.outcome);
-      // A filter has dropped this correction, so its id is used up and it has no events.
+      // An id that is used but has no events is an error. It means that a filter has dropped the correction.
       if (revision === undefined && !check.outcome.ok) throw check.outcome.error;
       return revision;
     });

@@ -37,7 +37,7 @@ export class TimeOrder {
         this.backwardsCount++;
       }
     }
-    // A customer's lines are mostly adjacent, so the dropped entries are rarely needed again.
+    // Bound memory by forgetting all customers. A customer's lines are mostly adjacent, so few are needed again.
     if (this.#lastMs.size > CUSTOMERS_REMEMBERED_MAX) this.#lastMs.clear();
   }
 }

@@ -26,7 +26,10 @@ export function storedAppend(text: string): ImportedAppend | undefined {
   };
 }
 
-/** The node checks this too, but a number beyond 2^53 would make the whole request undecodable. */
+/**
+ * Refuses a value's version that is too high. The node checks this too, but a number beyond 2^53 would make the whole
+ * request undecodable.
+ */
 function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): void {
   const versions = [
     ...values.map(({ version }) => version),

@@ -8,7 +8,9 @@ export interface Envelope {
   readonly depth: number;
 }
 
-/** Generic names for a list of records. They count only in the outermost object, because records use them too. */
+/**
+ * Generic names for a list of records. They are recognised only in the outermost object, because records use them too.
+ */
 const GENERAL_FIELDS = ['data', 'results', 'result', 'records', 'items', 'value', 'batch'];
 export const RECORD_FIELDS = [
   'orders',
@@ -46,7 +48,7 @@ export function envelopeOf(beginning: string, recordFields: readonly string[]): 
       field = name;
       if (path.length === 1 && recordFields.includes(name)) return undefined;
       if (!isInEnvelope || !RECORD_MARK.test(name)) continue;
-      // Some responses state their own type after the records.
+      // Such a field makes the outer object a record. The exception is a `type` after the list, as some APIs send.
       if (path.length === 1 && (found === undefined || name !== 'type')) return undefined;
       if (path.length > 1) path[path.length - 1] = undefined;
     } else if (token === '}' || token === ']') {

@@ -70,7 +70,7 @@ export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LinePa
     const value = parseRecord(text);
     const line = 'events' in value ? fromAppendLine(value, dates) : fromEventLine(value, dates);
     const { appendId, isNamed, contentAppendId } = identityOf(line, value, appendIds);
-    // A UTF-16 unit takes at most three bytes.
+    // Measure the size only if the line could exceed the limit. A UTF-16 unit takes at most three bytes.
     if (text.length * 3 > LIMITS.requestBytesMax) checkSize(line.events);
     // The fields are listed because an object of fixed shape is built faster than one with a spread.
     return {

@@ -37,7 +37,7 @@ export class RefusedFile {
       const lines = isFirst && header !== undefined ? `${header}\n${text}\n` : `${text}\n`;
       if (!stream.write(lines)) await once(stream, 'drain');
     });
-    // `end` throws the error.
+    // Avoid an unhandled rejection. `end` throws the error later.
     this.#writing.catch(() => undefined);
   }
 

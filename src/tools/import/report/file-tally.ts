@@ -107,7 +107,7 @@ export class FileTally {
 
   /** Whether an earlier row had the same event, as when each order of a customer repeats the name. */
   #isRepeat({ isNamed, stored, exportedRevision, customerId, appendId }: NumberedAppend): boolean {
-    // The lines of one exported append share their id.
+    // Export lines are never repeats, because the lines of one exported append share their id.
     if (!isNamed || stored !== undefined || exportedRevision !== undefined || this.#keyCount === KEYS_MAX)
       return false;
     if (this.#keys.next(digestOf(`${customerId}\0${appendId}`)) > 1) return true;

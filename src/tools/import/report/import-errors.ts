@@ -38,7 +38,7 @@ export function failureError(
 ): RingfoldError {
   if (stopped.aborted) return new RingfoldError('CANCELLED', `the import of ${fileName} was interrupted`);
   const { code, message, details, retryAfterMs } = RingfoldError.from(fileError(fileName, failure));
-  // A failure before the first line means that the file itself is wrong.
+  // Do not advise continuing after a failure before the first line, which means that the file itself is wrong.
   const advice =
     totals.lines === 0 ? '' : `\nThe import of ${fileName} is not complete. To continue, ${AGAIN}`;
   return new RingfoldError(code, `${message}${advice}`, { details, retryAfterMs, cause: failure });

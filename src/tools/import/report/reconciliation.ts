@@ -168,7 +168,10 @@ function rowsText(tally: FileTally): string {
   return `${numberText(rowsRead)} read = ${numberText(rowsUsed)} used + ${numberText(rowsLeftOut(tally))} left out${bad}`;
 }
 
-/** Includes zeros, because the user should see that nothing was paid. */
+/**
+ * Formats a currency's sums. Includes zeros except for cancellations, because the user should see that nothing was
+ * paid.
+ */
 function allSumTexts(currency: string, sums: Sums): string[] {
   return MONEY_KINDS.filter((kind) => kind !== 'cancelled' || sums[kind] !== 0n).map(
     (kind) => `${kind} ${moneyText(sums[kind], currency)}`,
@@ -198,7 +201,7 @@ function sumsJson({ byCurrency }: MoneySums): object {
   );
 }
 
-/** Each paragraph begins a line and is broken only between its items. */
+/** Formats a titled section of the report. Each paragraph starts a new line, and wraps only between its items. */
 function section(title: string, paragraphs: readonly (readonly string[])[]): string[] {
   const lines: string[] = [];
   for (const items of paragraphs) {

@@ -58,7 +58,10 @@ export function isNamedByNumber({ customerId, events }: KnownCustomer, { vendor,
   );
 }
 
-/** Two shops may use the same numbers. The append id shows which `--source` an event was imported with. */
+/**
+ * Whether an event was imported with the same `--source`, as its metadata or append id shows. This matters because two
+ * shops may use the same customer numbers.
+ */
 function isOfSource(event: RecordedEvent, ids: AppendIds): boolean {
   const { type, metadata, appendId } = event;
   if (LIST_FIELD in metadata) return (Object(metadata[LIST_FIELD]).source ?? '') === ids.source;

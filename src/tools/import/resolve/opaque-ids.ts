@@ -263,7 +263,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     if (!isUsable(answer)) return answer;
     for (const linkedId of answer.linked)
       this.#parts.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
-    // For a person who was removed, the answer depends on the record's time.
+    // Do not cache the answer for a person who was removed, because it depends on the record's time.
     if (answer.removedAt === undefined) this.#answers.set(key, answer);
     return answer;
   }

@@ -1,4 +1,4 @@
-/** An email address can pass from one person to another, as an office's does. */
+/** Handles an email address that has passed from one person to another, as an office address can. */
 import { derivedCustomerId } from '../../../sources/person.js';
 import type { Evidence } from './candidate-customers.js';
 import { hasName, hasRecord, type KnownCustomer, mayHaveName } from './known-customer.js';

@@ -143,7 +143,7 @@ export class Suppressions {
   /** Like `drops`, for a record that the node has refused because its customer was removed. */
   async dropsRefused(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
     if (await this.#isRemoved(appends, answer)) return true;
-    // The removal has freed the customer's identifiers. Without them, no access request would find the record.
+    // Claim the identifiers again, as the removal has freed them. Otherwise no access request would find the record.
     return (await this.#clearances.get(appends[0]!.record)?.identifyAgain?.()) === 'suppressed';
   }
 
@@ -166,7 +166,7 @@ export class Suppressions {
 
   /**
    * Whether the record is a removed person's payment for a removed order, which must not bring that person back. Below
-   * feature level 9 removed orders are unknown, so every payment of a removed person counts.
+   * feature level 9 removed orders are unknown, so this is true for every payment of a removed person.
    */
   async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
     const sales = appends.filter(isSale);

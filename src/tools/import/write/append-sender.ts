@@ -15,7 +15,10 @@ import type { WriteResult } from './write-result.js';
 /** The number of batches in flight at a time. */
 const LANE_COUNT = 8;
 
-/** Errors that every other line would get too. Retryable errors also count: the client has retried long enough. */
+/**
+ * Errors that end the import, because every other line would get them too. Retryable errors end it as well, since the
+ * client has already retried them.
+ */
 const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILED'];
 
 /** Sends the appends of a file, several batches at a time, and counts their outcomes. */

@@ -7,8 +7,8 @@
  * 3. The lines are compared with the store, and the resulting appends are sent. After a conflict, this step repeats.
  * 4. The node decides on the dated statements of list rows.
  *
- * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back. All appends of a
- * customer share a lane, which keeps their order.
+ * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back, if the
+ * cluster's feature level has removal guards. All appends of a customer share a lane, which keeps their order.
  */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
@@ -91,7 +91,8 @@ export class AppendWriter {
       for (const append of again) done.delete(append);
       left = left.filter((append) => !done.has(append));
       round = done.size > 0 ? 1 : round + 1;
-      // A filtered line makes all later appends of its stream conflict. Sending them all each time would be quadratic.
+      // Limit the appends per stream in the next round. A filtered line makes all later appends of its stream conflict,
+      // and sending them all each time would take quadratic time.
       perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
     await this.#statements.write(this.#lists.statementsOf(others), fates);
@@ -147,7 +148,8 @@ export class AppendWriter {
       } else if (fate === 'repeated' && isRepeatable && written.has(original)) outcomes.delete(append);
       else if (isRepeatable && original.row === undefined && (fate === 'written' || fate === 'revived')) {
         written.add(original);
-        // After a conflict, the other writer's events can bring the stream to the revision that a later append expects.
+        // Compare this line again although it was written. After a conflict in its stream, the other writer's events
+        // may have produced the expected revision by chance.
         if (changedStreams.size > 0 && changedStreams.has(streamOf(append))) overtaken.add(original);
       }
     }

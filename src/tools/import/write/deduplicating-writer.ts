@@ -129,7 +129,10 @@ export class DeduplicatingWriter {
     for (const append of await alreadyRecorded(store, exported, callOptions)) fates.set(append, 'repeated');
   }
 
-  /** `--as-of` is stored in the metadata, so the node may see other content in a line that has not changed. */
+  /**
+   * Whether the line was stored before. With `--as-of` or a list's row, a reused append id is a repeat too: the
+   * export's date is in the metadata, so the node may see other content in an unchanged line.
+   */
   #isRepeat({ events }: NumberedAppend, outcome: AppendOutcome): boolean {
     if (outcome.ok) return outcome.repeated;
     const mayHaveOtherDate =

@@ -56,7 +56,10 @@ export type CheckedStore = Omit<ImportStore, 'appendMany' | 'restore'>;
 export class DryRunStore implements ImportStore {
   /** Whether a stream appeared again after its planned events were dropped from memory. */
   hasForgotten = false;
-  /** Counts the appends whose rules have not seen all events that would precede them. They count as allowed. */
+  /**
+   * Counts the appends whose rules have not seen all events that would precede them. The dry run treats them as
+   * accepted.
+   */
   readonly uncertain = { count: 0, refusedCount: 0, firstRefusal: '' };
   readonly find: ImportStore['find'];
   readonly person: ImportStore['person'];
@@ -101,7 +104,7 @@ export class DryRunStore implements ImportStore {
     });
   }
 
-  /** Revisions include the planned events. States are those of the node. */
+  /** Looks up streams. The revisions include the planned events, but the states are the node's and do not. */
   async getMany<State>(
     customerIds: readonly string[],
     options: Parameters<ImportStore['getMany']>[1] = {},
@@ -115,7 +118,7 @@ export class DryRunStore implements ImportStore {
     });
   }
 
-  /** Imports only read forwards. */
+  /** Reads the stored events, and then the planned ones. It reads only forwards, which is all that imports need. */
   read(customerId: string, options: ReadOptions = {}): EventReading {
     return Object.assign(this.#events(customerId, options), { lastRevision: undefined });
   }
@@ -173,7 +176,7 @@ export class DryRunStore implements ImportStore {
     return this.#planned.get(streamOf(name))?.overlay;
   }
 
-  /** Also true if the stream's overlay was dropped from memory. */
+  /** Whether an append was planned for the item's stream, even if its overlay has been dropped from memory since. */
   #hasPlanned(item: AppendItem): boolean {
     return this.#begun.countOf(digestOf(streamOf(item))) > 0;
   }
@@ -279,7 +282,7 @@ function outcomeOf({ events }: CustomerHistory, stream: StoredStream): RestoreOu
   const isEqual = events.every(({ type, version, data, occurredAtMs }, at) => {
     const other = known[at];
     if (other?.type !== type || other.occurredAt.getTime() !== occurredAtMs) return false;
-    // Reads return the newest version of an event.
+    // Compare the data only if the versions match, because a read converts an event to its newest version.
     return other.version !== version || isSame(other.data, parseJsonBytes(data));
   });
   if (isEqual && known.length === events.length) return { ...NOTHING, repeatedEvents: events.length };

@@ -100,7 +100,10 @@ async function probe(client: Client, options: CallOptions): Promise<void> {
 
 async function* nothing(): AsyncGenerator<never> {}
 
-/** An unknown type that resembles no built-in one may belong to the user's own model. */
+/**
+ * Checks an append against the built-in model. An unknown event type passes unless it resembles a built-in one, because
+ * it may belong to the user's own model.
+ */
 function refusalOf({ aggregate, events }: AppendItem): RingfoldError | undefined {
   if (aggregate !== 'customer') return undefined;
   for (const { type, version, data } of [events].flat()) {

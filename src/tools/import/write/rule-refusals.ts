@@ -18,13 +18,16 @@ export class RefusedOrders {
       if (isRuleError(fate) && fate.details.eventType === 'order-placed') this.#records.add(record);
   }
 
-  /** An excluded append needs no fate, because its record is already a bad line. */
+  /** Whether to skip an append. An excluded append needs no fate, because its record is already a bad line. */
   excludes(append: NumberedAppend): boolean {
     return this.#records.has(append.record) && isSale(append);
   }
 }
 
-/** The changes of a list's row are one append. If a rule refuses another change, its withdrawals must still count. */
+/**
+ * Returns new appends for the consent withdrawals in refused appends. A list row's changes are one append, and its
+ * withdrawals must be stored even if a rule refuses another change.
+ */
 export function withdrawalsLeftBy(outcomes: Fates): NumberedAppend[] {
   const left: NumberedAppend[] = [];
   for (const [append, fate] of outcomes) {

@@ -54,7 +54,7 @@ export class StatementWriter {
       const overlay = new StreamOverlay(stream);
       for (const whole of rows) {
         const row = usablePart(whole, fates, stream.status === 'removed');
-        // The failure ends the import, and each further call would wait for its own deadline.
+        // Send nothing more after a retryable failure. It ends the import, and each call would wait for its deadline.
         if (row === undefined || hasFailed) continue;
         const answer = await this.#writes.report(row);
         if (answer instanceof RingfoldError) {
@@ -86,13 +86,13 @@ export class StatementWriter {
     );
     const statement = { profile: {}, consents: [], asOfMs: UNDATED_AT_MS, isDated: true };
     const byCustomer = [...groupBy(doubtful, ({ customerId }) => customerId).values()];
-    // The orders are stored, so a failure must not fail them. The customer's next statement has the same effect.
+    // Ignore failures, because the orders are already stored. The customer's next statement also restores the value.
     await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, ([append]) =>
       this.#writes.report({ append: append!, statement, metadata: {} }),
     );
   }
 
-  /** Counts what was not written, and returns the rest. */
+  /** Counts the parts of a row's statement that were not written, and returns an append with the written events. */
   #account(
     row: RowStatement,
     { events, warnings }: ReportResult,
@@ -100,7 +100,8 @@ export class StatementWriter {
   ): NumberedAppend {
     const { append, statement, metadata } = row;
     const outcomes = outcomesOf(statement, stored.map(storedEventOf), events);
-    // Without the warning, a missing event has another cause: a concurrent import has written it, for example.
+    // Report a value as outdated only if the node has warned of that. Otherwise its event is missing for another
+    // reason, such as a concurrent import that has written it.
     const hasLost = warnings.some(({ code }) => code === 'outdated');
     this.#count(
       row,

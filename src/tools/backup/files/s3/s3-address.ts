@@ -1,14 +1,14 @@
 import { RingfoldError } from '../../../../core/errors.js';
 import { join } from '../locations.js';
 
-/** Named as the requests of S3 name them. */
+/** A bucket and a key. The fields are spelled as in the requests of the S3 SDK. */
 export interface S3Address {
   Bucket: string;
   /** Empty for the bucket itself. */
   Key: string;
 }
 
-/** Wider than the rule of AWS, because older buckets and other stores have capitals and underscores. */
+/** Accepts more bucket names than AWS does, because older buckets and other stores use capitals and underscores. */
 const BUCKET_NAME = /^[a-z0-9][\w.-]*$/i;
 
 /** @throws INVALID_ARGUMENT */

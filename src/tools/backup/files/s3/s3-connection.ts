@@ -10,11 +10,11 @@ import { type S3Server, s3Error, type Transience, transienceOf } from './s3-fail
 const S3_ATTEMPTS_MAX = 12;
 /** @limit backup Time without traffic on a connection to S3. The request is retried. */
 const S3_SILENCE_MS_MAX = 20_000;
-/** For a server that is silent, or that has never answered: a wrong address is reported soon. */
+/** The lower limit on attempts if the server times out or was never reached, so a wrong address is reported soon. */
 const FEW_ATTEMPTS_MAX = 3;
 const FIRST_DELAY_MS = 100;
 const DELAY_MS_MAX = 15_000;
-/** A command that was stopped still cleans up, but does not wait long for that. */
+/** The timeout of each request that a stopped command still sends to clean up. */
 const CLEAN_UP_MS_MAX = 2000;
 const DEFAULT_REGION = 'us-east-1';
 
@@ -57,7 +57,8 @@ export class S3Connection {
       requestHandler: {
         connectionTimeout: silenceMsMax,
         socketTimeout: silenceMsMax,
-        // The callers bound their requests. A request that waited for a socket would count as unanswered.
+        // Do not limit sockets, because a request could time out while it waits for one. The callers limit how many
+        // requests run at once.
         httpAgent: { maxSockets: Number.POSITIVE_INFINITY },
         httpsAgent: { maxSockets: Number.POSITIVE_INFINITY },
       },
@@ -107,7 +108,8 @@ async function configuredServer(): Promise<S3Server> {
   const { config } = new S3Client({});
   const url = await config.serviceConfiguredEndpoint?.();
   const endpoint = url ? originOf(url) : undefined;
-  // The SDK would look for a region in the profile, and then ask the metadata service of EC2.
+  // With a custom endpoint and credentials in variables, skip the SDK's search for a region. It would read the profile,
+  // and then ask the metadata service of EC2.
   const usesVariablesOnly = endpoint !== undefined && AWS_ACCESS_KEY_ID && !AWS_PROFILE;
   const region =
     AWS_REGION ||

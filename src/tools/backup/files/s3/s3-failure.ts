@@ -45,7 +45,10 @@ export function transienceOf(thrown: unknown): Transience | undefined {
   return undefined;
 }
 
-/** Names the location, the cause and the remedy. It has no `cause`: the errors of the SDK carry signed requests. */
+/**
+ * Builds an error that names the location, the reason and the remedy. The SDK's error is not attached as `cause`,
+ * because it holds the signed request.
+ */
 export function s3Error(
   location: string,
   thrown: unknown,
@@ -62,8 +65,8 @@ export function storeError(code: ErrorCode, location: string, text: string): Rin
 }
 
 /**
- * An outage is STORAGE_FAILED, which is not retryable: the attempts have been made, and a caller would take a retryable
- * error for that of a node.
+ * Returns the error code and the message for a failed request. An outage gets STORAGE_FAILED, which is not retryable:
+ * the request was already retried, and callers assume that a retryable error comes from a node.
  */
 function explain(error: Thrown, bucket: string, server: S3Server, attempts: number): [ErrorCode, string] {
   const { name, code = '' } = error;
@@ -153,7 +156,7 @@ function reasonOf({ message }: Thrown): string {
   return shorten(withoutSecrets(String(message)).split('\n')[0]!.replace(/\.$/, ''), 200);
 }
 
-/** A server or a proxy may quote the request in its answer. */
+/** Hides the AWS secrets in an error text, because a server or a proxy may quote the request in its answer. */
 function withoutSecrets(text: string): string {
   const { AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN } = process.env;
   return [AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN].reduce<string>(

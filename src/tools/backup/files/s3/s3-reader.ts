@@ -65,7 +65,7 @@ export class S3Reader implements FileReader {
     this.#unread = await (this.#next ?? this.#fetch(this.position));
     const end = this.position + this.#unread.length;
     this.#next = end < this.#sizeBytes ? this.#fetch(end) : undefined;
-    // It is awaited later. Until then, a rejection must not count as unhandled.
+    // The prefetched block is awaited later. Until then, a rejection must not count as unhandled.
     this.#next?.catch(() => undefined);
   }
 
@@ -77,7 +77,10 @@ export class S3Reader implements FileReader {
     return Buffer.concat(block.chunks);
   }
 
-  /** An attempt that has brought bytes counts as a success, so the download resumes however often it is dropped. */
+  /**
+   * Returns the request for a block's missing bytes. An attempt that has brought bytes counts as a success, so the
+   * download resumes however often it is dropped.
+   */
   #restOf(block: Block): S3Request<void> {
     return async (client, options) => {
       const start = block.start + block.sizeBytes;

@@ -33,7 +33,7 @@ export class S3Store implements FileStore {
 
   async list(directory: string): Promise<DirectoryEntry[]> {
     const prefix = prefixOf(directory);
-    // Some stores repeat a directory on the next page.
+    // Collect the entries by key, because some stores repeat a directory on the next page.
     const entries = new Map<string, DirectoryEntry>();
     for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(directory, prefix)) {
       for (const { Prefix } of CommonPrefixes)
@@ -43,7 +43,7 @@ export class S3Store implements FileStore {
         entries.set(Key!, { kind: 'file', name, sizeBytes: Size!, modifiedAtMs: LastModified!.getTime() });
       }
     }
-    // Consoles mark a directory with an object of its name, and a key can have segments that no path has.
+    // Drop names that no file can have. An empty one comes from the object with which web consoles mark a directory.
     return [...entries.values()].filter(({ name }) => !['', '.', '..'].includes(name));
   }
 
@@ -52,11 +52,12 @@ export class S3Store implements FileStore {
     for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(location, prefixOf(location)))
       if (Key === '' || CommonPrefixes.length + Contents.length > 0) return 'directory';
     try {
-      // A key comes before all keys that begin with it.
+      // Check only the first listed object, because a key sorts before all longer keys that begin with it.
       for await (const { CommonPrefixes = [], Contents = [] } of this.#pages(location, Key))
         if (CommonPrefixes.length + Contents.length > 0) return Contents[0]?.Key === Key ? 'file' : undefined;
     } catch (thrown) {
-      // Rights for `shop/*` cover the listing above, but neither this one nor an object named `shop`.
+      // Treat a refusal as "no such file". Rights for `shop/*` allow listing the prefix `shop/`, but neither listing
+      // the prefix `shop` nor using an object of that name.
       if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
     }
     return undefined;
@@ -134,7 +135,7 @@ export class S3Store implements FileStore {
         try {
           return await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...markers }), options);
         } catch (thrown) {
-          // This listing needs a right of its own, and unfinished uploads cost space but harm no backup.
+          // Skip the listing if it is refused. It needs a separate right, and unfinished uploads only cost space.
           if (isNotOffered(thrown)) return undefined;
           throw thrown;
         }
@@ -152,7 +153,7 @@ export class S3Store implements FileStore {
         client.send(new ListObjectsV2Command({ ...input, ContinuationToken: token }), options),
       );
       const next = page.NextContinuationToken;
-      // The SDK reads any web page as an empty listing.
+      // Check that the answer is a real listing, because the SDK reads any web page as an empty one.
       if (page.IsTruncated === undefined || (page.IsTruncated && (!next || next === token)))
         throw storeError(
           'STORAGE_FAILED',
@@ -171,7 +172,7 @@ function prefixOf(directory: string): string {
   return Key === '' ? '' : `${Key}/`;
 }
 
-/** The credentials lack the right for a request, or the store does not have it. */
+/** Whether a request failed because the credentials lack the right, or the store does not implement it. */
 function isNotOffered(thrown: unknown): boolean {
   return [403, 405, 501].includes(statusOf(thrown) ?? 0);
 }

@@ -13,7 +13,10 @@ import { addressOf, type S3Address } from './s3-address.js';
 import type { S3Connection } from './s3-connection.js';
 import { storeError } from './s3-failure.js';
 
-/** Cloudflare R2 requires all parts but the last to have the same size, and a file's size is unknown until its end. */
+/**
+ * The fixed size of an upload's parts. Cloudflare R2 requires all parts but the last to have the same size, and a
+ * file's size is unknown until its end.
+ */
 export const S3_PART_BYTES = 32 * 1024 * 1024;
 /** @limit backup Parts of one partition's file in S3, at 32 MiB each (312 GiB in total). The backup fails. */
 const S3_PARTS_MAX = 10_000;
@@ -73,7 +76,7 @@ export class S3Writer implements FileWriter {
     this.#uploadId = undefined;
     this.#chunks = [];
     if (uploadId === undefined) return;
-    // A part that arrives after the abort would be stored.
+    // Wait for the parts in flight first, because a part that arrives after the abort would stay stored.
     await Promise.allSettled(this.#parts);
     await abortUpload(this.#connection, this.#location, uploadId).catch(() => undefined);
   }
@@ -92,7 +95,7 @@ export class S3Writer implements FileWriter {
     const part = this.#connection
       .send(this.#location, (client, options) => client.send(new UploadPartCommand(input), options))
       .then(({ ETag }) => ({ PartNumber, ETag }));
-    // It is awaited later. Until then, a rejection must not count as unhandled.
+    // The upload is awaited later. Until then, a rejection must not count as unhandled.
     part.catch(() => undefined);
     this.#parts.push(part);
   }
@@ -112,7 +115,7 @@ export class S3Writer implements FileWriter {
         await client.send(new CompleteMultipartUploadCommand(input), options);
       } catch (thrown) {
         if ((thrown as Error).name !== 'NoSuchUpload') throw thrown;
-        // An earlier attempt may have succeeded.
+        // The upload is also unknown if an earlier attempt has completed it. The object then has this writer's id.
         const { Metadata } = await client.send(new HeadObjectCommand(this.#address), options);
         if (Metadata?.['write-id'] !== this.#writeId) throw thrown;
       }

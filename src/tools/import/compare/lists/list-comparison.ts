@@ -47,7 +47,7 @@ export class ListComparison implements Comparison {
   readonly #callOptions: CallOptions;
   readonly #policy: WritePolicy;
   readonly #support: ListSupport;
-  /** Prevents double counting, because a row is compared again if another writer was faster. */
+  /** The rows that are already in the totals. A row is compared again if another writer was faster. */
   readonly #counted = new WeakSet<NumberedAppend>();
   readonly #statements = new WeakMap<NumberedAppend, RowStatement>();
   readonly #occurrences = new OccurrenceCounter();
@@ -167,7 +167,10 @@ export class ListComparison implements Comparison {
     return this.#importedBefore(returned, false);
   }
 
-  /** Two rows of one customer get separate histories. Otherwise each import would undo one row with the other. */
+  /**
+   * Numbers a customer's repeated rows. Two rows of one customer get separate histories. Otherwise each import would
+   * undo one row with the other.
+   */
   #markRepeat({ customerId, row }: NumberedAppend): void {
     const name = JSON.stringify([customerId, row!.metadata.customerNumber]);
     const occurrence = this.#occurrences.next(digestOf(name));

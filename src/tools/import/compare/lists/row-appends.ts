@@ -13,8 +13,9 @@ import type { NumberedAppend } from '../../imported-append.js';
 import { newEventOf } from './list-events.js';
 
 /**
- * An event is stored under its key if that is free, so the node still knows it after a removal. The other events form
- * one append, which is valid only for the revision that it was computed from.
+ * Returns the appends for a list row. An added event gets its own append, with the id of its key if that is unused, so
+ * the node still recognises it after a removal. The other events form one append, which expects the revision that it
+ * was computed from.
  */
 export function rowAppends(
   { row: _, ...append }: NumberedAppend,
@@ -40,7 +41,8 @@ export function rowAppends(
   const keyed: NumberedAppend[] = [];
   const others: NewEvent[] = [];
   for (const event of added) {
-    // An undated opt-out must override every consent that is stored later with a past date.
+    // Backdate undated events to the registration, except for withdrawals: an undated opt-out must override every
+    // consent that is stored later with a past date.
     const dated = marked(
       event.type === WITHDRAWN ? event : { ...event, occurredAtMs: event.occurredAtMs ?? sinceMs },
     );

@@ -64,7 +64,7 @@ export class ListSupport {
   }
 
   async #askForStatements(row: NumberedAppend): Promise<boolean> {
-    // A node of an earlier release does not know the call.
+    // A cluster without traits may run an earlier release, which does not know the `report` call.
     if (!(await this.hasTraits(row))) return false;
     const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs ?? Date.now(), isDated: true };
     try {

@@ -24,7 +24,7 @@ export async function unstorableItems(
   const unstorable = new Map<NumberedAppend, Remark>();
   const orders = appends.filter((append) => itemsOf(append) !== undefined);
   if (orders.length === 0) return unstorable;
-  // Only table rows are checked: the author of an event can split it, but the user of a shop's export cannot.
+  // Leave out the items of an order that has too many, because the user of a shop's export cannot split the order.
   for (const order of orders)
     if (order.record !== undefined && areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
   await probe.learn(orders[0]!);

@@ -85,7 +85,10 @@ export class PlannedLedger {
     return { appendId, events };
   }
 
-  /** Later lines of the batch find the append as if it were stored. */
+  /**
+   * Adds an append to the ledger, unless its id is already there. Later lines of the batch find the append as if it
+   * were stored.
+   */
   plan(append: NumberedAppend): NumberedAppend {
     if (this.#storedId(append) !== undefined) return append;
     for (const event of this.#overlay.plan(append)) this.#add(event);
@@ -123,7 +126,7 @@ export function contentsOf({ events }: Versions): EventContent[] {
   return events.map((event) => quoteIn(event.metadata) ?? event);
 }
 
-/** A masked account sees no metadata, so it cannot see which line a correction represents. */
+/** Whether the last version lacks the metadata that says which line it represents, as it does for a masked account. */
 export function areMasked({ events }: Versions): boolean {
   const { type, metadata } = events.at(-1)!;
   return (

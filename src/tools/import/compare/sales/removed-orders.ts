@@ -10,7 +10,7 @@ export class RemovedOrders {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #onRemoved: OnRemoved | undefined;
-  /** An order and its payment may be in different batches. */
+  /** The records found to be removed. They are remembered, as an order and its payment may be in different batches. */
   readonly #records = new WeakSet<SourceRecord>();
 
   constructor(store: ImportStore, callOptions: CallOptions, onRemoved: OnRemoved | undefined) {

@@ -1,10 +1,12 @@
 /**
  * A shop's export, a payment provider's export and a webhook may all report the same money, and it must count once. The
- * ledger in core/shop/sales decides that, for nodes and imports alike. This file reads the streams of a batch's buyers and of
- * other customers who hold their orders. `SalesBatch` then asks the ledgers, and turns their answers into appends.
+ * ledger in core/shop/sales decides that, for nodes and imports alike. This file reads the streams of a batch's buyers
+ * and of other customers who hold their orders. `SalesBatch` then asks the ledgers, and turns their answers into
+ * appends.
  *
- * Each append expects the revision that it was decided on, so two imports at once cannot both count a payment. An event keeps
- * the append id of its line, so that later imports recognise the line even after a removal.
+ * Each append expects the revision that it was decided on, so two imports at once cannot both count a payment for the
+ * same customer. An event keeps the append id of its line, so that later imports recognise the line even after a
+ * removal.
  */
 import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
@@ -203,7 +205,7 @@ export class SalesComparison implements Comparison {
     };
   }
 
-  /** Returns nothing for an account that may only append. */
+  /** Reads the streams of the sales' customers. Returns an empty map for an account that may only append. */
   async #read(
     sales: readonly NumberedAppend[],
     streams: StoredStreams,

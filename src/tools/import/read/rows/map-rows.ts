@@ -107,7 +107,7 @@ async function* mapRecords(
       const record = rows.length > 1 ? readableRecordOf(rows, mapper) : undefined;
       if (record !== undefined) evidence.add(record);
     }
-    // The import can stop between chunks.
+    // Yield an empty chunk, so that the import can be stopped during this pass.
     yield { items: [], lineCount: 0 };
   }
   for (const records of chunksOf(gatherer)) {

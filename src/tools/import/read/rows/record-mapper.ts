@@ -14,7 +14,10 @@ import type { TraitColumns } from './trait-columns.js';
 
 /** What differs between tables and JSON. */
 export interface RowFormat {
-  /** Whether each row is a JSON object. Unlike the rows of a table, the items of its lists never repeat a total. */
+  /**
+   * Whether each row is a JSON object. A table may repeat an order's total on each row, but in one JSON object each
+   * list item's amount is its own.
+   */
   readonly isJson: boolean;
   /** Why a row cannot be used. */
   problemOf(row: Row): string | undefined;

@@ -26,7 +26,7 @@ export function runSplitter(
         : recordOf(run).rows.map((row) => sales.lines!.map((name) => row.text(name))),
     );
   const isRepeated = (runs: readonly Run[]) => {
-    // An invoice may well have the same line twice.
+    // If rows are added up, a single row that recurs is no duplicate: an invoice may have the same line twice.
     if (addsLines && runs[0]!.length === 1) return false;
     const first = linesOf(runs[0]!);
     return runs.every((run) => linesOf(run) === first);

@@ -9,7 +9,8 @@ export interface QuoteScan {
 }
 
 /**
- * A quote counts only at the start or end of a cell, so the one in `5" pipe` is plain text.
+ * Scans the quotes and separators of a line. A quote is special only at the start or end of a cell, so the one in
+ * `5" pipe` is plain text.
  * @param wasOpen whether the line begins inside a quoted cell
  * @param onSpaces called with the range of spaces before or after a quoted cell
  */
@@ -45,7 +46,7 @@ export function scanQuotes(
   }
 }
 
-/** Some programs write a space after each separator: `1, "a, b"`. */
+/** Removes the spaces around quoted cells. Some programs write one after each separator: `1, "a, b"`. */
 export function withoutSpacesAroundQuotes(row: string, separator: string): string {
   if (!row.includes(' "') && !row.includes('" ')) return row;
   let plain = '';

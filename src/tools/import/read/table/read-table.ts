@@ -129,7 +129,10 @@ const TOTALS: ReadonlySet<string> = new Set(
   'total totals grandtotal subtotal sum summe gesamt gesamtsumme totale somme'.split(' '),
 );
 
-/** A row may lack cells at its end. Extra cells have no column, so they must be empty. */
+/**
+ * Returns why a row is unusable, if it is. A row may lack cells at its end. Extra cells have no column, so they must be
+ * empty.
+ */
 function problemOf({ cells, problem }: Row, columnCount: number): string | undefined {
   const first = cells.find(Boolean) ?? '';
   if (/^\D{3,20}$/.test(first) && TOTALS.has(plainWord(first)))

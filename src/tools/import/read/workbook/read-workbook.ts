@@ -76,7 +76,7 @@ function chooseSheet(
   const known = tried.flatMap(({ sheet, layout }) =>
     layout instanceof RingfoldError ? [] : [{ sheet, layout }],
   );
-  // The largest sheet is most likely the one that was meant.
+  // If no sheet is recognised, report the error of the largest, which the user most likely meant.
   if (known.length === 0) throw tried.reduce((a, b) => (b.sheet.rowCount > a.sheet.rowCount ? b : a)).layout;
   if (known.length === 1) return known[0]!;
   const names = namesOf(known.map(({ sheet }) => sheet));
@@ -147,7 +147,7 @@ function numberText(written: string): string {
 }
 
 function dateText(date: Date): string {
-  // Days are binary fractions, so 10:00 may be stored as 09:59:59.999.
+  // Round to 10 ms. Times are stored as binary fractions of a day, so 10:00 may be read as 09:59:59.999.
   const rounded = new Date(Math.round(date.getTime() / 10) * 10);
   if (Number.isNaN(rounded.getTime())) return '#NUM!';
   const [day, time] = rounded

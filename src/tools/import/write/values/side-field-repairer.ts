@@ -77,7 +77,7 @@ export class SideFieldRepairer {
   async #refusedEvents(appends: readonly NumberedAppend[]): Promise<Set<NewEvent>> {
     const doubtful = appends.flatMap((append) =>
       append.events
-        // The comparison of a list decides which traits fit.
+        // Skip traits, because `ListComparison` decides which of them fit.
         .filter(({ type, data }) => type !== 'traits-changed' && issuesOf(type, data).length > 0)
         .map((event) => ({ ...append, appendId: randomUUID(), events: [event] })),
     );
@@ -90,7 +90,8 @@ export class SideFieldRepairer {
 
   #repair(append: NumberedAppend, refused: ReadonlySet<NewEvent>): void {
     const events = append.events.map((event) => (refused.has(event) ? this.#usable(event, append) : event));
-    // The events of a row are stored one by one. If one is invalid, the row's opt-outs still count, but not its consents.
+    // The events of a row are stored one by one. If one is invalid, the row's opt-outs are still stored, but not its
+    // consents.
     const isBad = events.some((event) => event !== undefined && refused.has(event));
     for (const [at, event] of events.entries()) {
       if (!isBad || event?.type !== 'consent-given' || refused.has(event)) continue;

@@ -1,7 +1,8 @@
 /**
- * Files write values in many ways, such as `usd` for `USD`. This directory repairs a value if its meaning is certain, and
- * leaves out an unusable optional field of a mapped record. It changes only what the node refuses, because a user's own model
- * may accept the value as it is. Append ids are derived before that, so a repair does not change them.
+ * Files write values in many ways, such as `usd` for `USD`. This directory repairs a value if its meaning is certain,
+ * and leaves out an unusable optional field of a mapped record. It changes an event only if the node refuses it or an
+ * earlier one of its type, because a user's own model may accept the value as it is. Append ids are derived before
+ * that, so a repair does not change them.
  */
 import type { CallOptions, NewEvent } from '../../../../client/types.js';
 import { differenceOf } from '../../compare/event-difference.js';
