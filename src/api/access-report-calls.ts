@@ -1,4 +1,4 @@
-/** The rows of the table for access requests. */
+/** The entries in the table of calls for access requests. */
 
 import { callCodec, onlyField, plain, v1 } from '../codec/plain.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
@@ -6,7 +6,10 @@ import { ALL } from '../core/access/account.js';
 import type { Caller } from '../core/access/caller.js';
 import { call } from './call.js';
 
-/** A masked report would be incomplete, and a consumer's state may hold data of any aggregate. */
+/**
+ * Requires unmasked read access to every aggregate. A masked report would be incomplete, and a consumer's state may
+ * hold data of any aggregate.
+ */
 function needToSeeAll(caller: Caller): void {
   if (!caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
 }
@@ -29,7 +32,8 @@ export const ACCESS_REPORT_CALLS = {
       plain(v1.GetConsumerStatesRequest, { customerId: checkedCustomerId }),
       onlyField('states', plain(v1.GetConsumerStatesResponse)),
     ),
-    // It never skips this node, whose handler checks the feature level before an older owner could be asked.
+    // The call is always tried on this node first, so that the handler checks the feature level before the call could
+    // be forwarded to an older owner.
     route: { customer: ({ customerId }) => customerId, effect: () => 'none' },
     right: needToSeeAll,
     logAs: ({ customerId }) => ['consumerStates', { customerId }],

@@ -15,17 +15,20 @@ export type UnaryKind =
   | 'command'
   /** A read that may answer synchronously. This kind and the next three are refused when memory is short. */
   | 'lookup'
-  /** Its request is a `KeysRequest`. The page is built over several turns of the event loop, so it waits for memory first. */
+  /**
+   * A read of one page, whose request is a `KeysRequest`. The page is built over several turns of the event loop, so
+   * the call waits for memory first.
+   */
   | 'page'
   /** Any other read that is built over several turns. */
   | 'report'
-  /** It waits for new data, so the caller's credentials must still be valid when it answers. */
+  /** A call that waits for new data, so the caller's credentials must still be valid when it answers. */
   | 'long_poll';
 
 export type StreamKind =
-  /** Its first response is sent without waiting for memory. */
+  /** A stream whose first response is sent without waiting for memory. */
   | 'stream'
-  /** It sends stored data, so even its first response waits for memory. */
+  /** A stream of stored data, so even its first response waits for memory. */
   | 'scan'
   /** A scan whose caller may make other calls before it reads on. */
   | 'subscription';
@@ -71,7 +74,7 @@ export interface OwnerRoute<Request> {
 export type Effect = 'none' | 'idempotent' | 'not_idempotent';
 
 export interface CallMetric<Response> {
-  /** Several calls may share one. service/call-meters.ts has their series. */
+  /** The metric's name, which several calls may share. service/call-meters.ts defines the series for each name. */
   readonly name: 'appends' | 'lookups' | 'valueLookups' | 'removes' | 'reads' | 'subscriptions';
   /** The `result` label of a single answer. Default: the metric's first label. */
   result?(response: Response): string;
@@ -86,13 +89,16 @@ export interface Access {
   readonly model: Model;
   /** Looks a state up without a check of rights. */
   readonly get: CustomerStore['get'];
-  /** Undefined: access control is off. @throws as `Gate.callerOf` */
+  /** Returns the caller with its rights, or undefined if access control is off. @throws as `Gate.callerOf` */
   callerOf(principal: string): Caller | undefined;
   /** @throws UNAVAILABLE if the read log cannot keep up; the read must then be refused */
   logRead(principal: string, read: LoggedRead): void;
 }
 
-/** Stands between the check of the right and `next`. It is called once, when the dispatcher is built. */
+/**
+ * Wraps the handler `next` with a step that runs after the caller's right is checked. The filter itself is called once,
+ * when the dispatcher is built.
+ */
 export type Filter<Request, Result> = (
   next: Handler<Request, Result>,
   access: Access,
@@ -106,7 +112,7 @@ export interface Need<Request> {
   readonly level: number;
   /** Completes the refusal "this cluster cannot … yet". */
   readonly to: string;
-  /** Default: every request needs the level. */
+  /** Selects the requests that need the level. By default, all of them do. */
   readonly when?: (request: Request) => boolean;
 }
 
@@ -118,29 +124,40 @@ interface Rules<Request, Response, Result> {
    * A stream cannot have needs. Code that is also reached without a dispatcher, as `RunningNode.admin` is, checks for itself.
    */
   readonly needs?: readonly Need<Request>[];
-  /** Its request is a `FoldedRequest`, and it has a `mask`. A node whose model cannot answer passes it to another node. */
+  /**
+   * Whether the answer is folded by the model. Such a call has a `mask`, and its request is a `FoldedRequest`. A node
+   * whose model cannot answer passes the call to another node.
+   */
   readonly isFolded?: boolean;
-  /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough, and no rule of access applies. */
+  /**
+   * The right that the caller needs. It is checked while the cluster has accounts. With `any_caller`, valid credentials
+   * are enough, and no rule of access applies.
+   */
   readonly right: Right<Request> | 'any_caller';
   /** Refuses a large request before it is received, if no request of this caller could succeed. */
   readonly rightToSend?: (caller: Caller) => void;
-  /** Such a request needs neither a right nor credentials. */
+  /** Selects the requests that need neither a right nor credentials. */
   readonly isExempt?: (request: Request, state: GateState) => boolean;
   /** Turns a request for everything into a request for what the caller may read. */
   readonly narrow?: (caller: Caller, request: Request) => Request;
   /** The line that the read log gets before the call runs. */
   readonly logAs?: (request: Request, context: CallContext) => LoggedRead;
   /**
-   * Applies to masked accounts. A call that returns events or states needs a mask, a right that refuses them, or a
-   * `Composite` handler.
+   * Hides personal fields from masked accounts. A call that returns events or states needs a mask, a right that refuses
+   * them, or a `Composite` handler.
    */
   readonly mask?: Filter<Request, Result>;
-  /** Applies to all callers. It is for rights that depend on the answer, or on single items of the request. */
+  /**
+   * A step that runs for all callers. It checks rights that depend on the answer, or on single items of the request.
+   */
   readonly filter?: Filter<Request, Result>;
   readonly metric?: CallMetric<Response>;
   /** The number of the call's field in `ExchangeCall`, if the multiplexed stream carries it. There, a scan has one response. */
   readonly exchangeField?: number;
-  /** Estimates the data in a read's answer on that stream. Default: a walk through the answer, which is slower. */
+  /**
+   * Estimates the data in a read's answer on the multiplexed stream. Default: a walk through the answer, which is
+   * slower.
+   */
   readonly answerBytes?: (response: Response) => number;
 }
 
@@ -160,11 +177,11 @@ interface CallCodec<Request, Response> {
 export interface Call<Kind extends CallKind, Request, Response>
   extends CallDefinition<Kind, Request, Response>,
     Method<Request, Request, Response> {
-  /** As in the .proto, and in calls between nodes. */
+  /** The method's name in the .proto. Calls between nodes use the same name. */
   readonly methodName: string;
 }
 
-/** A row as loops over the table see it. */
+/** A call with unknown request and response types, for code that loops over the whole table. */
 export type AnyCall = Call<CallKind, unknown, unknown>;
 
 /** Infers a call's types from its kind and its codec, and checks its rules against them. */

@@ -1,4 +1,4 @@
-/** The rows of the table for consumers. */
+/** The entries in the table of calls for consumers. */
 import {
   changeConsumerCodec,
   finishEventsCodec,

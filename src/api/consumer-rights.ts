@@ -18,13 +18,16 @@ export function needToTake(caller: Caller, { consumer }: TakeRequest): void {
   for (const type of consumer.aggregateTypes) caller.need('read', type);
 }
 
-/** Checks, logs and masks deliveries by the rights at the end of the call, because it may have waited for long. */
+/**
+ * Checks, logs and masks deliveries. It uses the rights that the caller has when the call ends, because they may have
+ * changed during a long wait.
+ */
 export const filterDeliveries: Filter<TakeRequest, Promise<readonly Delivery[]>> =
   (take, access) => async (request, context) => {
     const deliveries = await take(request, context);
     const caller = access.callerOf(context.principal);
     if (caller !== undefined) needToTake(caller, request);
-    // A timer may belong to an aggregate that the consumer's filter has dropped.
+    // Check the right for each timer too, because it may belong to an aggregate that the consumer no longer lists.
     for (const { subject } of deliveries)
       if (subject.kind === 'timer') caller?.need('read', subject.timer.aggregateType);
     if (deliveries.length > 0)
@@ -70,7 +73,7 @@ export const filterViews: Filter<ListConsumersRequest, Promise<readonly Consumer
     return views.filter(({ name }) => caller.has('consumers', name)).map((view) => viewFor(view, caller));
   };
 
-/** The error of a handler may quote its event. */
+/** Hides a handler's error message unless the caller may see the whole event, because the message may quote it. */
 function viewFor(view: ConsumerView, caller: Caller): ConsumerView {
   const events = view.events.map((event) =>
     caller.seesAllOf(event.aggregateType) ? event : { ...event, message: 'hidden from this account' },

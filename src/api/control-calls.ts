@@ -42,7 +42,7 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
     kind: 'command',
     codec: describeNodeCodec,
     ...FOR_OPERATORS,
-    // A node that is joining knows no accounts, and holds nothing.
+    // A joining node describes itself without credentials, because it knows no accounts yet and holds no data.
     isExempt: ({ nodeId }, { isJoining }) => isJoining && nodeId === undefined,
   }),
   watchTopology: call({ kind: 'stream', codec: watchTopologyCodec, ...FOR_OPERATORS }),

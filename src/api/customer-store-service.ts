@@ -6,9 +6,9 @@ import type { Caller } from '../core/access/caller.js';
 import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from './data-calls.js';
 import { EXCHANGE } from './exchange.js';
 
-/** In the trailers of a failed call: an ErrorDetail. */
+/** The name of the trailer in which a failed call carries its ErrorDetail. */
 export const ERROR_TRAILER = 'ringfold-error-bin';
-/** In the headers of a call: the id of the cluster that it is meant for. */
+/** The name of the header with the id of the cluster that a call is meant for. */
 export const CLUSTER_HEADER = 'ringfold-cluster-id';
 /** What a node of another cluster answers, with UNAVAILABLE. */
 export const OTHER_CLUSTER = 'this node belongs to another cluster';

@@ -135,9 +135,10 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: { customer: ({ customerId }) => customerId, effect: () => 'idempotent', followsSplit: true },
     right(caller, { aggregateType, replacement }) {
       caller.need('remove', aggregateType);
-      // Success and failure show which fields the event has, and what its schema makes of them.
+      // Require unmasked read access, because the outcome reveals which fields the event has and what its schema
+      // accepts.
       if (!caller.seesAllOf(aggregateType)) throw caller.lacks(`--read ${aggregateType} --unmasked`);
-      // A replacement of one's own choice writes data, such as another amount, into an event of any type.
+      // A custom replacement needs the right to append, because it can write any data, such as another amount.
       if (replacement.length > 0) caller.need('append', aggregateType);
     },
   }),
@@ -174,7 +175,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'subscription',
     codec: subscribeCodec,
     route: 'any_node',
-    // A reader of `customer` can look up every person, so it may follow links too. Masks hide these events' data.
+    // The right to read `customer` also covers the identity events, because such a caller can already look up every
+    // person. Masks hide the data of those events.
     right: (caller, { aggregateTypes }) =>
       caller.needEach(
         'read',
@@ -218,7 +220,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: restoreCodec,
     route: { customer: ({ customerHash }) => customerHash, effect: () => 'idempotent' },
-    // A history names its own actors and times, and passes neither schemas nor stages.
+    // Only operators may restore, because restored events bring their own actors and times, and skip schemas and
+    // stages.
     right: (caller) => caller.needOperate(),
     rightToSend: (caller) => caller.needOperate(),
   }),
@@ -277,7 +280,10 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
   }),
 });
 
-/** A search tries its text as a customer id. The text may be personal data, so the log omits it. */
+/**
+ * Describes a stream's read for the read log. For a search it omits the customer id, because that is the search text,
+ * which may be personal data.
+ */
 function streamRead(name: string) {
   return (
     { customerId, aggregateType: aggregate }: { customerId: string; aggregateType: string },

@@ -1,6 +1,6 @@
 /**
- * The rows of the table for the list of persons, the search and the overview. Each handler is a `Composite`: it reads
- * through other calls as the caller, so the masks and the read log of those calls apply.
+ * The entries in the table of calls for the list of persons, the search and the overview. Each handler is a
+ * `Composite`: it reads through other calls as the caller, so the masks and the read log of those calls apply.
  */
 
 import type { ValueOf } from '../codec/plain.js';
@@ -30,7 +30,7 @@ export type OverviewRequest = ValueOf<typeof getPersonOverviewCodec.request>;
 export type PersonOverview = ValueOf<typeof getPersonOverviewCodec.response>;
 export type IncludedAggregate = PersonOverview['aggregates'][number];
 
-/** No mask covers `lastSeenAt`, but it comes from an aggregate that the list needs no right for. */
+/** Removes `lastSeenAt` for a caller who may not read `activity`, the aggregate that it comes from. */
 const filterLastSeen: Filter<ListPersonsRequest, Promise<PersonPage>> =
   (listPersons, access) => async (request, context) => {
     const page = await listPersons(request, context);
@@ -47,7 +47,7 @@ export const DIRECTORY_CALLS = {
     filter: filterLastSeen,
   }),
 
-  // It is a call of its own because an older node would ignore new fields of `getPerson`.
+  // The overview is a separate call, because an older node would ignore new fields of `getPerson`.
   getPersonOverview: call({
     kind: 'report',
     codec: getPersonOverviewCodec,

@@ -53,7 +53,7 @@ export type ExchangeCall =
 
 export type ExchangeAnswer = { readonly id: number } & (
   | { [Kind in ExchangeKind]: { readonly kind: Kind; readonly result: ExchangeResults[Kind] } }[ExchangeKind]
-  /** It answers no call, and reports that these watches have ended. */
+  /** A notification that these watches have ended. It is not the answer to any call. */
   | { readonly kind: 'ended'; readonly watches: readonly number[] }
   | { readonly kind: 'error'; readonly error: RingfoldError }
 );
@@ -62,7 +62,7 @@ export type ExchangeFrame = Frame<ExchangeCall>;
 export type EncodedCall = OutgoingCall<ExchangeKind>;
 export type EncodedExchangeFrame = Frame<EncodedCall>;
 
-/** A message is searched in the order of the table, which begins with the most frequent calls. */
+/** The calls that the stream carries. Decoding tries their fields in this order, so frequent calls come first. */
 const ROWS = rowsOf(DATA_CALLS)
   .filter(([, call]) => call.exchangeField !== undefined)
   .map(([name, call]) => ({ name: name as ExchangedName, call }));
@@ -79,10 +79,10 @@ const FIELDS = {
 
 /** The message of the INVALID_ARGUMENT for an unknown call. Clients recognize it, and every release has this text. */
 export const UNKNOWN_CALL = 'the call is none that this node knows; upgrade the node';
-/** The `reason` of a REQUEST_TOO_LARGE that a separate call does not get. */
+/** The `reason` of a REQUEST_TOO_LARGE that applies only to this stream. A separate call does not have that limit. */
 export const TOO_LARGE_FOR_EXCHANGE = 'too_large_for_exchange';
 
-/** Like a `Method`, with streams in both directions. */
+/** The gRPC definition of the multiplexed stream. It is like a `Method`, but streams in both directions. */
 export const EXCHANGE = {
   path: `/${CUSTOMER_STORE_SERVICE_NAME}/Exchange`,
   requestStream: true,
@@ -131,7 +131,7 @@ function answerToWire(answer: ExchangeAnswer): object {
   }
 }
 
-/** An answer that only a newer node can give fails its own call, and no other. */
+/** Decodes one answer. An unreadable answer, for example from a newer node, fails only its own call. */
 function answerFromWire(message: AnswerMessage): ExchangeAnswer {
   const { id, epoch } = message;
   try {

@@ -77,7 +77,10 @@ export const maskSteps: Filter<SubscribeRequest, AsyncIterable<SubscriptionStep>
     }));
   };
 
-/** This node upcasts the events, because its masks do not fit the newest shape of an owner with another model. */
+/**
+ * Returns a function that upcasts a stored event, unless `asStored` is set, and masks it. This node does the upcasting,
+ * because an owner with another model may produce a shape that this node's masks do not fit.
+ */
 function storedEventMask({ asStored }: { asStored?: boolean }, model: Model) {
   const newest = newestShape(model);
   return (event: RecordedEvent) => maskedEvent(asStored ? event : newest(event), model);
@@ -97,7 +100,8 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (ex
       throw new RingfoldError('PERMISSION_DENIED', `${path.join('.')} is masked for account '${account}'`, {
         details: { account, right: '--unmasked' },
       });
-    // Below feature level 8 the owner's model explains. Only a lookup says which version of the state that has.
+    // Look the state up first, to fail if the owner has another state version. Below feature level 8 the owner's model
+    // produces the explanation, and only a lookup reveals its version.
     await getMasked({ customerId, aggregateType, consistency: 'linearizable', sessionToken: '' }, context);
     const explanation = await withoutFoldDetails(() => explain({ ...request, isMasked: true }, context));
     if (isMaskedAlready(explanation)) return explanation;
@@ -110,7 +114,10 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (ex
   };
 };
 
-/** For a query of an index or projection, whose caller may have a grant for the view but not for its sources. */
+/**
+ * Hides the details of a fold's failure from a caller who may query an index or projection, but may not see the data
+ * that it is built from.
+ */
 export function hideFoldFailures<Request, Page>(
   kind: ViewKind,
   viewOf: (request: Request) => string | undefined,
@@ -124,7 +131,10 @@ export function hideFoldFailures<Request, Page>(
   };
 }
 
-/** Also drops the metadata, unless the masks name its paths: it has no schema, and corrections of imports copy data into it. */
+/**
+ * Masks an event's data. It also drops the metadata, unless the masks name paths in it: metadata has no schema, and
+ * corrections of imports copy data into it.
+ */
 export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
   if (aggregate !== undefined && aggregate.masks === undefined) return event;
@@ -138,7 +148,7 @@ export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   };
 }
 
-/** An error from a function of the model may quote the data that it was given. */
+/** Runs `read`, and replaces the message of a FOLD_FAILED error, because the model's error may quote masked data. */
 export async function withoutFoldDetails<Result>(read: () => Result | Promise<Result>): Promise<Result> {
   try {
     return await read();
@@ -151,14 +161,14 @@ export async function withoutFoldDetails<Result>(read: () => Result | Promise<Re
   }
 }
 
-/** @param ifScalar stands for a text, number or boolean, which has no fields to leave out */
+/** @param ifScalar is returned in place of a text, number or boolean, which has no fields to leave out */
 function maskedJson(json: Uint8Array, paths: readonly MaskPath[], ifScalar: Uint8Array): Uint8Array {
   if (paths.length === 0 || json.length === 0) return json;
   const value: unknown = parseJsonBytes(json);
   return typeof value === 'object' ? utf8Bytes(JSON.stringify(masked(value, paths))) : ifScalar;
 }
 
-/** Unlike a generator, it passes `return` on while `next` is still waiting. */
+/** Maps the items of a stream. Unlike a generator, it passes `return` on while `next` is still waiting. */
 function mapped<Item>(items: AsyncIterable<Item>, change: (item: Item) => Item): AsyncIterable<Item> {
   const source = items[Symbol.asyncIterator]();
   const iterator: AsyncIterator<Item> = {

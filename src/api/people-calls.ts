@@ -1,4 +1,4 @@
-/** The rows of the table for identifiers, links and persons. */
+/** The entries in the table of calls for identifiers, links and persons. */
 
 import { callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
@@ -25,17 +25,26 @@ const linkCodec = callCodec<LinkRequest, LinkResult>(plain(v1.LinkRequest), plai
 
 const needToLink = (caller: Caller) => caller.needToChange('links');
 
-/** Releasing or blocking the mark of a deletion request ends that request, and nothing records that it was not met. */
+/**
+ * Checks the right to dismiss a deletion request. Releasing or blocking its identifier ends the request, and nothing
+ * records that the customer was not deleted.
+ */
 function needToDismiss(caller: Caller): void {
   if (!caller.rights.operate) caller.need('remove', ALL);
 }
 
-/** A search by an identifier reveals whether somebody has it, as a search in an index does. */
+/**
+ * Checks the right to search by a kind of identifier. Like an index query, the search reveals whether anybody has the
+ * identifier.
+ */
 export function needToSearch(caller: Caller, kind: string): void {
   if (!caller.seesAllOf(CUSTOMER)) caller.need('indexes', kind);
 }
 
-/** Identifiers and evidence are personal data of the aggregate `customer`. The read log gets every customer that was read. */
+/**
+ * Logs every customer that was read. Also blanks identifiers and link evidence, which are personal data, unless the
+ * caller may read `customer` unmasked.
+ */
 const filterPerson: Filter<PersonRequest, Person | Promise<Person>> =
   (getPerson, access) => async (request, context) => {
     const person = await getPerson(request, context);
@@ -52,7 +61,10 @@ const filterPerson: Filter<PersonRequest, Person | Promise<Person>> =
     };
   };
 
-/** The ids of orders and the warnings come from events, which the caller may lack the right to read. */
+/**
+ * Drops the shared orders and the warnings unless the caller may read `customer` unmasked, because they come from its
+ * events.
+ */
 const filterLink: Filter<LinkRequest, Promise<LinkResult>> = (link, access) => async (request, context) => {
   const result = await link(request, context);
   return access.callerOf(context.principal)?.seesAllOf(CUSTOMER) === false
@@ -67,7 +79,8 @@ export const PEOPLE_CALLS = {
     route: 'any_node',
     right(caller, { identifiers, contact, isDryRun }) {
       needToLink(caller);
-      // The answer says who has an identifier, which a mask is meant to hide. Nobody has the name of a removed record.
+      // A masked caller needs the right to search, because the answer reveals who has an identifier. A dry run for the
+      // name of a removed record is exempt, because no customer has such a name.
       if (caller.rights.masked)
         for (const { kind } of identifiers)
           if (!isDryRun || kind !== REMOVED_RECORD) needToSearch(caller, kind);

@@ -1,4 +1,4 @@
-/** The rows of the table for reports and orders. */
+/** The entries in the table of calls for reports and orders. */
 import { listOrdersCodec, reportCodec } from '../codec/wire/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { Model } from '../core/model/model.js';
@@ -9,7 +9,10 @@ import { withoutFoldDetails } from './masks.js';
 import { needToSearch } from './people-calls.js';
 import { needToStore } from './report-rights.js';
 
-/** An event is the difference from stored sums, and another customer's id comes from an index. */
+/**
+ * Trims the result unless the caller may read `customer` unmasked. The events' data would reveal stored sums, and the
+ * id of the sale's holder would reveal the contents of an index.
+ */
 const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
   (report, access) => async (request, context) => {
     if (access.callerOf(context.principal)?.seesAllOf(CUSTOMER) !== false)
@@ -24,7 +27,7 @@ const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
       status,
       customerId: namedId,
       events: events.map(({ type }) => ({ type, data: {} })),
-      // This warning would confirm a guess about a stored value, and leave no trace.
+      // Drop `outdated`, because it would let the caller test a guess about a stored value without leaving a trace.
       warnings: warnings.filter(({ code }) => code !== 'outdated'),
     };
   };
@@ -36,7 +39,7 @@ const logOrders: Filter<OrdersRequest, Promise<OrdersPage>> =
     return page;
   };
 
-/** Shops and sources come from metadata, which masks hide. */
+/** Removes each order's shop and sources, because they come from event metadata, which masks hide. */
 const maskOrders: Filter<OrdersRequest, Promise<OrdersPage>> = (listOrders) => async (request, context) => {
   const page = await withoutFoldDetails(() => listOrders(request, context));
   return { ...page, orders: page.orders.map((order) => ({ ...order, shop: undefined, sources: [] })) };
@@ -59,10 +62,10 @@ export const REPORT_CALLS = {
     route: 'any_node',
     right(caller, { report }, model) {
       needToStore(caller, Object(report), model);
-      // The answer shows whether a guess equals a masked value.
+      // A masked caller may not report a profile, because the answer shows whether a guess equals a masked value.
       if (caller.rights.masked && Object(report).profile) throw caller.lacks('--unmasked');
       if (Object(report).import?.isDryRun) caller.need('read', CUSTOMER);
-      // As for `identify`: the answer says who has the address.
+      // A masked caller needs the right to search by email, because the answer reveals who has the address.
       if (caller.rights.masked && Object(report).email) needToSearch(caller, 'email');
     },
     rightToSend: (caller) => caller.needToAppend(CUSTOMER),

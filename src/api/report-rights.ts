@@ -10,7 +10,7 @@ import { CONTACT_FIELDS } from '../core/shop/customer-profile.js';
 import { TAG_EVENTS } from '../core/shop/profile/tags.js';
 import { SALE_EVENTS } from '../core/shop/sales/report.js';
 
-/** The handler checks the report later, so a field may have any value. */
+/** A report that the handler has not validated yet, so each field may have any value. */
 type Unchecked = Readonly<Record<string, unknown>>;
 
 export function needToStore(caller: Caller, report: Unchecked, model: Model): void {
@@ -25,7 +25,10 @@ export function needToStore(caller: Caller, report: Unchecked, model: Model): vo
   if (!report.import) caller.needToChange('links');
 }
 
-/** Any sale can correct or move the others of its order. An order also adds its buyer's address to the profile. */
+/**
+ * Returns the event types that the report of a sale may store. Any sale can correct or move the other parts of its
+ * order, and an order also adds its buyer's address to the profile.
+ */
 function saleEvents({ order, email }: Unchecked): readonly string[] {
   return order && email ? [...SALE_EVENTS, 'email-changed'] : SALE_EVENTS;
 }

@@ -1,4 +1,7 @@
-/** The rows of the table for segments. Further rights depend on a segment's condition, so the handlers get the caller. */
+/**
+ * The entries in the table of calls for segments. Further rights depend on a segment's condition, so the handlers get
+ * the caller.
+ */
 
 import type { MessageCoding } from '../codec/method.js';
 import { ABSENT_IF_EMPTY, callCodec, each, onlyField, plain, type ValueOf, v1 } from '../codec/plain.js';
@@ -26,7 +29,7 @@ const READING = {
   narrow: <Request extends Viewed>(viewer: Caller, request: Request): Request => ({ ...request, viewer }),
 } as const;
 
-/** The other calls find no segments below this level. */
+/** The feature level for changing or previewing segments. Below it, the other calls simply find no segments. */
 const NEEDS = [{ level: FEATURE_LEVELS.segments, to: 'keep segments' }];
 
 const CHANGING = {

@@ -1,4 +1,4 @@
-/** The rows of the table for write keys, and for what has arrived with them. */
+/** The entries in the table of calls for write keys, and for what has arrived with them. */
 
 import { ABSENT_IF_EMPTY, callCodec, EMPTY, each, onlyField, optional, plain, v1 } from '../codec/plain.js';
 import type { Deliveries, NewWriteKey, RejectionReason, WriteKey } from '../core/write-keys.js';

@@ -91,7 +91,10 @@ export function searchProfiles(
   return search(parts, [{ index: kind, equals: value }], context);
 }
 
-/** A model's own index of that name may have any keys. */
+/**
+ * Whether the built-in index of this name is in use. A custom index of the same name is ignored, because it may have
+ * any keys.
+ */
 function hasBuiltInIndex({ model, catalog }: SearchParts, name: string): boolean {
   return model.indexes.some(
     (index) =>

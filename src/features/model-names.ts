@@ -30,7 +30,7 @@ export function modelNames({ aggregates, indexes, projections }: Model): ModelNa
   };
 }
 
-/** Each name once, however many versions it has. */
+/** Lists each index or projection once, however many versions it has. Reserved ones are left out. */
 function namesOf(definitions: readonly (Index | Projection)[]): ModelNames['indexes'] {
   const aggregates = new Map(
     definitions
@@ -63,7 +63,7 @@ function addedFieldsOf(aggregate: Aggregate): string[] {
   );
 }
 
-/** The variants of a union may repeat a path. */
+/** Keeps one field for each path, up to the limit. The variants of a union may repeat a path. */
 function listed(fields: readonly ModelField[]): ModelField[] {
   const byPath = new Map(fields.filter(({ path }) => path !== '').map((field) => [field.path, field]));
   return [...byPath.values()].slice(0, FIELDS_MAX);

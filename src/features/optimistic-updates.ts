@@ -11,9 +11,9 @@ import { unchanged } from './reserved-streams.js';
 
 /** What a decision about one customer depends on. */
 export interface Wanted<Input> {
-  /** The streams that it may append to. Their states come with the first call to the owner. */
+  /** The streams that the decision may append to. Their states come with the first call to the owner. */
   readonly aggregateTypes: readonly string[];
-  /** It may run several times, so it must not write. */
+  /** Reads the input of the decision. It may run several times, so it must not write. */
   read(reading: Reading): Promise<Input>;
 }
 
@@ -32,7 +32,7 @@ export const NO_CHANGE: Change = { streams: [] };
 /** The input of a decision, read at one moment. */
 export interface Snapshot<Input> {
   readonly input: Input;
-  /** Returns undefined if one of the change's streams has changed since. @throws as `write` */
+  /** Writes the change. Returns undefined if one of its streams has changed since it was read. @throws as `write` */
   write(change: Change): Promise<WriteResult | undefined>;
 }
 

@@ -84,7 +84,10 @@ export interface CustomerStates {
 export class ReservedStreams {
   readonly calls: FeatureCalls;
   private readonly random: Random;
-  /** A node answers with the same bytes until a state changes, so its own states are parsed once. */
+  /**
+   * Caches parsed states by their bytes. This node returns the same bytes until a state changes, so each local state is
+   * parsed once.
+   */
   private readonly parsed = new WeakMap<Uint8Array, unknown>();
   readonly #peek: Peek | undefined;
 
@@ -94,7 +97,7 @@ export class ReservedStreams {
     this.random = random;
   }
 
-  /** Undefined if the stream has no events. The state is shared: never change it. */
+  /** Returns a stream's state and revision, or undefined if it has no events. The state is shared: never change it. */
   async get<Defined extends Aggregate>(
     customerId: string,
     { type }: Defined,

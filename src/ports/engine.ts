@@ -3,8 +3,8 @@
  * says which node owns which partition, keeps the catalog, and carries calls between nodes. Everything else exists
  * once, above it. Code that needs only one part takes only that part.
  *
- * Like this one, the other ports are interfaces that the wiring fills. A node reaches disks, networks, time and chance
- * only through them, so the simulator can replace them all.
+ * Like this one, the other ports are interfaces that the wiring fills. They stand for storage, the network between
+ * nodes, time and chance, so that the simulator can replace those.
  */
 
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
@@ -53,7 +53,7 @@ export interface Engine<Partitions = never> {
   handOver(withinMs: number): Promise<void>;
   /** Finishes the write in progress, answers its callers, and releases the storage. Idempotent. */
   close(): Promise<void>;
-  /** Counts from now on, and reports the engine's own metrics at each scrape. */
+  /** Starts to record metrics, and reports the engine's own metrics at each scrape. */
   meter(metrics: Metrics): void;
 }
 
@@ -93,7 +93,10 @@ export interface Catalog {
  * partition that it does not own refuses with NOT_OWNER.
  */
 export interface Ownership {
-  /** Includes splits that are done here and not yet in the record. Empty while the node belongs to no cluster. */
+  /**
+   * The partition map. It includes splits that are done on this node and not yet in the record. Empty while the node
+   * belongs to no cluster.
+   */
   readonly map: PartitionMap;
   /** The node that takes the partition's writes. It may be this one. Undefined if none is known. */
   ownerOf(partition: number): string | undefined;
@@ -112,7 +115,7 @@ export interface Ownership {
 /** The other nodes of the cluster, and calls to and from them. Each method name has one handler on a node. */
 export interface Peers {
   otherNodeIds(): string[];
-  /** The opinion of a failure detector. It may be wrong. */
+  /** Whether the failure detector considers the node failed. It may be wrong. */
   seemsFailed(nodeId: string): boolean;
   /** When a message last came from the node, on the monotonic clock. The failure detector's probes do not count. */
   lastHeardMs(nodeId: string): number | undefined;
@@ -154,13 +157,13 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   drain(nodeId: string): Promise<void>;
   undrain(nodeId: string): Promise<void>;
   members(): MemberView[];
-  /** Without the partitions that are still to be split off. */
+  /** Lists the partitions, except those that are still to be split off. */
   partitions(): PartitionView[];
   /** The copies of partitions on this node. */
   localCopies(): ReplicaStatus[];
   readonly movesInProgress: number;
   /** This node's files may have rows outside its open copies: of a replica that is arriving, has left, or cannot be opened. */
   readonly hasUnservedRows: boolean;
-  /** Absent for an engine that keeps the data itself. */
+  /** The status of the external database. Absent for an engine that keeps the data itself. */
   readonly database?: DatabaseStatus;
 }

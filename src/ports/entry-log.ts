@@ -6,7 +6,7 @@ export interface LoggedEntry {
   readonly index: number;
   readonly term: number;
   readonly kind: Entry<unknown>['kind'];
-  /** It must not change after it was appended. */
+  /** The encoded content. It must not change after it was appended. */
   readonly payload: Uint8Array;
 }
 
@@ -18,7 +18,8 @@ export interface EntryLog {
   /** Whether the store has a write-ahead log. It then keeps it for good. Until then, entries are rows. */
   readonly isInUse: boolean;
   /**
-   * Starts the log between two batches. Older software would ignore it, so keep that out first. Idempotent.
+   * Starts the log between two batches. Older software would ignore the log, so first make sure that it cannot open the
+   * store. Idempotent.
    * @throws STORAGE_FULL, STORAGE_FAILED; the store is then `stopped`
    */
   begin(): Promise<void>;

@@ -5,7 +5,7 @@ export interface BegunSignIn {
   readonly url: string;
   /** Names this sign-in. The browser returns with it in the query's parameter `state`. */
   readonly state: string;
-  /** The browser keeps it until it is back. */
+  /** A secret that the browser keeps until it returns from the provider. `finish` needs it. */
   readonly secret: string;
 }
 

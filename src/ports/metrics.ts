@@ -23,7 +23,7 @@ export interface Metrics {
   onScrape(collector: (report: Report) => void): void;
 }
 
-/** Only ever grows. */
+/** A metric whose value only grows. */
 export interface Counter {
   /** @param count zero or more */
   add(count: number): void;
@@ -50,7 +50,7 @@ export interface MetricDefinition<Kind extends MetricKind = MetricKind, Label ex
   readonly kind: Kind;
   /** By the conventions of Prometheus: base units (seconds, bytes), the unit last, counters end in `_total`. */
   readonly name: string;
-  /** A sentence. */
+  /** One sentence that describes the metric. */
   readonly help: string;
   /** Each label, and which values it may have: a closed set, or a bounded one, like the partitions. */
   readonly labels: Readonly<Record<Label, string>>;
@@ -60,7 +60,7 @@ export interface MetricDefinition<Kind extends MetricKind = MetricKind, Label ex
 
 export type LabelValues<Label extends string> = Readonly<Record<Label, string>>;
 
-/** Nothing for a metric without labels. */
+/** The argument with a metric's label values. A metric without labels takes none. */
 export type LabelArguments<Label extends string> = [Label] extends [never]
   ? []
   : [labels: LabelValues<Label>];

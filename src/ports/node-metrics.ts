@@ -1,12 +1,15 @@
 import type { MetricDefinition } from './metrics.js';
 
 const CONSUMER = { consumer: 'name, or `(others)` after the first 100' };
-/** A lookup takes a few microseconds from memory, and about a hundred from disk. */
+/** Histogram buckets for reads. A lookup takes a few microseconds from memory, and about a hundred from disk. */
 const LOOKUP_SECONDS = [
   0.000_002, 0.000_005, 0.000_01, 0.000_025, 0.000_05, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005,
   0.01, 0.025, 0.05, 0.1, 0.25, 1, 5,
 ];
-/** An fsync takes a few hundred microseconds on a good SSD, and a few hundred milliseconds on a slow disk. */
+/**
+ * Histogram buckets for writes. An fsync takes a few hundred microseconds on a good SSD, and a few hundred milliseconds
+ * on a slow disk.
+ */
 const WRITE_SECONDS = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002, 0.003, 0.005, 0.01, 0.02, 0.03, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10,
 ];
@@ -294,7 +297,7 @@ export const NODE_METRICS = {
   ),
 };
 
-/** As /metrics shows them. */
+/** The definitions of all of a node's metrics, as a list. */
 export const NODE_METRIC_DEFINITIONS: readonly MetricDefinition[] = Object.values(NODE_METRICS);
 
 function counter<Label extends string = never>(

@@ -65,13 +65,13 @@ export interface ProposeOptions {
   isCancelled?: boolean;
 }
 
-/** Removed data is in a log too, until the log drops its entries. */
+/** Erases removed data from a log, which holds that data until it drops the entries. */
 export interface LogErasure {
   /** Resolves with true once no entry that the partition had applied at the call is stored. False: ask again later. */
   dropApplied(partition: number): Promise<boolean>;
 }
 
-/** What a log drives: the partition's side. */
+/** The partition as its log sees it: the state machine to which the log applies entries. */
 export interface StateMachine<Entry, Outcome> {
   /** Why nothing can be applied any more: a row that decisions rest on is damaged. */
   readonly stoppedBy: RingfoldError | undefined;

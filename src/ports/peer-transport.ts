@@ -47,7 +47,7 @@ export interface PeerTraffic {
 export type PeerTarget = { readonly nodeId: string } | { readonly address: string };
 
 export interface PeerCallOptions {
-  /** On the monotonic clock; Infinity for none. */
+  /** The call's deadline, on the monotonic clock; Infinity for none. */
   deadlineMs: number;
   signal?: CallContext['cancellation'];
   /** A large call that is not urgent. It uses its own connection, so that heartbeats do not queue behind it. */
@@ -55,7 +55,7 @@ export interface PeerCallOptions {
 }
 
 export interface PeerHandlers {
-  /** Must return at once, because it delays everything else on the connection. */
+  /** Receives a frame. It must return at once, because it delays everything else on the connection. */
   onFrame(fromNodeId: string, frame: Uint8Array): void;
   /**
    * The connection that carried a node's frames has ended, and there is no newer one, so its process has probably
@@ -70,7 +70,7 @@ export interface PeerHandlers {
 export interface PeerCallContext {
   /** The node that authenticated on the connection. */
   readonly fromNodeId: string;
-  /** On the monotonic clock of the receiver. */
+  /** The call's deadline, on the monotonic clock of the receiver. */
   readonly deadlineMs: number;
   /** Aborted when the caller cancels or disconnects. */
   readonly signal: AbortSignal;

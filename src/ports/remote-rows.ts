@@ -13,13 +13,16 @@ export interface RemoteRows {
 export interface RowHold {
   /** Fetches the row unless it is loaded. Returns whether it can be read now. */
   add(key: Uint8Array): boolean;
-  /** Undefined if all rows that were added can be read. @throws UNAVAILABLE */
+  /** Resolves when all added rows can be read. Returns undefined if they already can. @throws UNAVAILABLE */
   loaded(): Promise<void> | undefined;
-  /** Idempotent. */
+  /** Lets the store drop the held rows from memory. Idempotent. */
   release(): void;
 }
 
-/** Callers load the row and read again. If one does not, its own caller gets an error that invites a retry. */
+/**
+ * Thrown on reading a remote row that is not in memory. The caller should load the row and read again. If the error is
+ * not caught, it invites a retry as UNAVAILABLE.
+ */
 export class RowNotLoaded extends RingfoldError {
   readonly key: Uint8Array;
 

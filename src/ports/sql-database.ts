@@ -37,15 +37,15 @@ export interface SqlDatabase {
 }
 
 export interface SqlSnapshot extends SqlQueries {
-  /** Idempotent, and never rejects. */
+  /** Ends the transaction. Idempotent, and never rejects. */
   close(): Promise<void>;
 }
 
 export const READ_CONNECTIONS = 4;
 
 /**
- * A column for statements whose success is taken for durability. If somebody cancels a commit's wait for the standby,
- * only a warning says so, and the server's settings could hide it.
+ * A column to select in statements whose success must mean durability. It turns warnings on, because only a warning
+ * reveals that somebody has cancelled a commit's wait for the standby.
  */
 export const SHOW_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
@@ -58,7 +58,10 @@ export interface DatabaseFailure {
   readonly isMisconfigured: boolean;
 }
 
-/** STORAGE_FULL or UNAVAILABLE. Even a wrong password invites a retry, because a running node has connected before. */
+/**
+ * A failure of the database, with the code STORAGE_FULL or UNAVAILABLE. Even a wrong password invites a retry, because
+ * a running node has connected before.
+ */
 export class DatabaseError extends RingfoldError {
   readonly failure: DatabaseFailure;
 

@@ -3,7 +3,7 @@ import { RingfoldError } from '../core/errors.js';
 import type { Steps } from '../core/model/partial-fold.js';
 import type { Clock } from './clock.js';
 
-/** The longest time for which one call's work blocks lookups and appends. */
+/** After this time, a call's work yields at its next check, so that lookups and appends can run. */
 const TURN_MS = 1;
 
 /** Spreads the long work of a call over turns of the event loop. */

@@ -2,8 +2,8 @@
  * The access report is an HTML document of what is stored about one person. `person-records.ts` reads the data with the
  * caller's own rights, and `sections.ts` lays it out.
  *
- * The document loads nothing from elsewhere, and stored text is always escaped (`markup.ts`). A part that cannot be
- * read is named in the document, so an incomplete report never looks complete.
+ * The document loads nothing from elsewhere, and stored text is always escaped (`markup.ts`). If a part cannot be read,
+ * either the call fails or the document names that part, so an incomplete report never looks complete.
  */
 
 import type { Calls, Composite } from '../../api/calls.js';
@@ -41,7 +41,7 @@ export class AccessReports implements Composite<CustomerRequest, AccessReport> {
     this.#parts = parts;
   }
 
-  /** The document is empty if there is no such person. */
+  /** Builds the report. The document is empty if there is no such person. */
   compose(calls: Calls, { customerId }: CustomerRequest, context: CallContext): Promise<AccessReport> {
     return this.#building.run(() => this.#build(calls, customerId, new InnerContext(context)));
   }

@@ -32,7 +32,7 @@ export function parsed(json: Uint8Array): unknown {
   return parseKeepingDigits(utf8Text(json));
 }
 
-/** A customer's value may be any bytes. */
+/** Renders stored bytes as fields if they are JSON, and otherwise as text or Base64. A value may hold any bytes. */
 export function storedFields(bytes: Uint8Array): Content {
   if (!isUtf8(bytes)) return `Binary data, in Base64: ${asBuffer(bytes).toString('base64')}`;
   if (bytes.length === 0 || bytes.length > LAID_OUT_BYTES_MAX) return utf8Text(bytes);

@@ -15,7 +15,7 @@ import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
 type OfCustomer<Item> = Item & { readonly customerId: string };
 
 interface StoredRecords {
-  /** In order of occurrence, as they are stored. */
+  /** The person's events in their stored form, in order of occurrence. */
   readonly events: RecordedEvent[];
   readonly values: OfCustomer<CustomerValue>[];
 }
@@ -23,7 +23,7 @@ interface StoredRecords {
 /** What the store has about a person. A part is undefined if it could not be read. */
 export interface PersonRecords extends StoredRecords {
   readonly person: Pick<Person, 'personId' | 'customers' | 'links'>;
-  /** For each aggregate that has events. */
+  /** The person's state for each aggregate that has events. */
   readonly states: ReadonlyMap<string, Person | undefined>;
   readonly orders: readonly ListedOrder[] | undefined;
   readonly segments: readonly string[] | undefined;
@@ -32,7 +32,7 @@ export interface PersonRecords extends StoredRecords {
   readonly failures: ReadonlyMap<string, string>;
 }
 
-/** A second attempt would fail again, so these must not keep the rest of the data from the person. */
+/** Errors that a retry would not cure. The report then leaves out the failed part, and still shows the other data. */
 const LASTING_FAILURES = [
   'FOLD_FAILED',
   'MODEL_OUTDATED',
@@ -41,7 +41,10 @@ const LASTING_FAILURES = [
   'INVALID_ARGUMENT',
 ];
 
-/** Reads the records for one report, through the caller's own calls. Its events, states, orders and segments are of one moment. */
+/**
+ * Reads the records for one report, through the caller's own calls. Its events, states, orders and segments come from
+ * one reading.
+ */
 export class RecordsReader {
   readonly #calls: Calls;
   readonly #model: Model;
@@ -83,7 +86,7 @@ export class RecordsReader {
     };
   }
 
-  /** An export also has the streams of aggregates that the model no longer knows. */
+  /** Reads the events and values through `export`, which also covers aggregates that the model no longer knows. */
   async #stored({ customers }: Person): Promise<StoredRecords> {
     const stored: StoredRecords = { events: [], values: [] };
     for (const { customerId } of customers) {
@@ -103,7 +106,9 @@ export class RecordsReader {
     return stored;
   }
 
-  /** Returns a test that leaves out the events which the states and orders do not have yet. */
+  /**
+   * Returns a filter that drops events newer than the reading, so that the history agrees with the states and orders.
+   */
   async #pinnedEventsOf(customerId: string): Promise<(event: RecordedEvent) => boolean> {
     const types = [IDENTITY_AGGREGATE, ...this.#model.aggregates.map(({ type }) => type)];
     const heads = await Promise.all(types.map((type) => this.#reading.headToRead(customerId, type)));

@@ -14,7 +14,7 @@ import { fields, parsed, storedFields, time } from './fields.js';
 import { type Content, html, type Markup, NONE, table, UNREADABLE } from './markup.js';
 import type { PersonRecords } from './person-records.js';
 
-/** By heading, in their order. */
+/** The function that renders each section, by heading, in the order of the document. */
 export const SECTIONS: Record<string, (records: PersonRecords) => Iterable<Markup>> = {
   Profile: profile,
   Consents: consents,
@@ -190,7 +190,9 @@ function* omissions(records: PersonRecords) {
   yield html`${fields(items)}`;
 }
 
-/** Undefined if there is no state, or a model file has replaced the aggregate. */
+/**
+ * Returns the built-in state of `customer`. Undefined if there is no state, or a model file has replaced the aggregate.
+ */
 function builtInState({ states }: PersonRecords): CustomerState | undefined {
   const found = states.get(CUSTOMER);
   return found && found.state.length > 0 && hasBuiltInFields(found)

@@ -25,7 +25,7 @@ export interface DirectoryParts {
   /** Returns calls without rights, masks and the read log, for the counts and figures that all callers share. */
   readonly uncheckedCalls: () => Calls;
   readonly readings: Readings;
-  /** Without the reserved indexes, because the search asks every index. */
+  /** The model without its reserved indexes, because the search asks every index. */
   readonly model: Model;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly clock: Clock;
@@ -35,13 +35,16 @@ export interface DirectoryParts {
   readonly scan?: { readonly source: IdSource | undefined };
 }
 
-/** The parts for one request. */
+/** The directory's dependencies, together with the calls of one request's caller. */
 export interface CallerParts extends DirectoryParts {
   /** These calls check the caller's rights, apply masks and write the read log. */
   readonly calls: Calls;
 }
 
-/** Before the upgrade there are no links or identifiers, and the cluster refuses calls about persons. */
+/**
+ * Whether the cluster's feature level supports persons. Below it there are no links or identifiers, and calls about
+ * persons are refused.
+ */
 export function hasPersons(catalog: DirectoryParts['catalog']): boolean {
   return catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
 }

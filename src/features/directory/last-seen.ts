@@ -19,7 +19,7 @@ export async function withLastSeen(
   readRow: () => Promise<ListedPerson | undefined>,
 ): Promise<ListedPerson | undefined> {
   if (!aggregates.some((one) => one.type === ACTIVITY && hasBuiltInFields(one))) return await readRow();
-  // The activity then comes with the calls to the owners that the row needs anyway.
+  // Fetch the state of `activity` with the calls that the row needs anyway, which saves a call for each customer.
   reading.alwaysWantState(ACTIVITY);
   const row = await readRow();
   if (row === undefined || row.unreadable) return row;
@@ -28,7 +28,10 @@ export async function withLastSeen(
   return known.length === 0 ? row : { ...row, lastSeenAt: momentText(Math.max(...known)) };
 }
 
-/** Merging the customers' activity could take all their events. The latest time needs only each one's state. */
+/**
+ * Returns the time of one customer's latest activity, from its state. Reading the person's merged activity instead
+ * could need all its events.
+ */
 async function lastActiveAtMs(customerId: string, reading: Reading): Promise<number | null> {
   const request = { customerId, aggregateType: ACTIVITY, sessionToken: '' };
   const found = await reading.get({ ...request, consistency: 'linearizable' });

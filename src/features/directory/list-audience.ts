@@ -7,7 +7,7 @@ import { type Predicate, parsePredicate } from '../segments/predicate.js';
 import type { CallerParts, DirectoryParts, IdSource } from './dependencies.js';
 import { readRow } from './person-row.js';
 
-/** Whom a list covers. */
+/** The persons that a list covers: everybody, or the members of a segment. */
 export interface Audience {
   /** Lists with the same key share a count. */
   readonly key: string;
@@ -44,7 +44,7 @@ export async function membersOf(
   const isMember = async (customerId: string, reading: Reading) =>
     (await calls.explainSegment({ name, customerId }, reading)).reason?.holds ?? false;
   return {
-    // A segment that is deleted and defined again may have the same version.
+    // The key includes the time, because a segment that is deleted and defined again may have the same version.
     key: `${name} ${version} ${definedAtMs}`,
     // A failed segment lists nobody: the calls below say why.
     predicate: status === 'failed' ? undefined : parsePredicate(condition, model),
@@ -53,7 +53,7 @@ export async function membersOf(
       const { members, nextPageToken } = await uncheckedCalls().listSegmentMembers(request, context);
       return { ids: members.map(({ personId }) => personId), nextPageToken };
     },
-    // Nobody who has just withdrawn consent may be on an export.
+    // Evaluate the condition again, so that an export omits a person who has just withdrawn consent.
     async has(personId, reading) {
       if (await isMember(personId, reading)) return true;
       // The list follows presumed links and segments do not, so the member may be another of the person's customers.

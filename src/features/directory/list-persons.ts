@@ -22,7 +22,10 @@ import type { Order, Place } from './sort-order.js';
 const READS_AT_ONCE = 16;
 /** @limit directory Time that a page of persons waits for one person's orders. The row then has no net sales. */
 const ORDERS_MS_MAX = 3000;
-/** The sort, the direction, the currency, the value and id of the last place, and the time of the first page's count. */
+/**
+ * A page token holds the sort key, the direction, the currency, the sort value and id of the last listed person, and
+ * the time of the first page's count.
+ */
 const PageToken = z.tuple([
   z.enum(PERSON_SORTS),
   z.boolean(),
@@ -43,7 +46,8 @@ export async function listPersons(
   const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
   const audience = segment === undefined ? everybody(parts) : await membersOf(parts, segment, context);
   let { personCount, running } = await personCounts.get(audience.key, audience.ids, when);
-  // Another node may have served the first page. An older count would silently lack persons.
+  // Count again if this node's count is older than that of the first page, which another node may have served. An older
+  // count would silently lack persons.
   const isBehind = () => earlier !== undefined && personCount.startedAtMs < earlier.countedAtMs;
   if (isBehind()) ({ personCount, running } = await personCounts.get(audience.key, audience.ids, 'now'));
   const isComplete = personCount.end !== undefined;
@@ -59,7 +63,8 @@ export async function listPersons(
   const { persons, readCount } = await readRows(parts, audience, places.slice(0, limit), context);
   return {
     persons,
-    // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
+    // Give no token while the count is incomplete: the next page would miss persons who are counted later but sort
+    // earlier.
     nextPageToken:
       isComplete && readCount < places.length
         ? tokenOf(order, places[readCount - 1]!, earlier?.countedAtMs ?? personCount.startedAtMs)
@@ -87,7 +92,7 @@ async function readRows(
 ) {
   const slice = new TimeSlice(parts.clock, context);
   const rows = new Map<string, ListedPerson>();
-  // The row is already in the read log, and no mask covers net sales.
+  // Orders are read without access checks, because the row is already in the read log and no mask covers net sales.
   const listOrders = (request: OrdersRequest, reading: Reading) =>
     within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, reading));
   const read = ({ id }: Place) =>

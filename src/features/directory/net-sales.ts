@@ -3,7 +3,10 @@ import type { ListedPerson } from '../../core/person-directory.js';
 import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { Spend } from '../../core/shop/customer-state.js';
 
-/** Undefined if they depend on which order each refund or cancellation belongs to. The state does not know that. */
+/**
+ * Computes net sales from a state's sums. Returns undefined if they depend on which order each refund or cancellation
+ * belongs to, because the state does not record that.
+ */
 export function netSalesInState({ placedMinor, cancelledMinor, refundedMinor }: Spend): number | undefined {
   return refundedMinor === 0 && cancelledMinor >= 0 ? placedMinor - cancelledMinor : undefined;
 }
@@ -22,7 +25,8 @@ export async function withNetSales(
 ): Promise<ListedPerson> {
   if (!lacksNetSales(row)) return row;
   const page = await listOrders({ who: row.id, limit: 1, pageToken: '' }).catch(() => undefined);
-  // A count reads the row and the orders apart, and a link or a removal may come between them.
+  // Ignore orders that are incomplete or belong to another person. A link or a removal may have come between reading
+  // the row and reading the orders.
   if (page?.personId !== row.id || page.isPartial) return row;
   const spend = row.spend?.map((sums) => ({
     ...sums,

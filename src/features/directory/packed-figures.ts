@@ -5,7 +5,7 @@ import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Figures } from './sort-order.js';
 
 const CHUNK_PERSONS = 1024;
-/** A set grows one table at a time, which keeps each pause short. */
+/** The number of hash tables in a `PackedIdSet`. They are resized one at a time, which keeps each pause short. */
 const ID_TABLES = 256;
 
 /** The result is copied, because zlib returns a part of a larger buffer. */

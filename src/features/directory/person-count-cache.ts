@@ -19,10 +19,13 @@ interface List {
   cancelTimer?: Cancel;
 }
 
-/** The counts of one node, by what they cover. They cost nothing until somebody asks, and go when nobody does. */
+/**
+ * Caches a node's counts of persons, one for each list. A count starts on the first request, and is dropped when it has
+ * not been used for a while.
+ */
 export class PersonCountCache {
   private readonly parts: DirectoryParts;
-  /** The least recently used first. */
+  /** The cached lists by key, the least recently used first. */
   private readonly lists = new Map<string, List>();
   private isClosed = false;
 
@@ -48,7 +51,8 @@ export class PersonCountCache {
     }
     list.running?.watch();
     const wasQuick = recount !== 'never' && (list.done?.end?.durationMs ?? QUICK_MS) < QUICK_MS;
-    // A count that began before this request may have missed the caller's latest write.
+    // Let a running count finish, so that a new one can start: the running one may have missed the caller's latest
+    // write.
     if (wasQuick && list.running !== undefined) await this.waitFor(list.running);
     const { done } = list;
     const isDue = done === undefined || recount === 'now' || (recount === 'if-old' && this.isOld(done));
@@ -57,14 +61,15 @@ export class PersonCountCache {
     const personCount = list.done ?? running ?? done!;
     const error = personCount.end?.error;
     if (error === undefined) return { personCount, running: list.running };
-    // Only the refusal of too many customers is worth remembering.
+    // Forget a failed count, so that the next request tries again, unless it failed because there are too many
+    // customers.
     if (error.code !== 'REQUEST_TOO_LARGE') list.done = undefined;
     throw error.code === 'CANCELLED'
       ? new RingfoldError('UNAVAILABLE', 'the count was stopped; try again')
       : error;
   }
 
-  /** A count or a timer would keep the process alive after the node has closed. */
+  /** Stops all counts and timers, which would otherwise keep the process alive after the node has closed. */
   close(): void {
     this.isClosed = true;
     for (const key of this.lists.keys()) this.drop(key);
@@ -106,7 +111,7 @@ export class PersonCountCache {
     let sizeBytes = 0;
     for (const [at, [key, { done, running }]] of [...this.lists].reverse().entries()) {
       sizeBytes += (done?.sizeBytes ?? 0) + (running?.sizeBytes ?? 0);
-      // A list that is being counted again has two counts, and each checks its own size.
+      // Allow twice the limit, because a list holds two counts during a recount. Each count checks its own size.
       const isTooLarge = at > 0 && sizeBytes > 2 * personListBytesMax;
       if (at >= personListsMax || isTooLarge) this.drop(key);
     }

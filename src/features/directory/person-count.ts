@@ -11,12 +11,15 @@ import { PackedFigures, PackedIdSet, PackedTexts } from './packed-figures.js';
 import { readRow } from './person-row.js';
 import { comparePlaces, type Figures, figuresOf, type Order, type Place, placeOf } from './sort-order.js';
 
-/** Enough to hide the time that calls to other nodes take, and few enough to leave room for lookups. */
+/** The number of persons read at once: enough to hide network latency, and few enough to leave room for lookups. */
 const READS_AT_ONCE = 16;
 const CALL_MS_MAX = 30_000;
 const ATTEMPTS_MAX = 10;
 const RETRY_MS = 500;
-/** The console opens with the list, and most visitors go on to search. Their visit must not cost a whole count. */
+/**
+ * A count pauses if no request has asked for it for this long. The console opens with the list, but most visitors go on
+ * to search, and their visit must not cost a whole count.
+ */
 const UNWATCHED_MS_MAX = 5000;
 /** Sorting for a later page caches this many further places. Otherwise an export would scan all persons for each page. */
 const PLACES_AHEAD = 8000;
@@ -31,7 +34,7 @@ const PLACES_AHEAD = 8000;
 export class PersonCount {
   readonly startedAtMs: number;
   readonly persons = new PackedFigures();
-  /** Never rejects. */
+  /** Resolves when the count has finished or failed. It never rejects. */
   readonly ended: Promise<void>;
   /** The result, or undefined while the count runs. `atMs` is on the monotonic clock. Both times exclude the pauses. */
   end: { atMs: number; durationMs: number; error?: RingfoldError } | undefined;
@@ -65,7 +68,7 @@ export class PersonCount {
     );
   }
 
-  /** The most frequent first. */
+  /** The currencies in which the counted persons have sums, the most frequent first. */
   get currencies(): string[] {
     return [...this.personsByCurrency]
       .sort(([one, ofOne], [other, ofOther]) => ofOther - ofOne || (one < other ? -1 : 1))
@@ -81,7 +84,7 @@ export class PersonCount {
     return this.pausedMs > 0 || this.isUnwatched;
   }
 
-  /** A count runs only while requests ask for it. */
+  /** Records that a request still wants this count, and resumes the count if it has paused. */
   watch(): void {
     this.watchedAtMs = this.parts.clock.monotonicMs();
     this.watched.ring();
@@ -92,7 +95,7 @@ export class PersonCount {
     this.watched.ring();
   }
 
-  /** The first places after `after`. */
+  /** Returns the next `limit` persons in the sort order, starting after `after`. */
   async placesAfter(
     after: Place | undefined,
     order: Order,
@@ -111,7 +114,7 @@ export class PersonCount {
     return places.slice(0, limit);
   }
 
-  /** It takes one pass, because sorting all would block the node. */
+  /** Selects the first `limit` persons after `after` in one pass, because sorting all persons would block the node. */
   async #select(after: Place | undefined, order: Order, limit: number, slice: TimeSlice): Promise<Place[]> {
     const compare = (one: Place, other: Place) => comparePlaces(one, other, order);
     let best: Place[] = [];
@@ -217,7 +220,7 @@ export class PersonCount {
     await slice.next();
   }
 
-  /** A change of leader must not waste the work so far. */
+  /** Retries a call after a temporary failure, so that a change of leader does not waste the count so far. */
   private async retried<Result>(call: (context: CallContext) => Promise<Result>): Promise<Result> {
     const { signal } = this.stopping;
     for (let attempt = 1; ; attempt++) {

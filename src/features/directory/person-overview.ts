@@ -29,7 +29,8 @@ async function overviewIn(calls: Calls, request: OverviewRequest, context: Readi
   if (withSegments) context.expect(DEFINITIONS_ID, segmentDefinitions.type);
   const person = await calls.getPerson(request.person, context);
   if (person.personId === '') return { person, aggregates: [], segments: [], orders: undefined };
-  // Segments follow only stored links, so the person's id may name another member than the requested customer.
+  // Prefer the requested customer's id to the person's id. Segments ignore presumed links, so for them the two ids may
+  // be different persons.
   const who = typeof request.person.who === 'string' ? request.person.who : person.personId;
   // These functions are async because a call may throw at once, which would leave the other promises unhandled.
   const readAggregate = async (aggregateType: string) =>

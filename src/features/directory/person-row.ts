@@ -14,7 +14,9 @@ import type { Predicate } from '../segments/predicate.js';
 import { type CallerParts, hasPersons } from './dependencies.js';
 import { netSalesInState } from './net-sales.js';
 
-/** A model's own customer may have any amount of text in these fields. */
+/**
+ * A row's name, email address and phone number are truncated to this length, because a custom model may not limit them.
+ */
 const CONTACT_LENGTH_MAX = 320;
 
 /**
@@ -52,7 +54,7 @@ export async function readRow(
 
 type ReadPerson = Pick<Person, 'personId' | 'customers' | 'links' | 'state' | 'stateVersion'>;
 
-/** The lookup is the caller's, so that its mask applies. */
+/** Reads one customer's own state through the caller's `get`, so that the caller's mask applies. */
 async function ownStateOf(calls: Pick<Calls, 'get'>, customerId: string, reading: Reading): Promise<unknown> {
   const head = await reading.headToRead(customerId, 'customer');
   if (head === undefined) return undefined;

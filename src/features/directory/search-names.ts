@@ -5,7 +5,10 @@ import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { CallerParts } from './dependencies.js';
 
-/** Longer words are rarer. The others are only compared with the names that these find. */
+/**
+ * Only this many of the longest typed words are looked up in the index, because longer words are rarer. The other words
+ * are compared with the names found.
+ */
 const WORDS_ASKED_MAX = 3;
 const FIRST_PAGE_KEYS = 100;
 

@@ -26,7 +26,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     const { status } = await calls.get({ customerId, aggregateType: aggregate, ...FRESH }, searching);
     return status === 'found' ? [{ customerId, aggregate }] : [];
   };
-  // A customer may have many keys that match, so a page of keys is not a page of customers.
+  // Searches one index. It may need several pages, because one customer can have many matching keys.
   const byKey = async (
     { name: index, aggregateType: aggregate }: Index,
     keys: KeySelection,
@@ -54,7 +54,8 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     hasUnreadNames ||= !isComplete;
     return customers;
   };
-  // The list shows such an address, although no profile and so no index has it.
+  // Finds a customer by an email identifier. The list shows such an address even if no profile, and so no index, has
+  // it.
   const byIdentifier = async (key: string): Promise<SearchMatch[]> => {
     const who = { kind: 'email', value: key };
     const { customers, personId } = await calls.getPerson({ who, aggregateType: 'customer' }, context);
@@ -63,7 +64,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     return customerId === '' ? [] : [{ customerId, aggregate: 'customer', index: 'email', key }];
   };
   const indexes = [...new Map(model.indexes.map((index) => [index.name, index])).values()];
-  // Pasted text often has spaces around it, but an id may have them too.
+  // Try the text both trimmed and as typed: pasted text often has spaces around it, but an id may have them too.
   const bare = trimmed(text) || text;
   const texts = [...new Set([text, bare])];
   const keys = String(Number(bare)) === bare ? [...texts, Number(bare)] : texts;
@@ -102,7 +103,10 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   };
 }
 
-/** The order index keeps ids as they are, but people type `a-10` for `A-10`, and `1001` for `#1001`. */
+/**
+ * Returns the spellings of the text to look up in an index. The order index keeps ids as they are, but people type
+ * `a-10` for `A-10`, and `1001` for `#1001`.
+ */
 function spellingsFor(index: Index, text: string): string[] {
   if (index === nameIndex) return wordingsOf(text).map((words) => words.join(' '));
   if (index.name !== 'order') return [text];
@@ -111,14 +115,17 @@ function spellingsFor(index: Index, text: string): string[] {
   return [...new Set([...cases, ...withOtherSign])];
 }
 
-/** `müller` also finds "Mueller". */
+/** Splits a name into words, once for each spelling, so that `müller` also finds "Mueller". */
 function wordingsOf(text: string): string[][] {
   const [plain, other] = [nameWords(text), otherNameWords(text)];
   if (plain.length === 0) return [];
   return plain.join(' ') === other.join(' ') ? [plain] : [plain, other];
 }
 
-/** An index may normalize most of a text away: if it keeps only digits, `ana` is a prefix of every key. */
+/**
+ * Whether the key really begins with the text. An index may normalize most of a text away: if it keeps only digits,
+ * `ana` is a prefix of every key.
+ */
 function beginsWith(key: string, text: string): boolean {
   const plain = (whole: string) => foldedTag(whole).replace(/[^\p{L}\p{N}]/gu, '');
   const forms = /\p{L}/u.test(text) ? [text] : [text, normalPhone(text)];

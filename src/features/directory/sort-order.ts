@@ -21,7 +21,7 @@ export interface Figures {
   readonly spend: ListedPerson['spend'];
 }
 
-/** A person's place in an order. */
+/** A person's position in the sorted list: the value that is sorted by, and the id that breaks ties. */
 export interface Place {
   readonly id: string;
   readonly value: number | undefined;

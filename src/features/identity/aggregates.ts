@@ -56,7 +56,7 @@ const NO_IDENTITY: IdentityState = {
   refusals: [],
 };
 
-/** In a customer: its identifiers, and its halves of links. */
+/** The aggregate that stores a customer's identifiers and its halves of links. */
 export const identity = defineReserved({
   type: 'identity',
   stateVersion: 1,
@@ -130,13 +130,16 @@ const claimed = z.strictObject({
   claimId: z.string(),
   /** Present if the claim creates the customer. */
   beginning: beginning.optional(),
-  /** A caller has chosen the id of that customer, so it may have been used and removed since. */
+  /** Set if the caller chose the new customer's id. A customer with that id may have been created and removed since. */
   isNamed: z.literal(true).optional(),
 });
 
 export type Claim = z.output<typeof claimed>;
 
-/** In an identifier's hidden customer: whom it belongs to. The stream has one event, and a release removes it. */
+/**
+ * Records which customer an identifier belongs to. It is stored in a hidden customer derived from the identifier. The
+ * stream has one event, and releasing the identifier removes the stream.
+ */
 export const claim = defineReserved({
   type: 'claim',
   stateVersion: 1,
@@ -145,7 +148,7 @@ export const claim = defineReserved({
 });
 
 export interface Restriction {
-  /** When its person was removed. 0: never. */
+  /** When the identifier's person was removed, or 0 if that never happened. */
   readonly removedAtMs: number;
   readonly isBlocked: boolean;
   /** The hidden customers in which its latest removals were recorded. A finished removal has no record. */
@@ -159,7 +162,10 @@ const { consentsMax } = CUSTOMER_STATE_LIMITS;
 
 export const NO_RESTRICTION: Restriction = { removedAtMs: 0, isBlocked: false };
 
-/** In an identifier's hidden customer: what may not be done with it. It outlives the claim. */
+/**
+ * Records whether an identifier is blocked or suppressed. It is stored in a hidden customer derived from the
+ * identifier, and stays when the claim is removed.
+ */
 export const restriction = defineReserved({
   type: 'rule',
   stateVersion: 1,
@@ -191,7 +197,10 @@ export const restriction = defineReserved({
   },
 });
 
-/** In the hidden customer of a person's id, while the person is being removed. The last step removes the stream. */
+/**
+ * Lists what a person's removal deletes, so that a retry can finish it. It is stored in a hidden customer derived from
+ * the person's id, and removed last.
+ */
 export const removal = defineReserved({
   type: 'removal',
   stateVersion: 1,
@@ -220,7 +229,7 @@ export const linksIndex = reservedIndex(
   }),
 );
 
-/** Finds the customers that a sale has named beside its holder. */
+/** Finds the customers that a sale names as buyer or payer, although it is stored under another customer. */
 export const namedSalesIndex = {
   ...reservedIndex(
     defineBuiltInIndex({
@@ -252,7 +261,10 @@ function refusalsIndexOf(version: number) {
 
 export const refusalsIndex = { ...refusalsIndexOf(2), fromLevel: FEATURE_LEVELS.removalRecords };
 
-/** A leader of an earlier release drops a customer's keys when it redacts, so the upgrade replaces this version. */
+/**
+ * The first version of the index of refusals. The upgrade replaces it, because a leader of an earlier release drops a
+ * customer's keys when it redacts.
+ */
 export const earlierRefusalsIndex = { ...refusalsIndexOf(1), retiredAtLevel: FEATURE_LEVELS.removalRecords };
 
 /** The keys of the digests that name hidden customers. An import of another cluster's export adds that cluster's key. */

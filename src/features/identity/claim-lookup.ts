@@ -16,7 +16,7 @@ interface ClaimReader {
 export class ClaimLookup {
   /** The ids of the identifier's hidden customers, one for each digest key. */
   readonly hiddenIds: readonly string[];
-  /** The call has seen that no customer holds the address as its id. */
+  /** Set once this call has found that no customer holds the email address by having it as its id. */
   lacksHolderById = false;
   readonly #reader: ClaimReader;
   #isFirst = true;
@@ -28,7 +28,7 @@ export class ClaimLookup {
     this.#reader = reader;
   }
 
-  /** The claim may be unfinished. */
+  /** Returns the stored claim. It may be unfinished, which means that its customer does not have the identifier yet. */
   claim(): Promise<StoredClaim | undefined> {
     this.#claim ??= this.#reader.claim(this.#isFirst);
     return this.#claim;
@@ -41,7 +41,7 @@ export class ClaimLookup {
     return this.#holder;
   }
 
-  /** A step that may change the claim or its holder must call this. */
+  /** Forgets the cached claim and holder. Call it in any step that may change either. */
   invalidate(): void {
     this.#isFirst = false;
     this.#claim = undefined;

@@ -30,8 +30,9 @@ export function combinedActivity(states: readonly ActivityState[]): ActivityStat
 }
 
 /**
- * In its own stream, an event without a given time replaces `lastData` even if an earlier event claims a later time. Behind
- * a later event of another customer it does not (see `comparableTimes`). A state does not show whether it had such an event.
+ * Whether the entry's `lastData` is certain to be the same in the merged history. In its own stream, an event without a
+ * given time replaces `lastData` even if an earlier event claims a later time. Behind a later event of another customer
+ * it does not (see `comparableTimes`). A state does not show whether it had such an event.
  */
 function keepsLastData(
   entry: EventTypeActivity,

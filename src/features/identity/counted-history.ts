@@ -30,12 +30,15 @@ export class CountedHistory {
   readonly #voided = new ByEvent<true>();
   readonly #adjustments = new ByEvent<Adjustment[]>();
 
-  /** Every event counts. */
+  /** Creates a history in which no event is skipped or adjusted. */
   constructor(history: MergedHistory) {
     this.history = history;
   }
 
-  /** Applies the rules of the aggregate `customer`. */
+  /**
+   * Creates the history of the aggregate `customer`, which skips such events as duplicate sales and unconfirmed profile
+   * changes.
+   */
   static async ofCustomers(history: MergedHistory, aggregate: Aggregate, mergeContext: MergeContext) {
     const counted = new CountedHistory(history);
     const outlines: FoldedEvent[] = [];
@@ -49,7 +52,10 @@ export class CountedHistory {
     return counted;
   }
 
-  /** Returns what counts for a stored event: itself unless it is a copy, and the adjustments that it causes. */
+  /**
+   * Returns the events to fold for a stored event: the event itself unless it is skipped, and the adjustments that it
+   * causes.
+   */
   eventsFor(stored: RecordedEvent): RecordedEvent[] {
     const events = this.#skipped.get(stored) ? [] : [stored];
     for (const adjustment of this.#adjustments.get(stored) ?? []) events.push({ ...stored, ...adjustment });
@@ -80,7 +86,7 @@ export class CountedHistory {
   }
 }
 
-/** A user's own model may lack the event, or give it another schema. */
+/** Returns the adjustment if the model accepts it. A custom model may lack the event, or give it another schema. */
 function ifAccepted({ type, data }: SaleEvent, aggregate: Aggregate): Adjustment | undefined {
   if (!aggregate.eventVersions.has(type)) return undefined;
   try {

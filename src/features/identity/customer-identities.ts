@@ -14,7 +14,7 @@ import { IDENTITY_LIMITS } from './limits.js';
 /** A customer with its `$identity` state. */
 export interface CustomerIdentity extends IdentityState {
   readonly customerId: string;
-  /** Undefined if the customer has no such stream. */
+  /** The revision of the customer's `$identity` stream. Undefined if it has none. */
   readonly revision: number | undefined;
 }
 
@@ -146,7 +146,7 @@ function identityOf(customerId: string, found: Revised<IdentityState> | undefine
   };
 }
 
-/** Imports without `--identify` name guests by their email addresses. */
+/** Guesses the kind of a customer from its id. Imports without `--identify` use a guest's email address as its id. */
 export function presumedKind(customerId: string): CustomerKind {
   return customerId.includes('@') ? 'guest' : 'account';
 }

@@ -107,7 +107,7 @@ export function recordIdentifier(name: string): Identifier {
   return normalized({ kind: REMOVED_RECORD, value: name });
 }
 
-/** Items take most of the memory, and no name depends on them. */
+/** Drops a sale's items, which take most of its memory and are not needed to identify the sale. */
 function withoutItems(sale: SaleEvent): SaleEvent {
   const { items: _, ...data } = Object(sale.data);
   return { ...sale, data };

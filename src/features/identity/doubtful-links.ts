@@ -77,7 +77,10 @@ async function differentAddresses(
   });
 }
 
-/** Earlier releases gave a Stripe customer the addresses of its receipts too, so only its profile shows which are its own. */
+/**
+ * Returns the customer's own email addresses. Earlier releases gave a Stripe customer the addresses of its receipts
+ * too, so only its profile shows which are its own.
+ */
 async function addressesOf(
   { ownAddresses }: IdentityServices,
   customer: CustomerIdentity,
@@ -88,7 +91,8 @@ async function addressesOf(
   if (hasPayerId(customer)) return new Set(stated);
   const own = [...stated, ...claimedAddresses(customer)];
   if (own.length > 0) return new Set(own);
-  // An account that presents an address which has a holder gets only a link.
+  // Fall back on the addresses of customers linked by email. An account whose address already had a holder got only a
+  // link, and no identifier.
   const holders = sideOf(customer, known).filter((other) => halfOf(customer, other.customerId)?.by === EMAIL);
   return new Set(holders.flatMap(claimedAddresses));
 }

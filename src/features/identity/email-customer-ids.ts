@@ -9,7 +9,10 @@ import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
 import type { OwnAddresses } from './own-email-addresses.js';
 
-/** The link only records what stored data already implies, so segments treat it as a backfill. */
+/**
+ * The grounds for linking an address's holder to the customer whose id is that address. The link only records what
+ * stored data already implies, so segments treat it as a backfill.
+ */
 export const SAME_ADDRESS = { by: EMAIL, evidence: '', isImported: true } as const;
 
 interface Services extends EnsureIdentityServices {
@@ -38,7 +41,7 @@ export class EmailCustomerIds {
     return (await lookup.holder()) ?? (await this.#holderById(identifier, context, lookup));
   }
 
-  /** Few addresses are a customer's id, so a call asks only once if this one is not. */
+  /** As `holderById`, but remembers a miss for the rest of the call. Most addresses are no customer's id. */
   async #holderById(
     address: Identifier,
     context: CallContext,
@@ -104,13 +107,19 @@ export class EmailCustomerIds {
     return claimantId ?? namedId;
   }
 
-  /** Activity does not count, because a browser's key can store it under any id. */
+  /**
+   * Whether the customer has a profile whose email address is empty or equals its id. Activity alone is not enough,
+   * because a browser's key can store it under any id.
+   */
   async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
     const email = (await this.#services.ownAddresses.inProfile(customerId, context))?.address;
     return email === '' || email === customerId;
   }
 
-  /** A release erases the value, so any released address may have been the customer's id. */
+  /**
+   * Whether any email address was ever released from the customer. A release erases the value, so it may have been the
+   * address that is the customer's id.
+   */
   async #hasReleasedAddress(
     { customerId, revision }: CustomerIdentity,
     context: CallContext,

@@ -8,7 +8,7 @@ import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '
 import { digestKeys } from './aggregates.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;
-/** Keys never change, but an import can add one. Nodes use it after this time. */
+/** How long a node caches the digest keys. Existing keys never change, but an import can add one. */
 const REFRESH_MS = 1000;
 const REFRESH_TIMEOUT_MS = 250;
 /** 128 bits in base 64. */
@@ -54,7 +54,10 @@ export class HiddenIds {
     return this.keys.length;
   }
 
-  /** One id for each key. New claims and restrictions go to the first. */
+  /**
+   * Returns the ids of the identifier's hidden customers, one for each digest key. New claims and restrictions go to
+   * the first.
+   */
   of({ kind, value }: Identifier): string[] {
     return this.keys.map((key) => {
       const digest = createHmac('sha256', key).update(`${kind}\0${value}`).digest('base64url');
@@ -62,7 +65,10 @@ export class HiddenIds {
     });
   }
 
-  /** The known keys stay in use while their partition is unavailable, so that it does not stop all others. */
+  /**
+   * Reads the keys again. After a failure the known keys stay in use, so that an outage of their partition does not
+   * stop the other partitions.
+   */
   private async refresh(): Promise<void> {
     const deadlineMs = this.clock.monotonicMs() + REFRESH_TIMEOUT_MS;
     await within(this.clock, REFRESH_TIMEOUT_MS, this.read({ principal: '', deadlineMs })).catch(
@@ -73,7 +79,7 @@ export class HiddenIds {
   }
 
   private async read(context: CallContext): Promise<void> {
-    // The keys are no part of a reading, or each cached person would depend on their partition.
+    // Read the keys outside the caller's reading. Otherwise every cached person would depend on the keys' partition.
     const found = await this.streams
       .get(KEYS_ID, digestKeys, new InnerContext(context))
       .catch(async (thrown) => {

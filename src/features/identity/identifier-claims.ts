@@ -36,7 +36,7 @@ export interface Withdrawal {
   readonly atMs: number;
 }
 
-/** An identifier's restriction under all keys. */
+/** An identifier's restriction, combined from its hidden customers under all digest keys. */
 export interface CheckedRestriction extends Required<Omit<Restriction, 'withdrawals'>> {
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
@@ -182,8 +182,8 @@ export class Claims {
   /** Removes the identity of a customer without data, and its claims. */
   async takeBack(customer: CustomerIdentity, context: CallContext): Promise<void> {
     const { customerId, revision } = customer;
-    // Another call may have stored events since. Without the identity, no retry and no removal would find them.
-    // From feature level 8, the removal checks that again in its own entry.
+    // Keep the identity if another call has stored events since: without it, no retry and no removal would find them.
+    // From feature level 8, the stream's removal checks that again in its own log entry.
     if (
       revision === undefined ||
       (await this.identities.presence({ ...customer, isIdentified: false }, context)) === 'found'
@@ -192,7 +192,7 @@ export class Claims {
     try {
       await this.streams.remove(customerId, identity, revision, context);
     } finally {
-      // A removal whose answer is lost may have taken effect, and no retry would find the claims.
+      // Check even after an error. The removal may have taken effect, and then no retry would find the claims.
       if ((await this.identities.read(customerId, context)).revision === undefined)
         await this.erase(customer, context);
     }
@@ -346,7 +346,10 @@ export class Claims {
     return await this.holderOf(staked, context);
   }
 
-  /** A customer who has returned since the removal keeps its identity, and loses only the identifier. */
+  /**
+   * Undoes a claim that was completed after its customer's removal. A customer who has returned since the removal keeps
+   * its identity, and loses only the identifier.
+   */
   async #undoCompletion(staked: Claim, context: CallContext): Promise<void> {
     const holder = await this.holderOf(staked, context);
     if (holder === undefined) return;
@@ -355,7 +358,10 @@ export class Claims {
     await this.redactValue(staked, context);
   }
 
-  /** The removal of a customer without events leaves nothing for a guard to see. Only its id is suppressed. */
+  /**
+   * Whether the claim names a caller-chosen customer id that a removal has suppressed. A write guard cannot detect the
+   * removal of a customer without events, because only the suppression remains.
+   */
   async #namesRemoved({ isNamed, customerId: value }: Claim, context: CallContext): Promise<boolean> {
     return (
       isNamed === true && (await this.restrictionOf({ kind: CUSTOMER_ID, value }, context)).removedAtMs > 0
@@ -422,7 +428,7 @@ function overtaken(): RingfoldError {
   return new RingfoldError('CUSTOMER_REMOVED', 'the identifier or its customer was removed during the claim');
 }
 
-/** A repeated append must have the same bytes, whoever sends it. */
+/** Puts the fields in a fixed order, because a repeated append must have the same bytes, whoever sends it. */
 function inStoredOrder({ kind, sinceMs, removedAtMs, isIdentified }: Beginning): Beginning {
   return { kind, sinceMs, removedAtMs, isIdentified };
 }

@@ -20,7 +20,10 @@ export const ANONYMOUS = 'anonymous';
 export const CUSTOMER_ID = 'customer';
 export { DELETION_REQUEST };
 
-/** Lower case only, so that `userId` or `customerID` is refused instead of becoming a kind. */
+/**
+ * The form of an identifier's kind. It has no capitals, so that `userId` or `customerID` is refused instead of becoming
+ * a kind.
+ */
 const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
 
 const KNOWN_KINDS = ['email', 'phone', ANONYMOUS, CUSTOMER_ID];
@@ -82,7 +85,7 @@ function meantKind(kind: string): string | undefined {
   const word = kind.replace(/[_-]?(?:id|address|number)$/, '');
   const letters = (text: string) => [...text].sort().join('');
   const kinds = ['email', 'phone', ANONYMOUS];
-  // Two swapped letters are too many for `similarName` in so short a word.
+  // Also compare the sorted letters, because `similarName` misses two swapped letters in so short a word.
   return similarName(word, kinds) ?? kinds.find((one) => letters(one) === letters(word));
 }
 
@@ -94,7 +97,10 @@ export function isJunk({ kind, value }: Identifier): boolean {
   return JUNK.has(value.toLowerCase().replace(/^["'\s]+|["'\s]+$/g, ''));
 }
 
-/** A kind of the user's own names an account in another system. People share addresses, numbers and devices. */
+/**
+ * Whether identifiers of this kind name an account in another system, as custom kinds do. Email addresses, phone
+ * numbers and devices do not, because people share them.
+ */
 export function isAccountKind(kind: string): boolean {
   return strengthOf(kind) === 0 && vendorOfKind(kind).numbers !== 'payer' && kind !== DELETION_REQUEST;
 }

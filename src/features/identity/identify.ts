@@ -64,10 +64,16 @@ export class Identification {
   private readonly context: CallContext;
   readonly #refusals: Refusals;
   private readonly linked: string[] = [];
-  /** A removal does not reach a customer that is not linked to the person yet, so no guard protects its writes. */
+  /**
+   * Undoes this attempt's writes if the person is removed meanwhile. A removal does not reach a customer that is not
+   * linked to the person yet, so no guard protects those writes.
+   */
   readonly #takeBack = new TakeBack<ReadonlySet<string>>();
   private usable: readonly Usable[] = [];
-  /** The request's contact. Undefined if the request also has an own address. */
+  /**
+   * The contact address of the request's sale, which may be somebody else's. Undefined if the request also has the
+   * customer's own address.
+   */
   private contact: Usable | undefined;
   private usesContact = false;
   /** This attempt has given the customer an identifier, or has linked a known customer to it. */
@@ -120,7 +126,7 @@ export class Identification {
     return this.contact === undefined ? this.usable : [...this.usable, this.contact];
   }
 
-  /** Call it for each customer whose identity this attempt has begun. */
+  /** Registers an identity that this attempt has created, so that it is undone if a removal overtakes the attempt. */
   private markBegun(customerId: string): void {
     this.#takeBack.add(async (suppressed) => {
       // As in `attempt`, a suppressed device alone does not suppress a customer that has a stronger name.
@@ -137,7 +143,8 @@ export class Identification {
     const { given, contact } = givenNames(request, this.marksLinks);
     if (request.isDryRun) this.hasKeys = await services.hiddenIds.load(context);
     else await services.hiddenIds.loadOrCreate(context);
-    // This read travels together with those of the restrictions. Its failure counts only in a step that needs the answer.
+    // Start reading the named customer now, in parallel with the restrictions. A failure is thrown only by a later step
+    // that needs the result.
     if (given[0]?.kind === CUSTOMER_ID && !isJunk(given[0])) this.#readNamed().catch(() => undefined);
     let usable = await this.screen(given);
     if (usable.length === 0) throw namesNobody(this.#refusals.all[0]);
@@ -225,7 +232,7 @@ export class Identification {
     const links = partner ? [{ customerId: partner.customerId, isAnonymous: !isContact, ...record }] : [];
     let subject = await createCustomer(services, { customerId, beginning, stake, links }, context);
     if (subject === undefined) {
-      // If the attempt ends early, `Claims.takeBack` finds only finished claims.
+      // Finish the pending claims now. If the attempt ends early, `Claims.takeBack` can remove only finished ones.
       const holder = await this.#finish(stake);
       await this.#finish(partner?.stake);
       this.#isCreator = !isNamed && holder !== undefined;
@@ -420,7 +427,10 @@ export class Identification {
     return this.services.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
   }
 
-  /** If two calls add an address and a provisional link at once, at least one of them sees both here. */
+  /**
+   * Ends the provisional links that the customers' own addresses disprove. If two calls add an address and such a link
+   * at once, at least one of them sees both in this check.
+   */
   private async endDisproved(subject: CustomerIdentity): Promise<void> {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // Store the refusals first, because a refused own address can disprove a link too.
@@ -463,7 +473,10 @@ export class Identification {
     if (outcome === 'too-many-customers') this.#refusals.add(contact, outcome);
   }
 
-  /** The customer whose id is the address gets it before any link, so that it keeps the address after an unlink. */
+  /**
+   * If a customer has the request's email address as its id, gives it the claim or a link to the holder. This precedes
+   * other links, so that the customer keeps the address after an unlink.
+   */
   private async settleAddress(subject: CustomerIdentity): Promise<void> {
     const { customerId } = subject;
     const address = this.usable.find(({ kind }) => kind === EMAIL);
@@ -539,8 +552,8 @@ export class Identification {
     const outcome = isSettled
       ? 'unchanged'
       : await this.services.links.join(subject.customerId, other.customerId, grounds, this.context);
-    // An existing link counts too, because an earlier try may have failed just after it. For devices that would cost
-    // too much.
+    // Restate the profile for an existing link too, because an earlier try may have failed just after linking. Existing
+    // links to devices are skipped, because that would cost too much.
     const isNew = outcome === 'linked' || outcome === 'confirmed';
     if ((isNew || (outcome === 'unchanged' && isKnown(other))) && (await this.mayHaveProfile(other)))
       this.joinedIds.add(subject.customerId);

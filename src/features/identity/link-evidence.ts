@@ -12,17 +12,26 @@ export const CONFIRMED_EVIDENCE = 'confirmed by hand';
 
 type Grounds = Pick<LinkHalf, 'by' | 'evidence'>;
 
-/** Anybody can send a browser's message, so such a link brings no profile along, and yields to any other. */
+/**
+ * Whether only a browser's message supports the link. Anybody can send one, so such a link adds no profile data to the
+ * person, and yields to any other link.
+ */
 export function isByBrowser({ by, evidence }: Grounds): boolean {
   return by === ANONYMOUS && evidence === BROWSER_EVIDENCE;
 }
 
-/** A feature such as "log in as" also sends an alias, so one between two accounts is listed for review. */
+/**
+ * Whether a tracked alias made the link. A feature such as "log in as" also sends an alias, so such a link between two
+ * accounts is listed for review.
+ */
 export function isByAlias({ by, evidence }: Grounds): boolean {
   return by === '' && evidence === ALIAS_EVIDENCE;
 }
 
-/** A guest often opens an account after the checkout, so such a link may lead an account to the guest. */
+/**
+ * Whether the link records that a guest has used the device. A guest often opens an account after the checkout, so such
+ * a link may lead an account to the guest.
+ */
 export function isByContext({ by, evidence }: Grounds): boolean {
   return by === ANONYMOUS && evidence === CONTEXT_EVIDENCE;
 }
@@ -37,7 +46,7 @@ export function confirms(grounds: Grounds, half: Grounds, hasDevice: boolean): b
   if (isByBrowser(half)) return !isByBrowser(grounds);
   if (isByContext(half)) return !isByBrowser(grounds) && !isByContext(grounds);
   if (grounds.by === '') return !isByAlias(grounds) && (isByAlias(half) || (!hasDevice && !isStated(half)));
-  // Strangers share devices and phone numbers too.
+  // A device or a phone number does not confirm a provisional link, because strangers share those too.
   return isProvisional(half) && !isProvisional(grounds) && grounds.by !== ANONYMOUS && grounds.by !== PHONE;
 }
 

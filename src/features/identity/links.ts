@@ -37,7 +37,7 @@ export function isJoined(outcome: JoinOutcome): outcome is Exclude<JoinOutcome, 
 
 /** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
 export interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
-  /** An earlier unlink refuses it. That always holds for a link by an identifier. */
+  /** Whether the link is refused if the customers were unlinked before. A link by an identifier always is. */
   readonly yieldsToUnlink?: boolean | undefined;
   readonly isImported?: boolean | undefined;
 }
@@ -82,7 +82,7 @@ export class Links {
     grounds: Grounds,
     context: CallContext,
   ): Promise<DeviceLink | undefined> {
-    // After another join, the revision would be out of date.
+    // Give up if another join of this customer is running, because it would make the revision out of date.
     if (customer.revision === undefined || !isFreeDevice(device) || this.#joins.isBusy(customer.customerId))
       return undefined;
     // Another call may be about to complete this half, and its link must not be withdrawn below.
@@ -113,7 +113,7 @@ export class Links {
     return undefined;
   }
 
-  /** Returns whether they were linked. `identify` does not join them again. */
+  /** Unlinks two customers, and returns whether they were linked. `identify` does not join them again. */
   async unlink(
     one: CustomerIdentity,
     other: CustomerIdentity,
@@ -250,8 +250,8 @@ export class Links {
   }
 
   /**
-   * A device may still have its half of a link that has ended. The first write of a new link would complete it, and the
-   * device's revision could not refuse a rival link.
+   * Drops a device's leftover half of an ended link. Otherwise the first write of a new link would already complete it,
+   * and the device's revision could not refuse a rival link.
    */
   private async dropStaleHalf(
     device: CustomerIdentity,
@@ -340,12 +340,14 @@ function actorOf({ principal }: CallContext): string {
   return isActor(principal) ? principal : '';
 }
 
-/** The half of an earlier attempt must not count against a limit. */
+/** Leaves out the first customer's half of a link to `otherId`, so that an earlier attempt does not use up a limit. */
 function withoutHalf([first, ...others]: readonly CustomerIdentity[], otherId: string): CustomerIdentity[] {
   return [{ ...first!, links: first!.links.filter(({ customerId }) => customerId !== otherId) }, ...others];
 }
 
-/** Undefined if the link may be made. Each side begins with the customer to link. */
+/**
+ * Returns the reason not to make the link, or undefined if there is none. Each side begins with the customer to link.
+ */
 export function obstacleTo(
   one: readonly CustomerIdentity[],
   other: readonly CustomerIdentity[],

@@ -5,10 +5,16 @@ import { foldedEvent } from '../../core/model/folded-event.js';
 import { entryKindOf } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 
-/** Raise it when the same events give a person another state or other orders. Segments are then built again. */
+/**
+ * The version of the merge rules. Raise it when the same events give a person another state or other orders. Segments
+ * are then built again.
+ */
 export const MERGE_VERSION = 2;
 
-/** A stream that retains only its latest events has no history to merge. */
+/**
+ * Whether linked customers' streams of this aggregate are merged. With retention they never are, because their
+ * histories are incomplete.
+ */
 export function isMerged({ type, merge, retain }: Aggregate): boolean {
   return retain === undefined && (merge === true || type === 'customer' || type === 'activity');
 }
@@ -60,7 +66,10 @@ export function comparableTimes(earlier: readonly Occurrence[] = []): (event: Fo
 
 type Occurrence = Pick<FoldedEvent, 'customerId' | 'occurredAtMs'>;
 
-/** Events of one topic decide together which of them count. If only one customer has any, they all count. */
+/**
+ * A group of events in which one customer's event can exclude another customer's from the person's state. If only one
+ * customer has events of a topic, all of them are folded.
+ */
 export type SharedTopic = 'sales' | 'consents';
 
 const CONSENT_EVENTS = ['consent-given', 'consent-withdrawn'];
@@ -124,7 +133,10 @@ export function uncountedEvents(events: readonly MergedEvent[], mergeContext: Me
   return events.filter((event) => !counts(event));
 }
 
-/** An import gives a changed row of a list its own time, which says nothing about when the consent was given. */
+/**
+ * Whether the event lacks the real time of the consent. An import dates a list's changed row at the time of the import,
+ * which says nothing about when the consent was given.
+ */
 function isUndatedImport({ isImported, isTimeGiven, occurredAtMs, metadata }: MergedEvent): boolean {
   return (
     occurredAtMs === UNDATED_AT_MS || (!isTimeGiven && (isImported === true || metadata.list !== undefined))

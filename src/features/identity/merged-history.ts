@@ -162,7 +162,7 @@ export class MergedHistory {
   #forEachStream<Result>(read: (stream: Stream, at: number) => Promise<Result>): Promise<Result[]> {
     const readers = new Semaphore(STREAMS_AT_ONCE_MAX);
     const readInTurn = async (stream: Stream, at: number) => {
-      // A short stream is read without waiting, and a person may have many.
+      // Yield to other calls, because short streams are read without any wait, and a person may have many.
       if (this.slices.isOver) await this.slices.next();
       return await read(stream, at);
     };

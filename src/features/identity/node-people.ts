@@ -4,8 +4,8 @@
  *
  * - An identifier belongs to at most one customer: the one that its claim names, if that customer's stream has the
  *   claim too (`identifier-claims.ts`).
- * - A link exists only while both customers have their half of it (`links.ts`). So an interrupted write leaves nothing
- *   that a reader follows.
+ * - A link exists only while both customers have their half of it (`links.ts`). So readers ignore the half that an
+ *   interrupted write leaves. They also follow presumed links, which are not stored (`presumed-links.ts`).
  * - The removal of a person suppresses its names before it deletes anything (`remove-person.ts`), and writers guard
  *   against it (`write-for-sender.ts`).
  */
@@ -67,7 +67,7 @@ import { removePerson } from './remove-person.js';
 import { listRefusals } from './review-list.js';
 import { type IdentityEnvironment, type IdentityServices, identityServices } from './services.js';
 
-/** About the size of a message. */
+/** A person's events are streamed in batches of about this size. */
 const BATCH_BYTES_MAX = 256 * 1024;
 const EVENT_BYTES = 400;
 
@@ -98,7 +98,10 @@ export class NodePeople implements People {
     });
   }
 
-  /** The customers need not be read at one moment, because a concurrent link restates the person's profile itself. */
+  /**
+   * Finds the customers whose profiles make up the person's. The customers need not be read at one moment, because a
+   * concurrent link restates the person's profile itself.
+   */
   #profiledPerson(customerId: string, context: CallContext): Promise<ProfiledPerson> {
     return this.services.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
@@ -128,7 +131,8 @@ export class NodePeople implements People {
       if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
       const { customerId } = result;
       try {
-        // An import writes its records later, when the link to the contact may have ended.
+        // Add the contact to the profile now, because an import writes its records later, when the link to the contact
+        // may have ended.
         if (request.isImported && result.usesContact)
           await this.completeProfile(request, result, context, {
             notRemovedAfter: guards.of(customerId),
@@ -158,7 +162,10 @@ export class NodePeople implements People {
     if (isAdded && usesContact) await this.checkContact(customerId, address, context);
   }
 
-  /** Call it after a contact was put into a profile, because the link to it may have ended since `identify`. */
+  /**
+   * Takes a contact address out of the profile again if the link to its holder has ended since `identify`. Call it
+   * after adding a contact to a profile.
+   */
   async checkContact(customerId: string, contact: string, context: CallContext): Promise<void> {
     const { ownAddresses, addresses, identities } = this.services;
     const address = { kind: EMAIL, value: contact };
@@ -169,7 +176,10 @@ export class NodePeople implements People {
       await ownAddresses.retract(person, new Set([contact]), context);
   }
 
-  /** A removed person's withdrawal stores no customer. It waits with the suppression until the person comes back. */
+  /**
+   * Stores a removed person's consent withdrawals with the suppression, without creating a customer. They are applied
+   * if the person comes back.
+   */
   async keepWithdrawals(
     { customerId, identifiers }: IdentifyRequest,
     withdrawals: readonly Withdrawal[],
@@ -239,7 +249,7 @@ export class NodePeople implements People {
       context,
     );
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
-    // The link may give a side of a provisional link its first own address.
+    // Check the provisional links again, because the new link may bring in an email address that disproves one.
     if (provisionalLinksOf([...ofOne, ...ofOther]).length > 0)
       await endDisprovedLinks(this.services, first.customerId, context);
     await this.profiles.restate(first.customerId, context);
@@ -275,7 +285,10 @@ export class NodePeople implements People {
     return { isChanged, personId: person[0]!.customerId, sharedOrders: [], remainingPath, warnings: [] };
   }
 
-  /** A person whose removal is not finished is found by all its names, so that the same command can finish it. */
+  /**
+   * Looks a person up. A person whose removal is not finished is found by all its names, so that the same command can
+   * finish it.
+   */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
     const person = await this.services.readings.run(caller, (reading) => this.#personIn(request, reading));
     caller.room?.charge(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
@@ -357,7 +370,7 @@ export class NodePeople implements People {
     const context = await this.writing(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
-    // A removal by an earlier release has left the refusals of the person's identifiers.
+    // Redact a removed person's identifier from other customers' refusals, where older software has left it.
     if (action === 'release' && (await claims.restrictionOf(identifier, context)).removedAtMs > 0)
       for (const customerId of await findMentions(this.services, [identifier], context))
         await redactMentions(this.services, customerId, new Set([nameOf(identifier)]), context);
@@ -413,7 +426,7 @@ export class NodePeople implements People {
     ]);
   }
 
-  /** Older nodes do not know the reserved aggregates, and nothing is stored in them before the upgrade. */
+  /** Whether the cluster's feature level allows reserved aggregates. Below it, no identifiers or links are stored. */
   get hasLevel(): boolean {
     return this.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
   }

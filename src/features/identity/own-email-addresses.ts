@@ -26,14 +26,14 @@ interface Services extends CustomerParts {
 /** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
 export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
 
-/** Lets an address be a customer's first event. */
+/** The append options with which `complete` may store an address as a customer's first event. */
 export type FirstWrite = Pick<AppendRequest, 'notRemovedAfter' | 'isImported'>;
 
 /** An address in an event of a profile. */
 interface ProfileAddress {
   readonly address: string;
   readonly revision: number;
-  /** It only completes a profile without an address, and may be a sale's contact. */
+  /** Whether the address was only filled in because the profile had none. It may be a sale's contact. */
   readonly isStandIn: boolean;
 }
 
@@ -68,7 +68,8 @@ export class OwnAddresses {
   /** Returns every own address that one of the customers has or had. */
   async everOf(customers: readonly CustomerIdentity[], context: CallContext): Promise<Set<string>> {
     const stated = await Promise.all(customers.map(({ customerId }) => this.statedBy(customerId, context)));
-    // An import can name a customer by a sale's contact, while its profile has the account's own address.
+    // Ignore an address used as the id if the profile has had an own address, because an import may have taken the id
+    // from a sale's contact.
     const presented = customers.flatMap((customer, at) =>
       presentedAddresses(stated[at]!.length === 0 ? customer : { ...customer, customerId: '' }),
     );
@@ -81,7 +82,10 @@ export class OwnAddresses {
     return [...new Set(history.filter(({ isStandIn }) => !isStandIn).map(({ address }) => address))];
   }
 
-  /** The address is empty if the profile has none. Undefined if the customer has no readable state. */
+  /**
+   * Returns the profile's current email address, which is empty if it has none. Returns undefined if the customer has
+   * no readable state.
+   */
   async inProfile(
     customerId: string,
     context: CallContext,
@@ -183,7 +187,7 @@ export class OwnAddresses {
   }
 }
 
-/** An address that another account holds is still the customer's own. */
+/** Returns the customer's claimed addresses, and those that it was refused because another account holds them. */
 function presentedAddresses(customer: CustomerIdentity): string[] {
   const refused = customer.refusals.filter(
     ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',

@@ -17,7 +17,7 @@ export interface PersonFold {
   readonly state: Uint8Array;
   readonly eventCount: number;
   readonly sizeBytes: number;
-  /** By customer. */
+  /** What was folded from each customer's stream, by customer id. */
   readonly streams: ReadonlyMap<string, Readonly<FoldedStream>>;
 }
 

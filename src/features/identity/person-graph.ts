@@ -9,7 +9,7 @@ export function isKnown({ kind }: CustomerIdentity): boolean {
   return kind !== 'anonymous';
 }
 
-/** Known customers first, each group by age. The first gives the person its id. */
+/** Sorts a person's customers: known before anonymous, and then oldest first. The first gives the person its id. */
 export function inOrder(customers: readonly CustomerIdentity[]): CustomerIdentity[] {
   return customers.toSorted(
     (one, other) =>
@@ -35,7 +35,7 @@ export function outlineOf(customers: readonly CustomerIdentity[]): PersonOutline
   return { personId: customers[0]!.customerId, customers: outlines, links, conflicts };
 }
 
-/** Each link once, as the earlier of its two customers has it. */
+/** Lists each link once, with the details from whichever of its two customers comes first in the list. */
 export function linksOf(customers: readonly CustomerIdentity[]): Link[] {
   const later = new Map(customers.map((customer) => [customer.customerId, customer]));
   return customers.flatMap(({ customerId, links }) => {
@@ -114,8 +114,8 @@ function accountKindsOf({ kind, identifiers }: CustomerIdentity): string[] {
 }
 
 /**
- * A family shares its phone number. So a number joins a person with an email address only to a guest who has nothing else,
- * and not to an account, whose own address may arrive later.
+ * Whether a shared phone number may link two persons. A family shares its phone number. So a number joins a person with
+ * an email address only to a guest who has nothing else, and not to an account, whose own address may arrive later.
  */
 export function mayJoinByPhone(
   one: readonly CustomerIdentity[],
@@ -146,7 +146,7 @@ export function areKeptApart(one: readonly CustomerIdentity[], other: readonly C
   return isApart(one, other) || isApart(other, one);
 }
 
-/** The guards that concurrent links have passed. */
+/** Describes each rule that the person breaks because concurrent links slipped past the guards. */
 export function conflictsOf(customers: readonly CustomerIdentity[], links: readonly Link[]): string[] {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
   const known = customers.filter(isKnown);

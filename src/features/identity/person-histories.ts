@@ -60,7 +60,7 @@ interface CachedState extends PersonState {
 }
 
 interface Merge extends Omit<PersonFold, 'state'> {
-  /** By customer. */
+  /** The stream heads up to which the state was folded, by customer id. */
   readonly heads: ReadonlyMap<string, Head>;
   readonly closedIds: readonly string[];
 }
@@ -168,7 +168,7 @@ export class PersonHistories {
     });
   }
 
-  /** Runs work that holds these streams' sales in memory. */
+  /** Runs work that loads these streams' sales into memory. Work on long streams runs one at a time. */
   inTurn<Result>(heads: ReadonlyMap<string, Head>, work: () => Promise<Result>): Promise<Result> {
     return eventCountOf(heads.values()) <= SHORT_READ_EVENTS_MAX ? work() : this.#longPermit.run(work);
   }
@@ -300,7 +300,10 @@ async function lookUp(
   return found;
 }
 
-/** A merged aggregate has no retention, but an earlier model may have had one. */
+/**
+ * Whether retention has dropped events from one of the streams. A merged aggregate has no retention, but an earlier
+ * model may have had one.
+ */
 async function isTruncated(found: ReadonlyMap<string, Found>, { type }: Aggregate, reading: Reading) {
   const heads = await reading.heads(
     Array.from(found.keys(), (customerId) => ({ customerId })),
@@ -315,7 +318,7 @@ function memoryOf({ state, ownStates, merge }: CachedState): number {
   return sizeBytes;
 }
 
-/** The bytes may be part of a message or a pool, which a cached state would keep in memory. */
+/** Copies bytes that are a slice of a larger buffer, so that a cached state does not keep that buffer in memory. */
 function unshared(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes);
 }
@@ -377,7 +380,10 @@ function unmerged(found: ReadonlyMap<string, Found>): PersonState {
   return { state: NO_BYTES, stateVersion: stateVersion!, ownStates };
 }
 
-/** An explanation folds many subsets, so it needs all events in memory. @throws REQUEST_TOO_LARGE */
+/**
+ * Parses the whole history. An explanation folds many subsets, so it needs all events in memory.
+ * @throws REQUEST_TOO_LARGE
+ */
 async function parseAll(counted: CountedHistory, { type }: Aggregate): Promise<FoldedEvent[]> {
   const { history } = counted;
   const comparable = comparableTimes();

@@ -1,4 +1,4 @@
-/** Says which customers are one person. Every reader asks here, and gets the answer of one moment. */
+/** Finds the customers that make up a person, within a reading, and caches the result. */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
@@ -38,7 +38,10 @@ export class LinkedCustomers {
     return this.#outline;
   }
 
-  /** Everything besides their events that results about these customers depend on. */
+  /**
+   * A text that captures what cached results depend on besides events: the customers, which of them are known, and
+   * which are unconfirmed devices.
+   */
   get basis(): string {
     const { customers } = this;
     this.#basis ??= JSON.stringify([
@@ -133,7 +136,7 @@ export function readPerson(
   return services.readings.run(context, async (reading) => {
     const read = await reading.derive(how, presume);
     if (read.keyCount === undefined) return read;
-    // An import may have added a key, under which a claim then appears.
+    // Compute the person again if an import has added a digest key, because further claims may be stored under it.
     await hiddenIds.load(reading);
     return read.keyCount === hiddenIds.keyCount ? read : await presume(reading);
   });

@@ -7,7 +7,7 @@ import type { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader } from '../ledger-loader.js';
 import type { MergedHistory } from './merged-history.js';
 
-/** Lets other calls run in between. */
+/** Visits each sale of a loaded ledger, and lets other calls run in between. */
 export async function visitViews(
   { ledger }: LedgerLoader,
   slice: TimeSlice,

@@ -13,7 +13,7 @@ import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-li
 import type { IdentityServices } from './services.js';
 
 export interface PresumedPerson {
-  /** They have the halves of the presumed links too. */
+  /** The person's customers, whose `links` include the presumed ones. */
   readonly customers: CustomerIdentity[];
   /** The address behind each presumed link. */
   readonly addresses: readonly string[];
@@ -45,7 +45,8 @@ export async function withPresumedLinks(
       if (other === undefined || person.has(other.customerId)) continue;
       const others = await services.identities.walk(other, context);
       if (!mayJoin(group, others)) continue;
-      // Two presumed links exclude each other. Choosing one would give each customer another person.
+      // If two presumed links conflict, presume none. Choosing one would make the person depend on which customer was
+      // asked for.
       if (!mayJoin([...person.values()], others)) return { customers: stored, addresses: [], disproved };
       for (const customer of others) person.set(customer.customerId, customer);
       for (const customer of await asLinked(services, [person.get(ownId)!, other], context))

@@ -13,7 +13,10 @@ import type { IdentityServices } from './services.js';
 
 export type Pair = readonly [CustomerIdentity, CustomerIdentity];
 
-/** An interrupted confirmation leaves one mark, and the link then stays provisional until the retry. */
+/**
+ * Whether the two are linked and either half is provisional. A link whose confirmation was interrupted thus stays
+ * provisional until the retry.
+ */
 function areProvisionallyLinked(one: CustomerIdentity, other: CustomerIdentity): boolean {
   return (
     areLinked(one, other) &&
@@ -44,7 +47,7 @@ export async function disprovedLinksOf(
 ): Promise<Pair[]> {
   const checks = provisionalLinksOf(person).map(async (pair) => {
     const [one, other] = [sideOf(pair[0], person), sideOf(pair[1], person)];
-    // Most such links join an account without an address, and then no history is read.
+    // Do the cheap check first. Most provisional links join an account without an address, and need no history.
     if (!(await ownAddresses.existFor(one, context)) || !(await ownAddresses.existFor(other, context)))
       return [];
     const addresses = await Promise.all([
@@ -92,7 +95,10 @@ function linksInTheWay(persons: readonly [CustomerIdentity[], CustomerIdentity[]
   });
 }
 
-/** Each ending changes the persons, so they are read again for the next. Returns whether a link has ended. */
+/**
+ * Ends the links that `choose` selects, one at a time, and reads the persons again after each. Returns whether a link
+ * has ended.
+ */
 async function endEach(
   services: IdentityServices,
   customerIds: readonly string[],
@@ -118,7 +124,10 @@ async function endEach(
   return endedCount > 0;
 }
 
-/** Unlike `unlink`, it lets later evidence link the two again. Returns false if a customer has changed. */
+/**
+ * Ends a provisional link. Unlike `unlink`, it lets later evidence link the two again. Returns false if a customer has
+ * changed.
+ */
 async function endLink(
   services: IdentityServices,
   [one, other]: Pair,
@@ -138,7 +147,10 @@ async function endLink(
   return true;
 }
 
-/** Call it before a link ends or a customer is removed. Afterwards, no reader could recognise a contact in a profile. */
+/**
+ * Takes the holder's addresses out of the profiles that use them as a contact. `holder` must be as it was before the
+ * unlink or removal, because only its links lead to those profiles.
+ */
 export async function retractContactOf(
   services: IdentityServices,
   holder: Pick<CustomerIdentity, 'customerId' | 'identifiers' | 'links'>,

@@ -86,7 +86,7 @@ export async function redactMentions(
   names: ReadonlySet<string>,
   context: CallContext,
 ): Promise<void> {
-  // The person may have begun anew, and have been linked again.
+  // Mentions of a currently linked customer stay, because the person may have come back and been linked again.
   const isLinkedTo = async (otherId: string) =>
     areLinked(await identities.read(customerId, context), await identities.read(otherId, context));
   const mentions: { revision: number; field: string }[] = [];

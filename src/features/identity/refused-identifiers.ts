@@ -50,7 +50,10 @@ export class Refusals {
   }
 }
 
-/** An unlink was somebody's decision, and needs no review. A limit is listed once, not for each of a bot's ids. */
+/**
+ * Whether to store the refusal for review. One caused by an unlink needs none, because that was deliberate. An exceeded
+ * limit is listed only once, because a bot may send many ids.
+ */
 function needsListing(refusal: Refusal, { refusals: listed }: CustomerIdentity): boolean {
   const { reason } = refusal;
   if (reason === 'unlinked' || listed.length >= IDENTITY_LIMITS.refusalsMax) return false;

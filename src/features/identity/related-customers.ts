@@ -54,7 +54,7 @@ class RelatedSearch {
   readonly #ownIds: ReadonlySet<string>;
   readonly #context: CallContext;
   readonly #searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
-  /** By customer. */
+  /** Caches the results of `#salesOf`, by customer id. */
   readonly #sales = new Map<string, Promise<Set<string>>>();
 
   constructor(services: IdentityServices, person: readonly CustomerIdentity[], context: CallContext) {

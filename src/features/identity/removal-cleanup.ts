@@ -5,8 +5,8 @@ import { identity } from './aggregates.js';
 import type { NodePeople } from './node-people.js';
 
 /**
- * Makes the removal of a customer also clear the claims and halves of links that name it. The removal is submitted
- * without waiting for anything, so that it keeps its place among the customer's writes.
+ * After a customer is removed, also clears its claims on identifiers, and the links to it that other customers store.
+ * The removal is submitted without waiting for anything, so that it keeps its place among the customer's writes.
  * @param local the calls of this node, which owns the customer if the removal succeeds
  */
 export function withRemovalCleanup(
@@ -24,7 +24,8 @@ export function withRemovalCleanup(
         const found = await local.get(lookup, inner);
         return found.status === 'found' ? found : undefined;
       };
-      // The first may miss a write that was just acknowledged. The second may wait until after the removal.
+      // Read the identity twice. The eventual read may miss a write that was just acknowledged, and the linearizable
+      // one may not run until after the removal.
       const lookups = Promise.all([
         lookUp('eventual').catch(() => undefined),
         lookUp('linearizable').catch(() => undefined),

@@ -5,7 +5,7 @@ import { removal } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';
 import type { IdentityServices } from './services.js';
 
-/** This many of the longest names fit into an event. */
+/** The number of names in one `listed` event. This many fit even if each has the greatest length. */
 const ITEMS_PER_EVENT = 25;
 
 /** Returns the id of the person that had this name, if its removal is not finished. */

@@ -46,25 +46,25 @@ export async function removePerson(
   const record = new RemovalRecord(services, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
-  // Suppression ends a presumed link, and a repeat must still find every customer.
+  // Store the presumed links first, because suppression would end them, and a retry must still find every customer.
   await storePresumedLinks(services, presumed, context);
 
   const names = (await forEach(listed, (customer) => namesOf(services, customer, listed, context))).flat();
   const suppression = { atMs: clock.nowMs(), recordId: record.id };
   await forEach(names, (name) => claims.suppress(name, suppression, context));
-  // From here on tracking adds nothing to the person, but it may have until a moment ago.
+  // List the customers again, because tracking may have added some just before the suppression took effect.
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
   if (services.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
     await suppressSales(services, person, suppression.atMs, context);
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
-  // The index of links keeps only a customer's latest keys, so it may miss a former partner.
+  // Find former partners in the person's own events, because the index of links keeps only a customer's latest keys.
   const partnerIds = (
     await forEach(person, (customer) => formerPartnersOf(services, customer, person, context))
   ).flat();
   await record.add(names, [...new Set([...claimIds, ...partnerIds])]);
 
-  // Without a record, nothing leads to the mentions once the customers are gone.
+  // Without a stored record, erase the mentions first: a retry could not find them once the customers are gone.
   if (!isRecorded) await eraseMentions(services, record, context);
   const removed = await removeCustomers(services, person, context);
   const earlierRecords = isRecorded ? await mergeEarlierRecords(services, record, context) : [];
@@ -79,7 +79,7 @@ export async function removePerson(
   };
 }
 
-/** A customer's sales take memory, so only one customer's are read at a time. Most devices have none. */
+/** Suppresses the person's sales. It reads one customer's sales at a time, to bound the memory. */
 async function suppressSales(
   services: IdentityServices,
   person: readonly CustomerIdentity[],
@@ -116,7 +116,10 @@ async function removeCustomers(
   return counts;
 }
 
-/** A link that is made after an interruption can give the person another id, and so a second record. */
+/**
+ * Adds the records of earlier attempts to this one, and returns them. A link that is made after an interruption can
+ * give the person another id, and so a second record.
+ */
 async function mergeEarlierRecords(
   services: IdentityServices,
   record: RemovalRecord,
@@ -209,7 +212,10 @@ async function namesOf(
   return names;
 }
 
-/** A customer that was never identified has its addresses and numbers only in its events, or as its id. */
+/**
+ * Returns the email addresses and phone numbers that the customer has had. A customer that was never identified has its
+ * addresses and numbers only in its events, or as its id.
+ */
 async function profileIdentifiers(services: IdentityServices, customerId: string, context: CallContext) {
   const found = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
@@ -229,7 +235,10 @@ async function profileIdentifiers(services: IdentityServices, customerId: string
   return [...found.values()];
 }
 
-/** A number that only a sale has brought may be that of somebody who gave the customer's address as a contact. */
+/**
+ * Returns the imported vendor numbers that are proven to be the customer's. A number known only from a sale may belong
+ * to somebody who gave the customer's address as a contact.
+ */
 async function importedNumbers(
   services: IdentityServices,
   customerId: string,

@@ -9,7 +9,10 @@ import { shorten } from '../../lib/text/shorten.js';
 import { ANONYMOUS, byStrength, CUSTOMER_ID, EMAIL, normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
-/** A contact counts only beside a name that is no email address. */
+/**
+ * Returns the request's identifiers and its contact address. The contact is ignored if the request has an email
+ * address. It becomes an ordinary identifier if the request names at most a device, or `marksLinks` is false.
+ */
 export function givenNames(
   request: IdentifyRequest,
   marksLinks: boolean,
@@ -24,7 +27,10 @@ export function givenNames(
   return { given: givenIdentifiers({ ...request, identifiers: [...request.identifiers, contact] }) };
 }
 
-/** In their normal forms: the customer id first, then the strongest. Empty ones are left out. */
+/**
+ * Returns the request's identifiers in their normal forms: the customer id first, then the strongest. Empty ones are
+ * left out.
+ */
 function givenIdentifiers({ customerId, identifiers }: IdentifyRequest): Identifier[] {
   if (identifiers.length > IDENTITY_LIMITS.identifiersPerCallMax)
     throw invalidArgument(

@@ -38,7 +38,7 @@ async function* listedInIdentities(
   );
   const blocked = new Set<string>();
   const reviewedIds = new Set<string>();
-  // Thousands of refusals may name one holder.
+  // Cache the persons, because thousands of refusals may name one holder.
   const persons = new LRUCache<string, CustomerIdentity[]>({ max: CACHED_PERSONS_MAX });
   const personOf = async (customer: CustomerIdentity) => {
     const person =
@@ -83,7 +83,7 @@ async function* sharedNumbers(
   let first: { name: string; person: readonly CustomerIdentity[] } | undefined;
   let count = 0;
   for await (const entry of numberedCustomers(services, undefined, context)) {
-    // A client gives up on a stream that stays silent.
+    // Send an empty batch now and then, because a client gives up on a stream that stays silent.
     if (++count % NUMBERS_PER_MESSAGE === 0) yield [];
     const identifier = identifierOf(entry);
     if (identifier === undefined) continue;
@@ -132,7 +132,8 @@ async function unresolvedAlias(
   const { customerId } = event;
   const half: LinkHalf = parseJsonBytes(event.data);
   const { customerId: otherId, atMs } = half;
-  // Only one half is listed. The lesser id gets its half last, so it has no event of a failed attempt.
+  // List the link only for the customer with the lesser id. That one gets its half last, so failed attempts leave no
+  // event in its stream.
   if (!isByAlias(half) || half.isAnonymous || customerId > otherId) return undefined;
   const own = await identities.read(customerId, context);
   if (own.kind === 'anonymous' || halfOf(own, otherId)?.atMs !== atMs) return undefined;

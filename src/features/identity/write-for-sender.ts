@@ -36,7 +36,7 @@ export function forCustomers<Result>(
   );
 }
 
-/** The two steps of one attempt. */
+/** One attempt to write for senders: `admit` identifies a sender, and `write` stores its data. */
 export class GuardedRound {
   readonly #people: NodePeople;
   readonly #guards: RemovalGuards;
@@ -74,7 +74,10 @@ export class GuardedRound {
     }
   }
 
-  /** A write that comes after a removal begins a stream. The sender is suppressed by then, because a removal suppresses first. */
+  /**
+   * Writes without a removal guard. If the write has begun a stream and the sender is suppressed by then, it removes
+   * that stream again. This suffices, because a removal suppresses before it deletes.
+   */
   async #writeUnguarded<Result>(
     sender: IdentifyRequest,
     recipient: Recipient,

@@ -160,7 +160,10 @@ export class ProfileWriter {
     }
   }
 
-  /** With `awaitsRestore`, it writes nothing and returns undefined if the customer has overridden contact data. */
+  /**
+   * Reads the profile, decides on the statement, and writes the result. With `awaitsRestore`, it writes nothing and
+   * returns undefined if the customer has overridden contact data.
+   */
   async #update(
     request: ProfileRequest,
     { awaitsRestore }: { awaitsRestore: boolean },
@@ -294,7 +297,11 @@ function withStorableAddress(
     : { profile: { ...profile, address }, unsupported: [] };
 }
 
-/** A person's state shows its latest registration, so the first log-in of a known person must not add a later one. */
+/**
+ * Returns the registration time for a first log-in: the earliest of the statement's time and the linked customers'
+ * registrations. A person's state shows its latest registration, so the first log-in of a known person must not add a
+ * later one.
+ */
 function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
   const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
   return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));

@@ -53,7 +53,7 @@ export class FallbackReader implements CustomerReader {
     return { heads: [head], contents: [{ aggregateType, state, stateVersion: found?.stateVersion }] };
   }
 
-  /** Undefined if the stream cannot be folded. */
+  /** Looks up the stream's state. Returns undefined if the stream cannot be folded. */
   async #lookUp(stream: Stream, known: Head | undefined, context: CallContext) {
     const { stateVersion } = this.#model.aggregate(stream.aggregateType);
     const notModifiedSince =
@@ -67,7 +67,7 @@ export class FallbackReader implements CustomerReader {
     }
   }
 
-  /** Undefined if the stream was removed between the calls. */
+  /** Works out the stream's head with further calls. Returns undefined if the stream was removed between them. */
   async #headOf(
     stream: Stream,
     found: Folded | undefined,

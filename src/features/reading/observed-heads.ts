@@ -14,7 +14,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { andThen } from '../../lib/async/reply.js';
 import type { Dependency } from './result-cache.js';
 
-/** Rounds of heads that wait for a moment in which at most one customer changes. */
+/** How often `settle` reads the heads again while it waits for a moment in which at most one customer changes. */
 const SETTLING_ROUNDS_MAX = 4;
 const NO_STREAMS: readonly WantedStream[] = [];
 
@@ -29,10 +29,10 @@ interface Observation {
   readonly endTick: number;
 }
 
-/** What one barrier covers: a customer, or one stream if the reader cannot give more. */
+/** The streams that one read observes atomically: a whole customer, or one stream if the reader cannot give more. */
 export class Unit {
   readonly customerId: string;
-  /** Empty for a whole customer. */
+  /** The aggregate of the unit's single stream. Empty if the unit is a whole customer. */
   readonly aggregateType: string;
   readonly observations: Observation[] = [];
   /** The observation on which the call's answer is based. */
@@ -124,7 +124,10 @@ interface Span {
 export type Proof = 'proven' | 'changed' | 'overtaken';
 
 export class ObservedHeads {
-  /** Another node has answered a part, at a moment of its own. Nothing that was used may change until the end. */
+  /**
+   * Set if another node has answered a part of the call, at an unknown moment. No used stream may then change until the
+   * call ends.
+   */
   mustStayUnchanged = false;
   readonly #reader: CustomerReader;
   readonly #ticks: Ticks;
@@ -214,7 +217,10 @@ export class ObservedHeads {
     return false;
   }
 
-  /** Prepares another attempt. It pins the busy customers again, between two observations of the others. */
+  /**
+   * Prepares another attempt by forgetting the units that have changed or were not used. The attempt then pins the
+   * changed ones again, between two observations of the others.
+   */
   keepUnchanged(): void {
     for (const [key, unit] of this.#units) {
       const used = unit.pins.filter(({ isUsed }) => isUsed);

@@ -24,7 +24,7 @@ import { andThen } from '../../lib/async/reply.js';
 import type { FeatureCalls } from '../reserved-streams.js';
 import type { ObservedHeads, Pin, Unit } from './observed-heads.js';
 
-/** The latest events that one call keeps for all its parts. Further ones are read for each use. */
+/** The size of the recent events that one call caches for all its parts. Further events are read again for each use. */
 const KEPT_BYTES_MAX = 4 * 1024 * 1024;
 /** Roughly the memory of an event besides its data. */
 const EVENT_BYTES = 300;
@@ -39,11 +39,11 @@ export interface PinnedParts {
 }
 
 interface Content {
-  /** As the owner's model folds it. Null if the owner has not given it. */
+  /** The stream's state, as the owner's model folds it. Null if the owner has not given it. */
   state?: GetResult | null | Promise<GetResult | null>;
   /** The results of ordinary lookups, keyed by the request's `needsOwnModel`. */
   folded?: Map<boolean, Promise<GetResult>>;
-  /** Newest first, from the head on. */
+  /** The cached events, from the pinned head backwards. */
   events?: readonly RecordedEvent[];
   fetching?: unknown;
 }
@@ -96,7 +96,7 @@ export class PinnedStreams {
     const fetched = this.#fetch(unit, this.#eagerTypes.reduce(withState, streams));
     if (!(fetched instanceof Promise)) return;
     unit.pinning = fetched;
-    // A cached result may name a customer that the answer no longer needs.
+    // Avoid an unhandled rejection: a cached result may name a customer that the call never waits for.
     fetched.catch(() => undefined);
   }
 
@@ -182,7 +182,8 @@ export class PinnedStreams {
     );
     return andThen(this.#fetch(unit, [{ aggregateType, withState: true }, ...others]), (reading) => {
       const hasGrown = !pin.isLike(ofStream(reading.heads, aggregateType));
-      // The owner keeps only the newest state, and may have to fold an earlier one from far back.
+      // If a long stream has grown since it was pinned, start the call again. The owner keeps only the newest state,
+      // and may have to fold the pinned one from far back.
       if (hasGrown && eventCountOf([head]) > CHEAP_EVENTS_MAX && !this.#eagerTypes.includes(aggregateType)) {
         this.#neededStates.add(aggregateType);
         this.interruption ??= 'grown';
@@ -210,7 +211,7 @@ export class PinnedStreams {
     return folded;
   }
 
-  /** Undefined if they do not fit one reading. */
+  /** Returns the events from the head back to at least revision `low`. Undefined if they do not fit one answer. */
   async #latestEvents(pin: Pin, low: number): Promise<readonly RecordedEvent[] | undefined> {
     const content = this.#contentOf(pin);
     const reaching = (events: Content['events']) =>

@@ -71,7 +71,10 @@ export class Reading extends InnerContext {
     this.#attempt = attempt;
   }
 
-  /** Fetches these with the heads of each customer that is pinned from now on, which saves a call to its owner. */
+  /**
+   * Fetches these streams' contents with the heads of each customer that is pinned from now on, which saves a call to
+   * its owner.
+   */
   want(...streams: WantedStream[]): void {
     this.#attempt.streams.wanted = streams;
   }
@@ -87,7 +90,7 @@ export class Reading extends InnerContext {
     streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
   }
 
-  /** Undefined if the stream has no events. */
+  /** Returns the stream's pinned head, or undefined if the stream has no events. */
   async head(customerId: string, aggregateType: string): Promise<Head | undefined> {
     const { head } = await this.#use(customerId, { aggregateType });
     return hasEvents(head) ? head : undefined;
@@ -132,7 +135,7 @@ export class Reading extends InnerContext {
     return hasEvents(pin.head) ? pin.head : undefined;
   }
 
-  /** The answer has no session token. */
+  /** Looks up a state at the pinned head. The answer has no session token. */
   get(request: GetRequest): GetResult | Promise<GetResult> {
     const { customerId, aggregateType, asOf } = request;
     const { model, streams } = this.#attempt;
@@ -181,7 +184,10 @@ export class Reading extends InnerContext {
     return await this.#attempt.streams.explain(await this.#use(customerId, { aggregateType }), request);
   }
 
-  /** Call it if another node has answered a part of the work, at a moment of its own. */
+  /**
+   * Makes the attempt start over if any used stream changes before it ends. Call it if another node has answered a part
+   * of the work, at a moment of its own.
+   */
   requireUnchanged(): void {
     this.#attempt.streams.heads.mustStayUnchanged = true;
   }
@@ -218,7 +224,7 @@ export class Reading extends InnerContext {
   /** Caches a result of the streams that this part has used. */
   keep<Value>({ key, bytesOf }: Derivation<Value>, value: Value): void {
     const { cache, streams } = this.#attempt;
-    // The work may have ignored the error that has ended its attempt.
+    // Cache nothing from an interrupted attempt, because the work may have ignored the error and gone on.
     if (streams.interruption !== undefined) return;
     const sizeBytes = bytesOf(value);
     if (sizeBytes === undefined) cache.delete(key);
@@ -294,7 +300,10 @@ export class Reading extends InnerContext {
     return value;
   }
 
-  /** Drops a result that may have erased data. */
+  /**
+   * Compares a cached result with the pinned heads. Returns `ahead` if the result has newer events. If a stream has
+   * changed other than by appends, drops the result, which may hold erased data, and returns `none`.
+   */
   async #growthSince(key: string, { dependencies }: CachedResult): Promise<'grown' | 'ahead' | 'none'> {
     const { streams, cache } = this.#attempt;
     const units = this.#pinAll(dependencies);
@@ -347,7 +356,10 @@ function fitting<Value>({ fits }: Derivation<Value>, result: CachedResult | unde
   return cached !== undefined && (fits?.(cached.value) ?? true) ? cached : undefined;
 }
 
-/** Undefined unless the stream has had a few appends since the result, and nothing else. */
+/**
+ * Returns the first revision that a cached result lacks. Undefined unless the stream has had a few appends since the
+ * result, and nothing else.
+ */
 function firstNewRevision({ head: earlier }: Dependency, { head, isPresenceOnly }: Pin): number | undefined {
   if (isPresenceOnly || !hasEvents(head) || (earlier !== undefined && earlier.token !== head.token))
     return undefined;

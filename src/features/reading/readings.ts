@@ -2,7 +2,7 @@
  * A reading gives a call a consistent view of several customers, without locks
  * (docs/internals/decisions/0063-readings.md). The first use of a customer pins the heads of its streams, and later
  * reads stop at those heads. At the end, `observed-heads.ts` checks that the used heads were all current at one moment.
- * If not, the work runs again, so it must not write.
+ * If not, the work runs again, so it must not write. `glance` skips that check.
  *
  * If several customers keep changing, the attempts run out, and the result may not be of one moment. A cached result
  * records the heads that it came from, and is checked against them before each use.
@@ -39,7 +39,7 @@ const GONE_CODES: readonly ErrorCode[] = ['CUSTOMER_REMOVED', 'INVALID_ARGUMENT'
 
 export interface ReadingsEnvironment {
   readonly calls: FeatureCalls;
-  /** Absent: readings are built from lookups. */
+  /** Reads a customer's streams in one call to its owner. Without it, readings are built from ordinary lookups. */
   readonly readCustomer?: CustomerReader['read'];
   readonly model: Model;
   readonly clock: Clock;
@@ -90,7 +90,7 @@ export class Readings {
   }
 
   /**
-   * Work inside another reading becomes a part of it.
+   * Runs `work` in a new reading, or in the caller's if `context` already is one.
    * @param work may run several times, so it must not write
    */
   async run<Result>(context: CallContext, work: (reading: Reading) => Promise<Result>): Promise<Result> {

@@ -43,7 +43,7 @@ export interface CachedResult<Value = unknown> {
  */
 export class ResultCache {
   readonly #small = boundedTo(Math.min(CACHE_BYTES_MAX, percentOfHeap(CACHE_HEAP_PERCENT_MAX)));
-  /** Large results take long to compute, so many small ones must not displace them. */
+  /** Large results have a cache of their own. They take long to compute, so many small ones must not displace them. */
   readonly #large = boundedTo(HEAP_SHARE_BYTES);
 
   readonly #clock: Clock;
@@ -53,7 +53,7 @@ export class ResultCache {
     this.#clock = clock;
   }
 
-  /** Call it every few seconds. */
+  /** Drops the entries that have not been updated for nearly `CACHED_MS_MAX`. Call it every few seconds. */
   expire(): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#sweptAtMs < SWEEP_INTERVAL_MS) return;

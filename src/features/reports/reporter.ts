@@ -4,10 +4,10 @@
  * then `SaleWriter` or `reportProfile` stores what is new in it. Webhooks and tracked orders use the same writers.
  *
  * Invariants:
- * - An invalid report creates no customer, because its fields are checked first.
- * - Every write expects the revision that it was decided on. A conflict leads to a new decision.
+ * - A malformed report creates no customer, because its fields are checked first.
+ * - Every write of a sale or a profile expects the revision that it was decided on. A conflict leads to a new decision.
  * - A report may need several writes. Each can be repeated, so the sender's retry finishes an interrupted report.
- * - The sale of a removed person is not stored again.
+ * - A sale that a person's removal has suppressed is not stored again.
  */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';

@@ -126,8 +126,8 @@ class SaleWrite {
   }
 
   /**
-   * Two writers may store one sale for different customers at once. So each searches for holders again after it has
-   * stored or moved a sale. The last writer then sees all copies, and moves them to one customer.
+   * Stores the report. Two writers may store one sale for different customers at once. So each searches for holders
+   * again after it has stored or moved a sale. The last writer then sees all copies, and moves them to one customer.
    */
   async run(): Promise<SaleOutcome> {
     let search = await this.#search();
@@ -263,7 +263,10 @@ class SaleWrite {
     return buyers;
   }
 
-  /** Stops at the first failure. The order itself moves after its parts, so the next report still finds what is left. */
+  /**
+   * Moves the sale's parts between customers, and stops at the first failure. The order itself moves after its parts,
+   * so the next report still finds what is left.
+   */
   async #storeMoves({ moves }: SalePlan, isReportStored: boolean): Promise<MovesResult> {
     const events: NewSaleEvent[] = [];
     const warnings: SaleWarning[] = [];

@@ -1,4 +1,7 @@
-/** The state of `activity` has entries only for a person's first types of events. This computes the entry of a later one. */
+/**
+ * The state of `activity` summarizes only a limited number of event types. This file computes the summary of any
+ * further type from the events.
+ */
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { type ActivityState, type EventTypeActivity, keptData } from '../../core/shop/activity.js';
@@ -30,7 +33,7 @@ function mayLack({ events, types }: ActivityState, type: string): boolean {
   );
 }
 
-/** Undefined if no event has the type. */
+/** Summarizes the events of one type. Returns undefined if there are none. */
 export async function entryOf(
   type: string,
   batches: AsyncIterable<readonly ActivityEvent[]>,

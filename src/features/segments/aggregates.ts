@@ -16,7 +16,7 @@ export type InitialPath = z.output<typeof initialPath>;
 export interface StoredDefinition {
   readonly name: string;
   readonly version: number;
-  /** JSON. */
+  /** The condition, as JSON. */
   readonly condition: string;
   /** The revision and time of the event that has set this condition. */
   readonly revision: number;
@@ -47,7 +47,7 @@ export const segmentDefinitions = defineReserved({
         };
       },
     },
-    /** Completes a definition from before the cluster's upgrade. */
+    /** Adds `initialPaths` to a definition that was stored before the cluster's upgrade. */
     upgraded: {
       schema: z.strictObject({ name: z.string(), initialPaths }),
       fold: ({ segments }, { data }) => ({

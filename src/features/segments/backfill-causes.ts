@@ -25,8 +25,9 @@ const RECENT_EVENTS_MAX = 1000;
 const OVERTAKEN_MS_MAX = 3_600_000;
 
 /**
- * Undefined if the person, or the passing of time, has caused the change. An evaluation sees newer events than its
- * trigger, so the trigger alone cannot say. The condition is evaluated at earlier moments instead.
+ * Returns why the change is a backfill, or undefined if the person or the passing of time has caused it. An evaluation
+ * sees newer events than its trigger, so the trigger alone cannot say. The condition is evaluated at earlier moments
+ * instead.
  */
 export async function causeOf(
   change: Change,
@@ -73,7 +74,8 @@ async function hasOvertakenImport(change: Change, sinceMs: number, facts: Person
   // An unfinished unlink is recorded only in the other customer's stream, so its time is unknown here.
   const ids = new Set(facts.customers.map(({ customerId }) => customerId));
   if (facts.customers.some(({ links }) => links.some(({ customerId }) => !ids.has(customerId)))) return false;
-  // Earlier facts say nothing about this change: they met another condition, or belonged to other persons.
+  // Look back no further than the last change of membership, condition or links. Older events say nothing about this
+  // change.
   const linkedMs = await lastLinkEventMs(facts);
   const fromMs = Math.max(sinceMs - OVERTAKEN_MS_MAX, lastChangeMs, segment.definedAtMs, linkedMs);
   if (fromMs >= sinceMs) return false;

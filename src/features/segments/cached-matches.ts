@@ -9,13 +9,13 @@ const TERM_BYTES = 120;
 /** The matches among the revisions above `unreadRevision`, up to `lastRevision`. */
 interface Entry extends Matches {
   readonly lastRevision: number;
-  /** -1 if the window has no earlier events. */
+  /** The newest revision that has not been read yet, or -1 if the window has no earlier events. */
   readonly unreadRevision: number;
 }
 
 export interface MatchedStream {
   readonly customerId: string;
-  /** Later events are left out. */
+  /** The last revision to search for matches. */
   readonly lastRevision: number;
   readBackwards(fromRevision: number, limit: number): AsyncIterable<readonly FactEvent[]>;
 }
@@ -68,12 +68,18 @@ export async function visitCachedMatches(
   return isEnough;
 }
 
-/** A concurrent evaluation may have stored the entry, with a later time and later events. */
+/**
+ * Whether a cached entry is usable at this time and revision. A concurrent evaluation may have stored the entry, with a
+ * later time and later events.
+ */
 function fits({ sinceMs, horizonMs, unreadRevision }: Entry, nowMs: number, lastRevision: number): boolean {
   return sinceMs <= nowMs && nowMs < horizonMs && unreadRevision <= lastRevision;
 }
 
-/** Conditions that differ only in how they compare the total have the same matches. */
+/**
+ * Returns the cache key. It omits how the total is compared, so conditions that differ only in that share their
+ * matches.
+ */
 function keyOf(
   { aggregate, type, withinMs, where, sum, matcher }: EventPredicate,
   customerId: string,

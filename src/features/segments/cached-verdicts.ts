@@ -30,7 +30,10 @@ export function standsAt({ sinceMs, untilMs }: KnownVerdict, nowMs: number): boo
   return sinceMs <= nowMs && nowMs < untilMs;
 }
 
-/** Whether each event counts by itself. An event of `customer` can void another one, or make it a copy. */
+/**
+ * Whether the condition adds up events that are independent of each other. Those of `customer` are not: one can void
+ * another, or make it a duplicate.
+ */
 export function isAdditive(leaf: LeafPredicate): leaf is EventPredicate {
   return leaf.kind === 'did' && leaf.aggregate.type !== CUSTOMER;
 }
@@ -63,6 +66,7 @@ export function withEvents(
 }
 
 /**
+ * Whether the condition compares a count with only a lower or only an upper bound, and filters by no relative time.
  * Time only lowers such a count, and an event raises it by one. So an event either moves the count away from its bound,
  * which postpones a change, or towards it, which changes nothing until the bound is reached.
  */

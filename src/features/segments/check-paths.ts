@@ -51,7 +51,10 @@ const BUILT_IN_STATES: Record<string, z.ZodType> = {
   activity: counted.extend({ types: z.record(text, counted.extend({ lastData: z.unknown() })) }),
 };
 
-/** A built-in state has no entry for a currency or an event type that has not occurred. Its sums count as 0. */
+/**
+ * Whether a missing value at this path is read as 0. A built-in state has no entry for a currency or an event type that
+ * has not occurred.
+ */
 export function isZeroIfAbsent({ aggregate, path }: StatePredicate): boolean {
   const isSum =
     aggregate.type === 'customer' ? path[0] === 'spend' : path[0] === 'types' && path[2] === 'events';
@@ -59,7 +62,8 @@ export function isZeroIfAbsent({ aggregate, path }: StatePredicate): boolean {
 }
 
 /**
- * An author's state has no schema. Its `initial` shows most fields, and stored states show the optional ones.
+ * Checks the path and operands of a condition on a state. A custom state has no schema. Its `initial` shows most
+ * fields, and stored states show the optional ones.
  * @returns the comparisons that older nodes cannot make
  * @throws INVALID_ARGUMENT
  */
@@ -116,7 +120,10 @@ export function checkEventPaths({ aggregate, type, where, sum, place }: EventPre
     shapesAt(shape, path, `the event '${type}'`, place);
 }
 
-/** The ledger reads amounts only in the form of the built-in model. @throws INVALID_ARGUMENT */
+/**
+ * Checks that orders have totals in the built-in model's form, which is the only one that the ledger reads.
+ * @throws INVALID_ARGUMENT
+ */
 export function checkSalesPredicate({ aggregate, place }: SalesPredicate): void {
   const shape = shapeOf(aggregate.schemaOf?.('order-placed'));
   const what = "'netSales' needs totals like those of the built-in model, but the event 'order-placed'";

@@ -19,7 +19,7 @@ import { storedTypeOf, trackedOrderAdvice } from './tracked-orders.js';
 
 const TIME_WORDS = /\b(?:now|today|yesterday|tomorrow|ago|last|next|this)\b/i;
 const OFFSET = /^(?:now|today) ?[+-] ?\d/i;
-/** Such as `A100` or `2026-W05`, which sort by their letters. */
+/** Matches codes such as `A100` or `2026-W05`, which sort by their letters. */
 const CODE = /^(?:[A-Za-z]|\d{4}-[A-Z])[\w-]*$/;
 
 /**
@@ -49,7 +49,10 @@ export async function checkPredicate(
   return newForms;
 }
 
-/** A program or an import may have appended such an activity itself, so a condition may name both events. */
+/**
+ * Refuses a condition that looks in `activity` for an order event, which tracking stores in `customer`. Naming both
+ * events is allowed, because a program or an import may have appended such an activity itself.
+ */
 function checkTrackedOrder(leaf: LeafPredicate, predicate: Predicate, model: Model): void {
   if (leaf.aggregate.type !== ACTIVITY || leaf.kind === 'netSales') return;
   const name = leaf.kind === 'did' ? leaf.type : activityTypeOf(leaf);
@@ -72,7 +75,7 @@ function alternativesOf(leaf: LeafPredicate, predicate: Predicate): readonly Pre
   return choices.includes(leaf) ? choices : predicate.parts.flatMap((part) => alternativesOf(leaf, part));
 }
 
-/** A misspelt time or number would be compared by its letters. Returns the comparisons with relative times. */
+/** Refuses a misspelt time or number, which would be compared as text. Returns the comparisons with relative times. */
 function checkTexts(filter: Filter, place: string): string[] {
   const { kind, clauses } = matcherByMeaning(filter);
   const field = `'${shorten(pathText(filter.path), 200)}'`;

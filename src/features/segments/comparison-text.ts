@@ -26,7 +26,7 @@ export function comparisonText(
   return windowText(clauses) ?? clauses.map((clause) => clauseText(clause, textOf)).join(' and ');
 }
 
-/** Undefined unless the clauses are a range with the present at one end. */
+/** Describes a range that begins or ends now, such as "is within the last 7 days". Undefined for other clauses. */
 function windowText(clauses: readonly Clause[]): string | undefined {
   const offsetOf = (prefix: string) => {
     const time = clauses.find(({ operator }) => operator.startsWith(prefix))?.operands[0]?.time;

@@ -17,7 +17,7 @@ export interface Filter {
 
 export interface Clause {
   readonly operator: keyof Comparison;
-  /** Only `in` has several. */
+  /** The values to compare with. Only the operator `in` has several. */
   readonly operands: readonly Operand[];
 }
 
@@ -32,7 +32,7 @@ export function isBound(operator: string): operator is keyof typeof BOUNDS {
   return Object.hasOwn(BOUNDS, operator);
 }
 
-/** A path that passes through a list leads to a value in each item. Null counts as absent. */
+/** Returns the values at a path. A path through a list yields a value for each item. Null is treated as absent. */
 export function valuesAt(value: unknown, path: ValuePath, depth = 0): unknown[] {
   if (value === undefined || value === null) return [];
   if (depth === path.length) return [value];
@@ -44,7 +44,7 @@ export function valuesAt(value: unknown, path: ValuePath, depth = 0): unknown[] 
 export class Matcher {
   readonly kind: FieldKind;
   readonly clauses: readonly Clause[];
-  /** One item must pass all of these. */
+  /** The clauses that one and the same item must pass. */
   readonly #itemClauses: readonly Clause[];
   readonly #relativeTimes: readonly RelativeTime[];
   readonly #needsTimes: boolean;
@@ -77,7 +77,10 @@ export class Matcher {
     return this.#relativeTimes.length > 0;
   }
 
-  /** Among several values, or the items of a list, one must match, and none may equal `ne`. */
+  /**
+   * Whether the values satisfy the comparison. Among several values, or the items of a list, one must match, and none
+   * may equal `ne`.
+   */
   holds(values: readonly unknown[], nowMs: number): boolean {
     const items = values.flat().map((item) => this.#read(item));
     for (const { operator, operands } of this.clauses) {

@@ -51,7 +51,10 @@ export function purposesBehind(predicate: Predicate, state: unknown): string[] {
   );
 }
 
-/** The state may have a withdrawal that the check of membership has not seen. */
+/**
+ * Whether every member must have this consent. It is decided from the predicate alone, because the state may have a
+ * withdrawal that the check of membership has not seen.
+ */
 function requires(predicate: Predicate, purpose: string): boolean {
   if (predicate.kind === 'all') return predicate.parts.some((part) => requires(part, purpose));
   return predicate.kind === 'consent' && predicate.path[1] === purpose;
@@ -92,7 +95,8 @@ export async function consentedContact(
   for (const purpose of purposes) givers.set(purpose, await giversOf(purpose, linked.customers, reading));
   const email = choose('email', person, linked, givers);
   const phone = choose('phone', person, linked, givers);
-  // The link may be wrong, and a message must not greet its reader with somebody else's name.
+  // Use the name that belongs to the chosen address. The link may be wrong, and a message must not greet its reader
+  // with somebody else's name.
   const reader = email ?? phone;
   const name = reader === undefined || reader.isPersons ? person.name : reader.name;
   return { name, email: email?.address, phone: phone?.address };
@@ -112,12 +116,15 @@ function choose(
     customers.flatMap((giver) => addressOf(giver, linked, channel, person[channel]) ?? []),
   );
   const covered = first.filter(({ key }) => others.every((list) => list.some((one) => one.key === key)));
-  // The times of consents depend on the order in which repeats have arrived, so they do not choose.
+  // Sort by address, not by the time of consent, which depends on the order in which repeats have arrived.
   covered.sort((one, other) => Number(one.key > other.key) - Number(one.key < other.key));
   return covered.find(({ isPersons }) => isPersons) ?? covered[0];
 }
 
-/** A withdrawal applies to the whole person, so it also ends the earlier consents of linked customers. */
+/**
+ * Returns the customers whose consent is in force. A withdrawal applies to the whole person, so it also ends the
+ * earlier consents of linked customers.
+ */
 async function giversOf(
   purpose: string,
   customers: readonly LinkedCustomer[],
@@ -129,7 +136,7 @@ async function giversOf(
   const givers = customers.filter((one) => isInForce(consentOf(one)));
   const firstGivenMs = Math.min(...givers.map((one) => timeMs(one, 'givenAtMs')));
   let withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
-  // A state forgets a withdrawal when its customer agrees again.
+  // Search the events too, because a state forgets a withdrawal when its customer consents again.
   for (const later of givers.filter((one) => timeMs(one, 'givenAtMs') > firstGivenMs))
     withdrawnAtMs = Math.max(withdrawnAtMs, await lastWithdrawalMs(later.customerId, purpose, reading));
   return givers.filter((one) => timeMs(one, 'givenAtMs') >= withdrawnAtMs);
@@ -156,7 +163,10 @@ function joins(link: Link, { customerId }: LinkedCustomer): boolean {
   return link.customerId === customerId || link.otherId === customerId;
 }
 
-/** An address has one holder, and others who present it get a link. The link names only the kind of address. */
+/**
+ * Returns the addresses that the customer holds, or else those by which it was linked to their holders. A link records
+ * only the kind of address, so a holder with several is skipped.
+ */
 function presentedBy(giver: LinkedCustomer, { customers, links }: LinkedPerson, channel: Channel): string[] {
   const held = heldBy(giver, channel);
   if (held.length > 0) return held;
@@ -166,7 +176,9 @@ function presentedBy(giver: LinkedCustomer, { customers, links }: LinkedPerson, 
     .flatMap((addresses) => (addresses.length === 1 ? addresses : []));
 }
 
-/** A contact in the giver's profile only stands in for an address, and its owner has not consented. */
+/**
+ * Whether the address in the customer's profile is only a sale's contact. The owner of that address has not consented.
+ */
 function isContactOf(giver: LinkedCustomer, { links }: LinkedPerson): boolean {
   const ownLinks = links.filter((link) => joins(link, giver));
   return hasStandIn(giver.state) && hasOnlyContact(giver, ownLinks);
@@ -184,7 +196,8 @@ function addressOf(
   const isPersons = (text: string) => personsAddress !== undefined && keyOf(text) === keyOf(personsAddress);
   const own = contactIn(giver.state);
   const presented = presentedBy(giver, linked, channel);
-  // Without the person's address, a mask may be hiding the giver's too. A phone number may have been deleted.
+  // Fall back on the customer's only identifier just for email, because a phone number may have been deleted. The
+  // person's address must be visible too, or a mask may be hiding both.
   const hasOnlyEmail = channel === 'email' && personsAddress !== undefined && presented.length === 1;
   const onlyEmail = hasOnlyEmail ? presented[0] : undefined;
   const address =

@@ -33,7 +33,7 @@ export interface Definition extends StoredDefinition, Fit {}
 
 /** All segments, as of one revision of their stream. */
 export interface Definitions {
-  /** -1: the stream has no events. */
+  /** The revision of the definitions' stream, or -1 if it has no events. */
   readonly revision: number;
   /** Sorted by name. */
   readonly segments: readonly Definition[];
@@ -58,7 +58,7 @@ const NO_DEFINITIONS: Definitions = {
 
 /** The definitions of the cluster, and this node's copy of them. */
 export class DefinitionStore {
-  /** As of the last read. */
+  /** The definitions as this node last read them. */
   latest = NO_DEFINITIONS;
   private readonly streams: ReservedStreams;
   private readonly model: Model;
@@ -188,7 +188,7 @@ export class DefinitionStore {
     );
   }
 
-  /** Undefined if the definitions have changed since they were read. */
+  /** Appends an event to the definitions. Returns undefined if they have changed since they were read. */
   private async append(event: DefinitionEvent, { revision }: Definitions, context: CallContext) {
     const change = { events: [event], expected: unchanged(revision === -1 ? undefined : { revision }) };
     const stored = await this.streams.append(DEFINITIONS_ID, segmentDefinitions, change, context);
@@ -278,7 +278,7 @@ async function relevanceOf(
       const shaped = newest(event);
       return candidates.some((predicate) => canMatch(predicate, shaped, nowMs));
     } catch {
-      // The evaluation records that the model cannot read the event.
+      // The model cannot read the event. Treat it as relevant, so that an evaluation records the failure.
       return true;
     }
   };

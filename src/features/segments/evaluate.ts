@@ -32,7 +32,10 @@ export interface Facts {
    * condition.
    */
   visitMatches?(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean>;
-  /** Returns an earlier verdict that still stands, or else the result of `evaluate`. Only `holds` and `untilMs` count. */
+  /**
+   * Returns an earlier verdict that still stands, or else the result of `evaluate`. An earlier verdict keeps `holds`
+   * and `untilMs`, but no value or events.
+   */
   remembered?(predicate: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict>;
   /** The orders of the person's ledger. */
   orders(): Promise<readonly FactOrder[]>;
@@ -96,7 +99,7 @@ async function evaluateGroup(
   };
 }
 
-/** A state is mostly cached, and events must be read. */
+/** Puts conditions on states first. They are cheaper, because states are mostly cached, while events must be read. */
 function statesFirst(predicates: readonly Predicate[]): Predicate[] {
   return predicates.toSorted((one, other) => Number(readsEvents(one)) - Number(readsEvents(other)));
 }

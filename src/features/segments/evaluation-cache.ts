@@ -41,7 +41,10 @@ export function wasEvaluatedAfter(readings: Readings, customerId: string, tick: 
   );
 }
 
-/** Compares the cached evaluation's heads and tokens with those of the reading. Undefined if an evaluation could change something. */
+/**
+ * Returns the person's cached evaluation if it is still valid for this reading. Returns undefined if a new evaluation
+ * could change something.
+ */
 export async function validEvaluation(
   readings: Readings,
   customerId: string,
@@ -69,7 +72,7 @@ export async function validEvaluation(
   try {
     cachedEvaluation = await reading.part().cached(how);
   } catch (thrown) {
-    // The evaluation records the failure.
+    // Treat a failure in the person's data as a cache miss. The full evaluation then records it.
     if (!isDataFailure(thrown)) throw thrown;
   }
   for (const [linkedId, revision] of cachedEvaluation?.revisions ?? [])

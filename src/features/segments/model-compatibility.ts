@@ -23,7 +23,7 @@ interface InitialStates {
 }
 
 export interface Fit {
-  /** An error if the condition no longer fits the model. */
+  /** The parsed condition, or an error if it no longer fits the model. */
   readonly predicate: Predicate | RingfoldError;
   /** The predicate even if it has lost a path. It still shows which rights the segment needs. */
   readonly parsed: Predicate | RingfoldError;

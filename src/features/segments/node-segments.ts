@@ -41,7 +41,10 @@ import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
   readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
-  /** Asks all partitions. It also makes their leaders begin, if these are the first segments. */
+  /**
+   * Asks all partitions for their progress and member counts. It also makes their leaders begin, if these are the first
+   * segments.
+   */
   progress(names: readonly string[], context: CallContext): Promise<SegmentProgress>;
 }
 
@@ -63,13 +66,14 @@ export class NodeSegments {
     const predicate = parsePredicate(request.condition, this.parts.services.model);
     const condition = JSON.stringify(JSON.parse(request.condition));
     const earlier = (await this.all()).find((segment) => segment.name === name);
-    // Programs repeat their definitions when they start, and the checks may have become stricter.
+    // Skip the checks for an unchanged definition. Programs repeat their definitions when they start, and the checks
+    // may have become stricter since.
     if (!isInEffect(earlier, condition)) {
       await this.checkedPredicate(request, context);
       const check = (segment: Definition) => allow(request, predicateForRights(request, segment));
       await this.parts.definitions.change(name, { condition, predicate }, check, context);
     }
-    // The list checks the caller's rights, so it comes before the sample.
+    // List the segment before sampling customers for warnings, because listing checks the caller's rights.
     const [segment] = await this.listSegments({ name, viewer }, caller);
     return { ...segment!, ...(await this.#warningsOf(predicate, context)) };
   }
@@ -207,7 +211,10 @@ export class NodeSegments {
     });
   }
 
-  /** Reads both at once, so that each owner is asked once. A cluster without segments reads no person. */
+  /**
+   * Reads the definitions and the person at once, so that each owner is asked once. A cluster without segments reads no
+   * person.
+   */
   async #readWithDefinitions(customerId: string, reading: Reading) {
     const read = () => EvaluatedPerson.read(this.parts, customerId, reading);
     const early = this.parts.definitions.latest.segments.length > 0 ? read() : undefined;
@@ -246,7 +253,7 @@ export class NodeSegments {
     );
     if (newForm !== undefined && this.parts.catalog.featureLevel < FEATURE_LEVELS.meanings)
       await this.parts.catalog.requireLevel(FEATURE_LEVELS.meanings, newForm);
-    // The node may have learnt of an upgrade only now.
+    // Parse again with the current feature level, because the node may only just have learnt of an upgrade.
     return parsePredicate(request.condition, this.parts.services.model, this.parts.catalog.featureLevel);
   }
 
@@ -286,7 +293,10 @@ export class NodeSegments {
     return this.parts.services.streams.calls.find(request, context);
   }
 
-  /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
+  /**
+   * Describes the member for a customer from the index. Returns undefined if the person no longer meets the condition,
+   * or is listed under an earlier one of its customers.
+   */
   private member(
     customerId: string,
     { name, viewer }: SegmentName,
@@ -296,7 +306,7 @@ export class NodeSegments {
     const { readings, streams } = this.parts.services;
     return readings.run(context, async (reading) => {
       const person = await EvaluatedPerson.read(this.parts, customerId, reading);
-      // The segment's `problem` reports persons who cannot be evaluated.
+      // Leave out a person who cannot be evaluated. The segment's `problem` reports such persons.
       const verdict = await person
         .verdict(predicate)
         .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
@@ -310,7 +320,7 @@ export class NodeSegments {
     });
   }
 
-  /** Unlike a list, this fails if the person cannot be evaluated. */
+  /** Describes one person, if it is a member. Unlike a list, this fails if the person cannot be evaluated. */
   #personAsMember(customerId: string, request: Viewed, predicate: Predicate, context: CallContext) {
     return this.parts.services.readings.run(context, async (reading) => {
       const person = await EvaluatedPerson.read(this.parts, customerId, reading);
@@ -388,7 +398,10 @@ function allow({ viewer }: Viewed, predicate: Definition['predicate']): void {
   if (refusal !== undefined) throw refusal;
 }
 
-/** A lost path may have been masked, and the model no longer shows that. */
+/**
+ * Returns the predicate to check rights against. If the model has lost one of its paths, a masked caller gets the error
+ * instead, because that path may have been masked.
+ */
 function predicateForRights({ viewer }: Viewed, { predicate, parsed }: Definition): Definition['predicate'] {
   return viewer?.rights.masked ? predicate : parsed;
 }
@@ -398,7 +411,7 @@ function predicateOf({ predicate }: Definition): Predicate {
   return predicate;
 }
 
-/** An error from a function of the model may quote masked data. */
+/** Hides the details of a fold's failure from a masked caller, because they may quote masked data. */
 async function withoutDetails<Result>({ viewer }: Viewed, run: () => Promise<Result>): Promise<Result> {
   return viewer?.rights.masked ? await withoutFoldDetails(run) : await run();
 }

@@ -20,7 +20,10 @@ const TYPE_NAMES: Record<string, string> = {
 export interface ComparedField extends Pick<Filter, 'path' | 'comparison'> {
   readonly place: string;
   readonly shapes: readonly Shape[];
-  /** The built-in model keeps no amounts or times in texts, and the names of its times end in `Ms`. */
+  /**
+   * Whether the field belongs to the built-in model. That model keeps no amounts or times in texts, and the names of
+   * its times end in `Ms`.
+   */
   readonly isBuiltIn: boolean;
 }
 
@@ -78,7 +81,7 @@ function mismatch({ path, place, shapes }: ComparedField, operand: Operand, kind
   );
 }
 
-/** A schema may rule a text out, such as a currency in lower case. */
+/** Refuses a text operand that the field's schema rules out, such as a currency in lower case. */
 function checkPossible({ path, place, shapes }: ComparedField, operand: Operand, kind: FieldKind): void {
   const { raw, text: normal, time, number } = operand;
   if (typeof raw !== 'string') return;

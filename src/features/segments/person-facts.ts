@@ -31,7 +31,7 @@ export interface FactSources {
   readonly definitions: { readonly latest: Pick<Definitions, 'leaves' | 'additiveTypes'> };
 }
 
-/** The latest events of a stream are read once for all conditions. Most streams have no more. */
+/** This many of a stream's latest events are read once and shared by all conditions. Most streams are no longer. */
 const KEPT_EVENTS_MAX = LATEST_EVENTS_MAX;
 const ALL_EVENTS = Number.POSITIVE_INFINITY;
 
@@ -147,7 +147,10 @@ export class PersonFacts implements Facts {
     };
   }
 
-  /** A condition reads only the streams of its own aggregate. */
+  /**
+   * Returns the cached verdicts for one aggregate. They are cached by aggregate, because a condition reads no other
+   * streams.
+   */
   #verdictsOn({ type }: Aggregate): Promise<Verdicts> {
     return this.once(`verdicts ${type}`, () => {
       const person = this.#person;
@@ -215,7 +218,7 @@ export class PersonFacts implements Facts {
       : undefined;
   }
 
-  /** Undefined if the customer has no events of the aggregate. */
+  /** Returns one customer's own state, or undefined if it has no events of the aggregate. */
   async ownState(customerId: string, aggregateType: string): Promise<unknown> {
     const found = await this.reading.state(customerId, aggregateType, this.asOf);
     return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
@@ -239,7 +242,7 @@ export class PersonFacts implements Facts {
     let voided: ByEvent<true> | undefined;
     for (const customerId of await this.holdersOf(aggregate))
       for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs)) {
-        // The newest events come first, so only a stream with a voided order pays for the ledger.
+        // Load the ledger only on meeting `order-voided`. Events come newest first, so that precedes the voided order.
         if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
           ({ voided } = await this.sales());
         yield events.filter((event) => !voided?.get(event)).map(factEvent);
@@ -321,7 +324,10 @@ export class PersonFacts implements Facts {
     return (await Promise.all(answers)).includes(true);
   }
 
-  /** A later event can void an order, and another customer's event can make one a copy. */
+  /**
+   * Whether other events can change whether an event matches. A later event can void an order, and another customer's
+   * event can make one a copy.
+   */
   private async dependsOnOtherEvents({ aggregate, type }: EventPredicate): Promise<boolean> {
     if (aggregate.type !== 'customer') return false;
     return (
@@ -382,7 +388,10 @@ export class PersonFacts implements Facts {
     });
   }
 
-  /** Empty if they are too many, or if the person has no single state. The value is still worth showing. */
+  /**
+   * Returns the events behind a value of the state. If they are too many, or the person has no single state, it returns
+   * none, so that the value can still be shown.
+   */
   private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
     const request = { customerId: this.customers[0]!.customerId, aggregateType, path };
     try {

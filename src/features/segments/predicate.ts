@@ -40,7 +40,7 @@ export interface EventPredicate extends PredicateBase {
   readonly kind: 'did';
   readonly aggregate: Aggregate;
   readonly type: string;
-  /** Infinite without a window. */
+  /** The length of the time window. Infinite if the condition has none. */
   readonly withinMs: number;
   readonly where: readonly Filter[];
   readonly sum: ValuePath | undefined;
@@ -52,7 +52,7 @@ export interface SalesPredicate extends PredicateBase {
   readonly kind: 'netSales';
   readonly aggregate: Aggregate;
   readonly currency: string;
-  /** Infinite without a window. */
+  /** The length of the time window. Infinite if the condition has none. */
   readonly withinMs: number;
   readonly comparison: Comparison;
   readonly matcher: Matcher;
@@ -108,7 +108,7 @@ export function invalidCondition(place: string, problem: string): RingfoldError 
   return new RingfoldError('INVALID_ARGUMENT', `${place}: ${problem}`);
 }
 
-/** Ends a message about an unknown name. */
+/** Returns the end of a message about an unknown name: a similar name, or else the known ones. */
 export function nearest(name: string, known: readonly string[]): string {
   const meant = similarName(name, known);
   if (meant !== undefined) return `. Did you mean '${meant}'?`;
@@ -293,7 +293,10 @@ function windowMs(text: string, place: string): number {
   );
 }
 
-/** Events that retention has dropped would be missing from the count. */
+/**
+ * Refuses a window that the aggregate's retention does not cover, because dropped events would be missing from the
+ * result.
+ */
 function checkRetained({ type, retain }: Aggregate, withinMs: number, place: string): void {
   if (retain === undefined || ('maxAgeMs' in retain && retain.maxAgeMs >= withinMs)) return;
   const advice =
@@ -319,7 +322,7 @@ function filtersOf(where: unknown, place: string, position: Position): Filter[] 
   });
 }
 
-/** Undefined if the condition has no operator. */
+/** Extracts and checks the condition's operators. Returns undefined if it has none. */
 function comparisonOf(condition: JsonObject, place: string): Comparison | undefined {
   const entries = Object.entries(condition).filter(([field]) => OPERATOR_NAMES.includes(field));
   for (const [operator, operand] of entries) {
@@ -329,7 +332,7 @@ function comparisonOf(condition: JsonObject, place: string): Comparison | undefi
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** Undefined if the operand fits. */
+/** Describes what the operator needs, for an error message. Returns undefined if the operand fits. */
 function neededOperand(operator: string, operand: unknown): string | undefined {
   const isOrdered = (value: unknown) => typeof value === 'string' || Number.isFinite(value);
   const isScalar = (value: unknown) => isOrdered(value) || typeof value === 'boolean';

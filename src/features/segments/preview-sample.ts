@@ -52,7 +52,8 @@ export async function preview(
   const { clock } = sources.services;
   const startMs = clock.monotonicMs();
   const { customerIds, isEverybody } = await drawSample(sources, context);
-  // An exact count is worth a longer wait. The other half of the time is for the batch that is under way.
+  // If the sample has every customer, allow half of the call's time for an exact count. The other half is for finishing
+  // the last batch.
   const exactMs = isEverybody ? (context.deadlineMs - startMs) / 2 : 0;
   const results: (boolean | undefined)[] = [];
   for (const batch of batchesUntil(
@@ -92,7 +93,7 @@ export async function* sampledStatePages(
   context: CallContext,
 ): AsyncIterable<unknown[]> {
   const stateOf = async (customerId: string) => {
-    // During a rollout, an owner's state may still have a path that this node's model has lost.
+    // Ask for this node's model: during a rollout, the owner's state may still have a path that this model has lost.
     const found = await sources.services.streams.calls.get(
       { customerId, aggregateType: type, needsOwnModel: true, consistency: 'linearizable', sessionToken: '' },
       context,
@@ -124,7 +125,7 @@ async function drawSample({ services: { streams } }: FactSources, context: CallC
   };
 }
 
-/** Yields the first batch however late it is. */
+/** Yields batches of ids until the time is up, but always the first one. */
 function* batchesUntil(clock: Clock, customerIds: readonly string[], untilMs: number) {
   for (const batch of batchesOf(customerIds, BATCH_CUSTOMERS)) {
     yield batch;
@@ -132,7 +133,7 @@ function* batchesUntil(clock: Clock, customerIds: readonly string[], untilMs: nu
   }
 }
 
-/** An export leaves such a person out too. */
+/** Ignores a failure in one person's data. The sample leaves that person out, as an export does. */
 function unlessDataFailure(thrown: unknown): undefined {
   if (!isDataFailure(thrown)) throw thrown;
 }

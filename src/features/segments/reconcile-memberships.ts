@@ -29,7 +29,7 @@ import type { ScannedFacts } from './scanned-facts.js';
 /** A person that could not be evaluated is tried again after this time, or with its next event. */
 const RETRY_FAILED_MS = 600_000;
 
-/** With more links, a customer's devices share its evaluations. */
+/** If a customer has more links than this, it is evaluated in place of each of its devices. */
 const FEW_LINKS_MAX = 8;
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -41,7 +41,7 @@ interface Stream {
   readonly customerId: string;
   readonly guards: StreamGuard[];
   revision: number | undefined;
-  /** Without the deleted segments. */
+  /** The stored memberships, without those of deleted segments. */
   state: MembershipState;
   readonly deleted: readonly string[];
   readonly changes: SegmentEvent[];
@@ -107,7 +107,8 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
         await planned.plan(firstStream, { used, tick });
         return planned;
       },
-      // A write that the reading has missed triggers another evaluation. So only a change needs the proof.
+      // Only a plan with changes must be read at one moment. A write that the reading has missed triggers another
+      // evaluation anyway.
       (planned) => planned instanceof Reconciliation && planned.hasChanges,
     );
   return untilDecided<Reconciled>('the segments of a person', context, async () => {
@@ -139,7 +140,10 @@ async function isSettled(parts: RoutedParts, customerId: string, tick: number, r
   return true;
 }
 
-/** Nearly every evaluation needs these states. It reads events only if the states leave a segment open. */
+/**
+ * Returns the states to prefetch, which nearly every evaluation needs. Events are read only if the states do not decide
+ * a segment.
+ */
 function wantedStreams({ leaves }: Definitions): WantedStream[] {
   const states = leaves.flatMap(({ kind, aggregate }) =>
     kind === 'state' || kind === 'consent' ? aggregate.type : [],
@@ -148,7 +152,10 @@ function wantedStreams({ leaves }: Definitions): WantedStream[] {
   return Array.from(types, (aggregateType) => ({ aggregateType, withState: true }));
 }
 
-/** An evaluation reads all customers of a person, and may append to each. One for each device would be quadratic. */
+/**
+ * If the customer is a device of an account with many links, returns the account's id. An evaluation reads all
+ * customers of a person, so one for each device would take quadratic time.
+ */
 async function crowdedAccountOf({ services }: FactSources, customerId: string, reading: Reading) {
   const device = await services.identities.read(customerId, reading);
   const [half] = device.links;
@@ -183,7 +190,7 @@ class Reconciliation {
   private readonly facts: PersonFacts;
   private readonly trigger: Trigger;
   private readonly context: CallContext;
-  /** The person's own customer comes first. */
+  /** The `$segments` stream of each customer. The customer that gives the person its id comes first. */
   private streams: Stream[] = [];
   private readonly definitions: Definitions;
   private readonly leavingBackfills: { segment: string; cause: BackfillCause }[] = [];
@@ -245,7 +252,7 @@ class Reconciliation {
 
   #settle({ used, tick }: Basis): void {
     const { streams, definitions } = this;
-    // A segment that has failed for this person is tried again with the next event.
+    // Do not cache an evaluation in which a segment has failed, so that the next event tries it again.
     if (streams[0]!.wanted.failed.length > 0) return;
     const storedDueMs = (stream: Stream) =>
       (this.#isChecked(stream) ? stream.state : stream.wanted).dueAtMs || NEVER;
@@ -317,7 +324,10 @@ class Reconciliation {
     }
   }
 
-  /** A person is in a segment once: one stream has `entered`, and the others say that they share it. */
+  /**
+   * Plans the events for one segment. A person is in a segment once: one stream has `entered`, and the others say that
+   * they share it.
+   */
   private async planChanges(
     segment: Definition,
     predicate: Predicate,
@@ -372,9 +382,10 @@ class Reconciliation {
   }
 
   /**
-   * The other streams are prepared first. A stream may share a segment only while the person is in it, or a later
-   * `entered` would pass for a backfill. And whether a person enters depends on all its streams, so they are fenced:
-   * an evaluation that has read them earlier then fails, also if it has not seen the latest link.
+   * Appends the planned events. Before the first change of membership, the person's other streams are prepared. A
+   * stream may share a segment only while the person is in it, or a later `entered` would pass for a backfill. And
+   * whether a person enters depends on all its streams, so they are fenced: an evaluation that has read them earlier
+   * then fails, also if it has not seen the latest link.
    */
   private async write(home: Home): Promise<boolean> {
     const changing = this.streams.filter(({ changes }) => changes.length > 0);

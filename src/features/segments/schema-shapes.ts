@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 export type Shape = z.core.JSONSchema.JSONSchema & { isListItem?: boolean; patternFlags?: string };
 
-/** An empty shape allows anything. */
+/** Converts a schema to JSON Schema. A missing or unreadable one gives the empty shape, which allows anything. */
 export function shapeOf(schema: z.ZodType | undefined): Shape {
   try {
     return schema === undefined
@@ -15,7 +15,10 @@ export function shapeOf(schema: z.ZodType | undefined): Shape {
   }
 }
 
-/** JSON Schema has no place for the flags of a pattern, which means something else without them. */
+/**
+ * Stores a pattern's flags in `patternFlags`. JSON Schema has no place for them, and they change what the pattern
+ * matches.
+ */
 function keepFlags({ zodSchema, jsonSchema }: { zodSchema: z.core.$ZodType; jsonSchema: Shape }): void {
   for (const { _zod } of [zodSchema, ...(zodSchema._zod.def.checks ?? [])]) {
     const { pattern } = _zod.def as { pattern?: RegExp };

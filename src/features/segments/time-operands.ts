@@ -8,7 +8,7 @@ import { SEGMENT_LIMITS } from './limits.js';
 
 export const DAY_MS = 86_400_000;
 
-/** The end is not part of it. */
+/** A period that includes `startMs` and excludes `endMs`. */
 export interface Span {
   readonly startMs: number;
   readonly endMs: number;
@@ -30,7 +30,10 @@ const DAY_NAMES = new Map([
   ['tomorrow', 'today+1d'],
 ]);
 
-/** March 1973, in both units. As seconds, the second number would be in the year 5138. */
+/**
+ * The smallest numbers that are read as Unix seconds and as Unix milliseconds. Both mean March 1973. As seconds, the
+ * second number would be in the year 5138.
+ */
 const [UNIX_SECONDS_FROM, UNIX_MS_FROM] = [1e8, 1e11];
 const YEAR_10000_MS = Date.UTC(10_000, 0);
 

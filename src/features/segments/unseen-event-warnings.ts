@@ -35,7 +35,10 @@ export async function unseenEventWarnings(
   });
 }
 
-/** Only the built-in state of `activity` lists the types of its events. */
+/**
+ * Returns the `activity` event type that the condition names. It needs the built-in aggregate, because only that state
+ * lists the types of its events.
+ */
 function uncheckedTypeOf(leaf: LeafPredicate): string | undefined {
   if (leaf.kind === 'state') return activityTypeOf(leaf);
   const { aggregate } = leaf;

@@ -21,9 +21,9 @@ import {
 } from './time-operands.js';
 
 const EMAIL = /^[^\s@/:]+[@＠][^\s@/]+$/;
-/** A field named `phone` may also hold `Pixel 9`. */
+/** Matches text that begins like a phone number. A field named `phone` may also hold `Pixel 9`. */
 const PHONE_START = /^(?:tel:)?\P{L}*\p{Nd}/u;
-/** `007` and `+4930` are names rather than amounts. */
+/** Matches a leading zero or plus sign. Texts such as `007` and `+4930` are names rather than amounts. */
 const PADDED = /^(?:\+|-?0\d)/;
 const DOTTED_INTEGERS = /^\d{1,30}(?:\.\d{1,30}){0,9}$/;
 
@@ -104,7 +104,7 @@ export function orderOf(value: Value, operand: Operand, kind: FieldKind, nowMs: 
   return compareDecimals(value.number, operand.number);
 }
 
-/** Order 1000 follows order 999, and version 1.10 follows 1.9. */
+/** Compares numeric ids part by part as numbers, so that order 1000 follows 999, and version 1.10 follows 1.9. */
 function idOrder(one: string, other: string): number {
   if (!DOTTED_INTEGERS.test(one) || !DOTTED_INTEGERS.test(other)) return nativeOrder(one, other);
   const [ones, others] = [one.split('.'), other.split('.')];

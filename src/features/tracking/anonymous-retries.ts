@@ -6,7 +6,7 @@ import { LINEARIZABLE } from '../reserved-streams.js';
 import { TRACKING_LIMITS } from './limits.js';
 import type { WriterParts } from './message-writer.js';
 
-/** The corrected times of two attempts differ by their time in transit. */
+/** The allowance for a message's time in transit, by which the corrected times of two attempts can differ. */
 const TRANSIT_MS_MAX = 60_000;
 
 /**

@@ -15,7 +15,10 @@ import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { guestEmailOf, hasUser } from './tracked-message.js';
 
-/** An index needs all partitions, and new orders must go on while one is down. */
+/**
+ * The time limit for the search for a new order's buyers. An index query needs all partitions, and new orders must
+ * still be stored while one is down.
+ */
 const PLACEMENT_SEARCH_MS_MAX = 1000;
 
 type Parts = Pick<SalesParts, 'people' | 'catalog'>;
@@ -58,7 +61,8 @@ export async function buyersOnDevice(
       isIncomplete = true;
     }
   }
-  // Two accounts on one device are two people, whose order numbers may be equal.
+  // For a message with a user id, consider only guests. Two accounts on one device are two people, whose order numbers
+  // may be equal.
   const possible = buyers.filter(({ kind }) => kind === 'guest' || !hasUser(message));
   return { customerIds: possible.map(({ customerId }) => customerId), isIncomplete };
 }
@@ -70,7 +74,7 @@ async function refusedBuyers(
   report: Report,
   context: CallContext,
 ): Promise<CustomerIdentity[]> {
-  // A till may have thousands of guests, and few customers have one order number.
+  // Search by order number rather than by device: a till may have thousands of guests, but few share an order number.
   const search = await searchHolders(
     { calls: services.streams.calls, model: services.model, catalog },
     report,

@@ -16,7 +16,8 @@ export class KeyRates {
   }
 
   /**
-   * A request may overdraw the bucket, or a batch that is larger than the rate would never pass.
+   * Charges the messages to the key. A request may overdraw the bucket, because otherwise a batch that is larger than
+   * the rate would never pass.
    * @throws RESOURCE_EXHAUSTED
    */
   take({ digest, name, rate }: StoredKey, messageCount: number): void {

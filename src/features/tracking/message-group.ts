@@ -31,13 +31,13 @@ import type { Warning } from './warnings.js';
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | Rejection;
 
 export interface GroupResult {
-  /** One for each message. After a failure, some are missing. */
+  /** The outcome of each message. After a failure, some are missing. */
   readonly outcomes: readonly Outcome[];
   /** The first failure, after which the request must be sent again. Undefined if there was none. */
   readonly failure: unknown;
   /** The faults of the model, by the index of their message. */
   readonly faults: ReadonlyMap<number, RingfoldError>;
-  /** Each with the index of its message. */
+  /** The warnings, each with the index of its message. */
   readonly warnings: readonly (readonly [number, Warning])[];
 }
 
@@ -49,12 +49,12 @@ export interface GroupParts extends WriterParts {
 interface Item {
   readonly tracked: TrackedMessage;
   readonly index: number;
-  /** Equal for messages with the same ids and identifiers. */
+  /** A key that is equal for messages with the same ids and identifiers. */
   readonly sender: string;
   /** Each message has its own budget of attempts, so that a large batch is not refused for their sum. */
   readonly context: CallContext;
   readonly writer: MessageWriter;
-  /** Undefined until it is identified. */
+  /** The customer to write to. Undefined until the sender is identified. */
   recipient: Recipient | undefined;
   /** The recipient comes from `SenderCache`. */
   isPresumed: boolean;
@@ -76,7 +76,7 @@ export class MessageGroup {
   readonly #faults = new Map<number, RingfoldError>();
   /** Messages that have failed, and are left to the sender's retry. */
   readonly #failed = new PostponedMessages();
-  /** Their customer was removed, so they wait for the next round. */
+  /** Messages whose customer was removed during this round. They wait for the next one. */
   #overtaken = new PostponedMessages();
   /** The first failure that is no message's fault. */
   #failure: unknown;
@@ -126,7 +126,7 @@ export class MessageGroup {
 
   #isOpen({ tracked, index }: Item): boolean {
     if (this.#outcomes[index] !== undefined || this.#faults.has(index)) return false;
-    // Each retry of the request would store a message without an id again.
+    // Once the request has failed, hold back messages without an id, because each retry would store them again.
     if (this.#failure !== undefined && tracked.message.messageId === undefined) this.#failed.add(tracked);
     return !this.#failed.holdsBack(tracked);
   }
@@ -169,7 +169,7 @@ export class MessageGroup {
     const unknown = items.filter((item) => !item.isPresumed);
     if (unknown.length > 0) await this.#identifyAll(round, unknown);
     const identified = items.filter(({ recipient }) => recipient !== undefined);
-    // A refund or a cancellation needs its order, which may go to another customer of the person.
+    // Write refunds and cancellations last. They need their order, which may go to another customer of the person.
     for (const some of inTwoPhases(identified, ({ tracked }) => followsOrders(tracked)))
       await forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
@@ -184,7 +184,8 @@ export class MessageGroup {
     if (contested.length > 0) await Promise.all(contested.map((same) => this.#identifyInTurn(round, same)));
     const done = new Set(contested.flat());
     const rest = items.filter((item) => !done.has(item));
-    // An order may begin a removed person anew, and the passive messages then belong to the new customer.
+    // Identify passive messages last. An order may bring a removed person back, and they then belong to the new
+    // customer.
     for (const some of inTwoPhases(rest, ({ tracked }) => tracked.isPassive))
       await forEach(
         groupBy(some, ({ sender }) => sender),
@@ -213,7 +214,7 @@ export class MessageGroup {
     }
   }
 
-  /** It matters whether a guest or a user was the first on a device. */
+  /** Identifies one device's senders in order, because the links depend on whether a guest or a user came first. */
   async #identifyInTurn(round: GuardedRound, items: readonly Item[]): Promise<void> {
     for (const same of groupBy(items, ({ sender, tracked }) => `${tracked.isPassive} ${sender}`).values())
       if (same.some((item) => this.#isOpen(item))) await this.#identify(round, same);
@@ -310,7 +311,8 @@ export class MessageGroup {
     }
     this.#failure ??= thrown;
     if (isModelFault(thrown)) this.#faults.set(index, thrown);
-    // The sender may give up before the model is fixed, and no other message depends on plain activity.
+    // Hold back the sender's later messages, unless the model has failed on plain activity. Nothing depends on such a
+    // message, and the sender may give up before the model is fixed.
     if (!this.#faults.has(index) || !isActivity(tracked)) this.#failed.add(tracked);
   }
 }
@@ -324,7 +326,7 @@ function forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<v
   return all([...groups.values()].map(work));
 }
 
-/** Most requests have one message, which needs no further promises. */
+/** Like `Promise.all`, but creates no further promise for a single step, which is the usual case. */
 function all(steps: readonly Promise<void>[]): Promise<unknown> {
   return steps.length === 1 ? steps[0]! : Promise.all(steps);
 }

@@ -3,14 +3,14 @@ import { TRACKING_LIMITS } from './limits.js';
 import { Rejection } from './rejections.js';
 import { CLOCK_CORRECTED, CLOCK_DOUBTED, type Warning } from './warnings.js';
 
-/** A clock that was never set begins in 1970 or 1980. */
+/** Times before this year are not accepted, because a clock that was never set begins in 1970 or 1980. */
 const EARLIEST_YEAR = 1990;
 export const EARLIEST_MS = Date.UTC(EARLIEST_YEAR, 0);
 /** A smaller difference between two clocks is mostly time in transit. Correcting it would only blur exact times. */
 const SKEW_MS_MIN = 5000;
-/** Libraries for servers send their queue every few seconds. */
+/** The longest time that a message is assumed to wait in a server library's queue, which is sent every few seconds. */
 const QUEUED_MS_MAX = 60_000;
-/** They give up a request within hours. */
+/** The longest time for which a server library is assumed to retry a request. Libraries give up within hours. */
 const RETRIED_MS_MAX = 24 * 60 * 60_000;
 const WITHOUT_ZONE = /[T ][\d:.]+$/;
 
@@ -60,7 +60,7 @@ export function timeOf(
       `timestamp is ${when}; set the sender's clock, or send sentAt from the same clock`,
     );
   }
-  // The latest fact wins, so a time in the future would hide every change until then.
+  // Cap the time at the arrival. The latest statement wins, so a future time would hide every change until then.
   const time = {
     occurredAtMs: Math.min(correctedMs, receivedAtMs),
     statedAtMs,
@@ -72,8 +72,9 @@ export function timeOf(
 }
 
 /**
- * Several libraries for servers retry with their first `sentAt`. Taking that delay for a slow clock would put an old
- * message after newer ones. A fast clock is certain, and its whole queue is shifted, so that the queue keeps its order.
+ * Whether a server's stated time is kept without a correction for clock skew. Several libraries for servers retry with
+ * their first `sentAt`. Taking that delay for a slow clock would put an old message after newer ones. A fast clock is
+ * certain, and its whole queue is shifted, so that the queue keeps its order.
  */
 function isPlausible(statedAtMs: number, { receivedAtMs, skewMs }: Arrival): boolean {
   return statedAtMs >= EARLIEST_MS && (skewMs > 0 || statedAtMs < receivedAtMs - QUEUED_MS_MAX);

@@ -18,7 +18,7 @@ import type { TrackedMessage } from './tracked-message.js';
 import { orderLineOf, type Traits } from './traits.js';
 import { badProducts, ledgerWarning, onlyActivity, profileWarning, type Warning } from './warnings.js';
 
-/** A retry of the message would fail in the same way. */
+/** The errors that reject a message, because a retry would fail in the same way. */
 const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'INVALID_ARGUMENT',
   'REQUEST_TOO_LARGE',
@@ -139,7 +139,10 @@ export class MessageWriter {
     }
   }
 
-  /** A linked customer may have the order, so these are two appends. A retry completes them. */
+  /**
+   * Stores a message both as activity and as an order. These are two appends, because a linked customer may have the
+   * order. A retry completes an interrupted pair.
+   */
   async #writeActivityAndOrder(
     recipient: Recipient,
     message: Message,
@@ -166,7 +169,10 @@ export class MessageWriter {
     };
   }
 
-  /** Browsers have ids of their own, so that a public key cannot use up the id of a server's message. */
+  /**
+   * Derives the append id from `messageId`. Browsers get different ids than servers, so that a public key cannot use up
+   * the id of a server's message.
+   */
   appendIdOf({ messageId }: Message): Uint8Array {
     if (messageId === undefined) return NO_BYTES;
     return this.#hashedId(this.#isBrowser ? 'browser' : 'server', messageId);
@@ -188,12 +194,15 @@ function writtenBy(appended: AppendResult | undefined): Written {
 
 /** Returns the result of a write that has failed only because its append id is stored. @throws any other failure */
 function asRepeat(thrown: unknown): 'repeated' {
-  // A retry has another `sentAt`, and so another time.
+  // A retry can reuse the id with different content, because its new `sentAt` changes the corrected time.
   if (Object(thrown).code === 'APPEND_ID_REUSED') return 'repeated';
   throw asRejection(thrown, 'refused-by-model');
 }
 
-/** Returns any other failure unchanged. That includes a fault of the model, which its author can fix. */
+/**
+ * Turns a failure that no retry can cure into a `Rejection`. Returns any other failure unchanged, including a fault of
+ * the model, which its author can fix.
+ */
 export function asRejection(thrown: unknown, reason: RejectionReason): unknown {
   if (isModelFault(thrown)) return thrown;
   const isLasting = thrown instanceof RingfoldError && LASTING_FAILURES.has(thrown.code);

@@ -16,7 +16,7 @@ export interface Message extends MessageTime {
   readonly messageId: string | undefined;
   readonly userId: string | undefined;
   readonly anonymousId: string | undefined;
-  /** Only an alias has it. */
+  /** The id that an alias links to the user. Other messages have none. */
   readonly previousId: string | undefined;
   /** The event of `track`. Otherwise the message's type. */
   readonly name: string;
@@ -35,7 +35,7 @@ export interface Envelope {
   readonly shared: Repaired | undefined;
   readonly isBrowser: boolean;
   readonly receivedAtMs: number;
-  /** Undefined if the batch has no `sentAt`. Each message's own then counts. */
+  /** The skew of the sender's clock. Undefined if the batch has no `sentAt`; each message's own is then used. */
   readonly skewMs: number | undefined;
 }
 
@@ -76,8 +76,9 @@ export function readMessage(given: unknown, envelope: Envelope): Message {
 }
 
 /**
- * RudderStack's Go library invents an anonymous id for each message that lacks one, except for `identify` and `alias`.
- * These would soon use up a person's devices. Segment's library has the same name, but sends no `channel`.
+ * Returns the anonymous id in a user's message, unless it may be invented. RudderStack's Go library invents an
+ * anonymous id for each message that lacks one, except for `identify` and `alias`. These would soon use up a person's
+ * devices. Segment's library has the same name, but sends no `channel`.
  */
 function deviceOfUser(type: MessageType, sent: Fields, faults: string[]): string | undefined {
   const isRudderStackGo = sent.channel === 'server' && Object(sent.context).library?.name === 'analytics-go';
@@ -85,7 +86,10 @@ function deviceOfUser(type: MessageType, sent: Fields, faults: string[]): string
   return mayBeInvented ? undefined : sideTextIn(sent, 'anonymousId', faults);
 }
 
-/** Segment's Swift library sends none before the first login. The alias then only links its device. */
+/**
+ * Reads an alias's `previousId`, which is optional if there is an anonymous id. Segment's Swift library sends none
+ * before the first login, and the alias then only links its device.
+ */
 function previousIdIn(sent: Fields, anonymousId: string | undefined): string | undefined {
   return anonymousId === undefined ? requiredIdIn(sent, 'previousId') : idIn(sent, 'previousId');
 }
@@ -117,7 +121,7 @@ function dataOf(type: MessageType, sent: Fields, context: Fields | undefined, fa
     case 'group':
       return { ...fieldsIn(sent, 'traits', faults), groupId: requiredIdIn(sent, 'groupId') };
     case 'alias':
-      // The link is the record of `previousId`, and a removal of that customer must leave no copy of its id.
+      // Store no `previousId`: the link records it, and a removal of that customer must leave no copy of its id.
       return {};
   }
 }

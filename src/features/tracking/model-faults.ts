@@ -44,7 +44,10 @@ export class ModelFaults {
     if (awaited.size > TRACKING_LIMITS.faultMessagesMax) awaited.delete(awaited.values().next().value!);
   }
 
-  /** For a sender that never repeats. @param changedAtMs when the record has changed at its source */
+  /**
+   * Records a fault whose message is lost, because its sender never retries.
+   * @param changedAtMs when the record has changed at its source
+   */
   recordLost(key: StoredKey, error: RingfoldError, changedAtMs: number): ModelFault {
     return this.#record(key, error, changedAtMs).fault;
   }
@@ -53,7 +56,7 @@ export class ModelFaults {
     return this.#byKey.has(digest);
   }
 
-  /** The model has taken or refused the message. */
+  /** Records that the model has accepted or refused a message. A fault ends once none of its messages is awaited. */
   recordAnswered({ digest }: StoredKey, messageName: string): void {
     const faults = this.#byKey.get(digest);
     if (faults === undefined) return;
@@ -95,7 +98,10 @@ export function postponedBy(key: StoredKey, error: RingfoldError): RingfoldError
   });
 }
 
-/** Anybody can choose the event's name with a browser's key. Only a stage's reason never quotes data. */
+/**
+ * Describes a fault for the log. It omits the event's name for a browser's key, because anybody can choose that name.
+ * It gives a reason only for a stage, because other reasons may quote data.
+ */
 function causeOf({ isBrowser }: StoredKey, error: RingfoldError): string {
   const { eventType, stage, reason } = error.details;
   const event =

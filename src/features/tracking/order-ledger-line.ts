@@ -36,7 +36,7 @@ export function orderLineOf(
 function placementOf(order: OrderMessage, properties: Fields): OrderLine {
   const { action, orderId, major, currency, isCurrencyGiven, products } = order;
   const hasItems = products.length > 0;
-  // An item has one id, and a refund may name the other.
+  // Map each `product_id` to its `sku`. A stored item keeps only the `sku`, but a refund may name the `product_id`.
   const productIds = products.flatMap(({ ids: [sku, productId] }) => (productId ? [[productId, sku]] : []));
   return {
     type: STATING_EVENTS.order,

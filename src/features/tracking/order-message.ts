@@ -13,7 +13,7 @@ export type OrderAction = 'completed' | 'updated' | 'refunded' | 'cancelled';
 
 export interface OrderName {
   readonly action: OrderAction;
-  /** Earlier releases store an event of this name as activity, and programs may read it there. */
+  /** Whether the event is stored as activity too. Earlier releases store it there, and programs may rely on that. */
   readonly isAlsoActivity: boolean;
 }
 
@@ -29,7 +29,7 @@ export interface OrderMessage extends OrderName, Products {
 /** The specification's default. */
 const CURRENCY_DEFAULT = 'USD';
 
-/** Returns undefined for any other event. */
+/** Recognizes the name of an order event, such as "Order Completed". Returns undefined for any other event. */
 export function orderNameOf(event: string): OrderName | undefined {
   const { verb, isFirst } = orderVerbOf(event) ?? {};
   if (verb === undefined) return undefined;
@@ -37,7 +37,10 @@ export function orderNameOf(event: string): OrderName | undefined {
   return { action, isAlsoActivity: isFirst || action === 'updated' };
 }
 
-/** It runs before `identify`, so that a bad order creates no customer. @throws Rejection */
+/**
+ * Reads and checks an order's properties. It runs before `identify`, so that a bad order creates no customer.
+ * @throws Rejection
+ */
 export function readOrder(name: OrderName, properties: Fields): OrderMessage {
   const { action } = name;
   const orderId = (idIn(properties, 'order_id') ?? idIn(properties, 'orderId'))?.trim();
@@ -47,7 +50,7 @@ export function readOrder(name: OrderName, properties: Fields): OrderMessage {
   if (decimalsOf(currency) === undefined)
     throw invalidMessage('properties.currency must be an ISO 4217 code, such as EUR');
   const listed = readProducts(properties.products, currency);
-  // An update may list only the products that have changed.
+  // Do not add up the products of an update, because it may list only those that have changed.
   const major =
     totalIn(properties) ??
     sumOfParts(properties) ??
@@ -57,7 +60,10 @@ export function readOrder(name: OrderName, properties: Fields): OrderMessage {
   return { ...name, ...listed, orderId, major, currency, isCurrencyGiven: given !== undefined };
 }
 
-/** The model may see only a difference, or see the sums only when the order arrives, and would then refuse that order. */
+/**
+ * Checks the total and the item count against the built-in schema now. The model may see only a difference, or see
+ * these sums only when the order arrives, and would then refuse that order.
+ */
 function checkSums(major: number, currency: string, { products }: Products): void {
   const { total, itemCount } = customerEvents.orderPlaced.shape;
   if (!total.safeParse(moneyOfMajor(major, currency)).success)
@@ -88,7 +94,10 @@ function totalIn(properties: Fields): number | undefined {
   return major;
 }
 
-/** In the specification, the subtotal is after discounts. Some shops send a carrier or an address as `shipping`. */
+/**
+ * Adds subtotal, shipping and tax. The specification's subtotal already includes discounts. A `shipping` that is no
+ * number is ignored, because some shops send a carrier or an address.
+ */
 function sumOfParts({ subtotal, shipping, tax }: Fields): number | undefined {
   const major = decimalOf(subtotal);
   return major === undefined ? undefined : major + (decimalOf(shipping) ?? 0) + (decimalOf(tax) ?? 0);

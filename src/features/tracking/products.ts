@@ -50,7 +50,9 @@ export function itemCountOf(products: readonly Product[]): number {
   return Math.max(1, Math.ceil(products.reduce((sum, { item }) => sum + item.quantity, 0)));
 }
 
-/** PHP writes a list as an object if its keys have a gap, or are the ids of the lines. */
+/**
+ * Returns the products as a list. PHP writes a list as an object if its keys have a gap, or are the ids of the lines.
+ */
 function listOf(value: unknown): readonly unknown[] {
   if (isBlank(value)) return [];
   if (Array.isArray(value)) return value;
@@ -59,7 +61,7 @@ function listOf(value: unknown): readonly unknown[] {
   return isProduct ? [value] : Object.values(value);
 }
 
-/** Returns the fault of an unreadable product. */
+/** Reads one product. For an unreadable one, it returns a text that says what is wrong. */
 function readProduct(sent: unknown, currency: string): Product | string {
   if (!isFields(sent)) return 'properties.products must be a list of objects';
   const quantity = isBlank(sent.quantity) ? 1 : decimalOf(sent.quantity);

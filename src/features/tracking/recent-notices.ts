@@ -53,7 +53,10 @@ export class RecentNotices<Reason extends string> {
     this.#byKey.set(keyDigest, [notice, ...earlier.slice(0, TRACKING_LIMITS.noticesMax - 1)]);
   }
 
-  /** Drops the messages of removed persons first. That also works on a node that was cut off during the removal. */
+  /**
+   * Returns a key's notices, after dropping those of removed persons. Checking at this point also works on a node that
+   * was cut off during the removal.
+   */
   async of(
     keyDigest: string,
     wasRemoved: (name: Identifier) => Promise<boolean>,
@@ -87,7 +90,7 @@ function textOf(message: unknown): string {
   try {
     return JSON.stringify(message);
   } catch {
-    // It is nested too deeply.
+    // The message is nested too deeply.
     return '';
   }
 }

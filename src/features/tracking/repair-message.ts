@@ -10,9 +10,15 @@ import { Rejection } from './rejections.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** `JSON.stringify` escapes a surrogate only if it is half a pair. `NOT_A_NUMBER` begins with a NUL. */
+/**
+ * Matches JSON that may need a repair. `JSON.stringify` escapes a surrogate only if it is half a pair. `NOT_A_NUMBER`
+ * begins with a NUL.
+ */
 const SUSPICIOUS = /\\ud|\\u0000|"__proto__"/;
-/** Repairing could make two different ids equal. The guards of identities see these as they were sent. */
+/**
+ * These ids are never repaired, because that could make two different ids equal. `identify` gets them as they were
+ * sent.
+ */
 const SENDER_IDS: readonly unknown[] = ['userId', 'anonymousId', 'previousId'];
 /** These ids are dropped if they are broken, because a repair could make two of them equal. */
 const OTHER_IDS: readonly unknown[] = ['email', 'phone', 'order_id', 'orderId'];
@@ -29,7 +35,7 @@ export function repairMessage(sent: Fields): Repaired {
   const { messageBytesMax } = TRACKING_LIMITS;
   const whole = repairFields(sent);
   if (whole.sizeBytes <= messageBytesMax) return whole;
-  // The traits in a context say whose message it is.
+  // Drop the context except for its traits, which say whose message it is.
   const { fields, faults, sizeBytes } = repairFields({
     ...sent,
     context: { traits: Object(sent.context).traits },
@@ -42,7 +48,7 @@ export function repairMessage(sent: Fields): Repaired {
   );
 }
 
-/** Fields that are larger than a message may be are only measured. */
+/** Repairs the fields, and measures their size as JSON. Fields over the size limit of a message are only measured. */
 export function repairFields(sent: Fields): Repaired & { readonly sizeBytes: number } {
   const text = jsonOf(sent);
   if (text !== undefined) {
@@ -63,7 +69,7 @@ function jsonOf(fields: Fields): string | undefined {
   try {
     return JSON.stringify(fields);
   } catch {
-    // It is nested too deeply.
+    // The fields are nested too deeply.
     return undefined;
   }
 }
@@ -93,7 +99,8 @@ class Mender {
   #value(value: unknown): unknown {
     if (value === NOT_A_NUMBER) {
       this.#record('is NaN or infinite, and was left out');
-      // Null would delete a trait, and a refund without an amount is a full one. So a property stays unreadable.
+      // Drop a trait, because null would delete its stored value. Keep any other property as NaN, because a refund
+      // without an amount would be read as a full refund.
       return this.#path.includes('traits') ? undefined : Number.NaN;
     }
     if (typeof value === 'string') return this.#text(value);
@@ -103,7 +110,7 @@ class Mender {
     return value.map((item, at) => this.#child(at, item)).filter((item) => item !== undefined);
   }
 
-  /** Libraries truncate a page's title, also in the middle of an emoji. */
+  /** Repairs broken characters, which arise when a library truncates a page's title in the middle of an emoji. */
   #text(text: string): string | undefined {
     if (text.isWellFormed() || SENDER_IDS.includes(this.#path[0])) return text;
     if (OTHER_IDS.includes(this.#path.at(-1)))

@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache';
 import type { Recipient } from '../../core/guarded-write.js';
 import { TRACKING_LIMITS } from './limits.js';
 
-/** The entry, its place in the cache's lists, and a customer id. */
+/** Roughly the memory of one entry, including the cache's bookkeeping and a customer id. */
 const ENTRY_BYTES = 300;
 
 /**
@@ -20,7 +20,9 @@ export class SenderCache {
     this.#byName.set(name, { recipient, atMs });
   }
 
-  /** A message that is older than the entry may be older than a removal, so it gets no answer. */
+  /**
+   * Returns the sender's cached customer. A message older than the entry gets none, because it may predate a removal.
+   */
   recipientOf(name: string, messageAtMs: number, nowMs: number): Recipient | undefined {
     const sender = this.#byName.get(name);
     if (sender === undefined || nowMs - sender.atMs >= TRACKING_LIMITS.senderMsMax) return undefined;

@@ -12,16 +12,19 @@ import { onlyActivity, type Warning } from './warnings.js';
 export interface TrackedMessage {
   readonly message: Message;
   readonly identifiers: readonly Identifier[];
-  /** It cannot bring a removed person back. */
+  /** True if the message cannot bring a removed person back. */
   readonly isPassive: boolean;
-  /** Compared with the time of a removal. */
+  /**
+   * The earliest time that the message's data may be from. The message is suppressed unless this is after its person's
+   * removal.
+   */
   readonly earliestAtMs: number;
   /**
    * The time of its traits or its update, if `BatchTimes` has moved it behind an earlier message with the same
    * timestamp.
    */
   readonly asOfMs?: number;
-  /** The address in its context says whose it is. */
+  /** Whether the sender is a guest who is identified by the email address in the message's context. */
   readonly isFromContext?: boolean;
   readonly traits?: Traits;
   readonly order?: OrderMessage;
@@ -31,7 +34,10 @@ export interface TrackedMessage {
   readonly previousId?: string;
 }
 
-/** Anybody can read a browser's key, so its messages are only activity, and name only a device. */
+/**
+ * Interprets a browser's message. Anybody can read a browser's key, so the message is stored only as activity, and its
+ * only identifier besides `userId` is a device.
+ */
 export function fromBrowser(message: Message): TrackedMessage {
   const identifiers = deviceOf(message.previousId ?? message.anonymousId);
   return { message, identifiers, isPassive: true, earliestAtMs: message.occurredAtMs };
@@ -41,7 +47,8 @@ export function fromBrowser(message: Message): TrackedMessage {
 export function fromServer(message: Message, canKeepMessages: boolean): TrackedMessage {
   const { type, data } = message;
   const identifiers = deviceOf(message.anonymousId);
-  // A request that is sent again unchanged looks like one from a slow clock, and its corrected time is too late.
+  // Take the earlier of the corrected and the stated time. A request that is sent again unchanged looks like one from a
+  // slow clock, so its corrected time is too late.
   const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs ?? message.occurredAtMs);
   // Without a time, the retry of a removed person's old message looks like a new one.
   const isUndated = message.statedAtMs === undefined;

@@ -4,8 +4,8 @@
  * (`message-group.ts`).
  *
  * A request succeeds only when each message is durable, dropped or rejected. A bad message does not fail its batch.
- * Append ids derive from message ids, so a retry stores no such message twice. A browser's key is public, so it can
- * only add activity.
+ * Append ids derive from message ids, so a retry does not store a message twice if it has a `messageId`. A browser's
+ * key is public, so it can only add activity and make unconfirmed links to devices.
  */
 
 import type { CallContext } from '../../core/customer-store.js';
@@ -82,7 +82,8 @@ export class Tracker {
     const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const context = { principal: `write-key:${key.name}`, deadlineMs, trace };
     const storing = this.#storeAll(key, messages, envelope, context);
-    // The store checks a deadline only between its steps, and a step can wait for an election.
+    // Enforce the deadline with a timer. The store checks it only between its steps, and a step can wait for an
+    // election.
     const result = await this.#deadlines.race(deadlineMs, storing, tooSlow);
     this.#recordFaults(key, messages, result);
     const { failure } = result;
@@ -158,7 +159,10 @@ function messagesOf({ batch }: Fields, { isBrowser }: StoredKey): readonly unkno
   throw new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
-/** Each message stores a copy of the batch's context, so a small request could otherwise write very much. */
+/**
+ * Returns the batch's context, within a size limit. Each message stores a copy of the batch's context, so a small
+ * request could otherwise write very much.
+ */
 function sharedContextOf({ context }: Fields, messageCount: number): Repaired | undefined {
   if (context == null) return undefined;
   const { messageBytesMax, bodyBytesMax } = TRACKING_LIMITS;
@@ -166,13 +170,13 @@ function sharedContextOf({ context }: Fields, messageCount: number): Repaired | 
   const repaired = repairFields({ context });
   if (repaired.sizeBytes - '{"context":}'.length <= bytesMax) return repaired;
   const cause = `the context of a batch of ${messageCount} messages has at most ${bytesMax} bytes`;
-  // The traits in a context say whose messages these are.
+  // A context with traits cannot be left out, because they say whose messages these are.
   if (Object(context).traits != null)
     throw new RingfoldError('REQUEST_TOO_LARGE', `${cause}; split the batch`);
   return { fields: {}, faults: [`${cause}, and was left out`] };
 }
 
-/** A warning's message is stored, and a redaction of its traits would not reach a copy in memory. */
+/** Strips the traits from the message that a warning shows, because a redaction would not reach this copy in memory. */
 function withoutTraits(message: unknown): object {
   const { context } = Object(message);
   return {

@@ -5,7 +5,10 @@ import type { Outcome } from './message-group.js';
 import { Rejection } from './rejections.js';
 import { USUAL_WARNINGS, type Warning } from './warnings.js';
 
-/** A refused request is counted by its status, because its messages were not read. */
+/**
+ * The results by which messages are counted. A refused request is counted by its status instead, because its messages
+ * were not read.
+ */
 const RESULTS = [
   'stored',
   'repeated',

@@ -18,7 +18,10 @@ export interface Traits extends UnusableFields {
   readonly others: Fields;
 }
 
-/** Segment's specification reserves some names, and allows them in camel case and in snake case. */
+/**
+ * Splits the traits into contact data, the time of registration and custom traits. Segment's specification reserves
+ * some names, and allows them in camel case and in snake case.
+ */
 export function readTraits(given: Fields): Traits {
   const {
     name,
@@ -51,7 +54,8 @@ export function readTraits(given: Fields): Traits {
   const createdAtMs = timeOf(created);
   const namesRegistration = created !== undefined;
   const leftOut = createdAtMs === undefined && namesRegistration ? [...unusable, 'createdAt'] : unusable;
-  // An older cluster, or a model's own customer, keeps no partial address in the profile.
+  // Keep a partial address in the activity event too, because an older cluster or a custom model does not store it in
+  // the profile.
   const isPartial = !!profile.address && hasEmptyPart(withEmptyParts(profile.address));
   const others = Object.entries(given).filter(
     ([field]) => field === 'traits' || !Object.hasOwn(profile, field) || (field === 'address' && isPartial),

@@ -3,7 +3,10 @@ import { defineReserved } from '../../core/model/define-aggregate.js';
 import type { WriteKey } from '../../core/write-keys.js';
 
 export interface StoredKey extends WriteKey {
-  /** In hexadecimal. A webhook key's has a prefix, so that no text matches it, in any version of the software. */
+  /**
+   * The key's digest, in hexadecimal. That of a webhook key has a prefix, so that no key sent by a caller matches it,
+   * in any version of the software.
+   */
   readonly digest: string;
 }
 

@@ -64,7 +64,7 @@ export class WriteKeys implements WriteKeyAdmin {
     this.faults = new ModelFaults(options.clock);
   }
 
-  /** Rejects if the keys cannot be read. */
+  /** Finds the write key that a request has sent. Rejects if the keys cannot be read. */
   find(text: string): FoundKey {
     if (!isWriteKey(text, false) && !isWriteKey(text, true)) return undefined;
     // A digest for each request is the price of keeping no server's key in memory.
@@ -108,7 +108,8 @@ export class WriteKeys implements WriteKeyAdmin {
     const digest = webhook
       ? `webhook:${this.#digestOf(JSON.stringify([name, rate, webhook.vendor, webhook.shop, webhook.mapping]))}`
       : this.#digestOf(key);
-    // Otherwise the first message would create the key of the digests, and depend on its partition.
+    // Create the digest key for identifiers now. Otherwise the first message would create it, and depend on its
+    // partition.
     await this.#options.people.services.hiddenIds.loadOrCreate(new InnerContext(context));
     const { shownKey } = await this.#update(context, (keys): Change & { shownKey: WriteKey } => {
       const other = keys.find((one) => one.name === name || one.digest === digest);
@@ -179,7 +180,8 @@ export class WriteKeys implements WriteKeyAdmin {
       this.#nextRead = undefined;
       const atMs = clock.monotonicMs();
       const confirmed = await this.#readFromOwner();
-      // Nobody can revoke a key without that owner, and the other partitions must go on taking messages.
+      // If the owner does not answer, read a replica, so that other partitions go on taking messages. Nobody can revoke
+      // a key without the owner.
       const read = confirmed ?? (await readCopies(WRITE_KEYS_STREAM.customerId, writeKeysAggregate));
       this.#isConfirmed = confirmed !== undefined;
       if (read !== undefined && (this.#isConfirmed || read.revision > this.#revision)) {
@@ -211,7 +213,10 @@ export class WriteKeys implements WriteKeyAdmin {
     return found ?? { state: { keys: [] }, revision: -1 };
   }
 
-  /** The stream's owner may run older software, which does not know the aggregate. A joining node knows no level yet. */
+  /**
+   * Ignores UNKNOWN_AGGREGATE while the feature level is too low for write keys, or a joining node does not know it
+   * yet. The stream's owner may then run older software.
+   */
   #unlessOlderOwner(thrown: unknown): undefined {
     const isOlder = this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates;
     if (!isOlder || RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;

@@ -47,7 +47,7 @@ export async function cancelDeletedOrder(
   const hasId = ({ line }: LedgerEntry) => internalIdIn(line.metadata) === reference;
   const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
   if (order !== undefined) return await cancel(parts, order, context);
-  // The order's own webhooks may be late.
+  // Suppress the unknown order if the deletion is final, because the webhooks that create it may still arrive.
   if (isFinal(origin))
     await suppressSale(parts.people.services, internalIdNameOf(origin, reference), context);
   return unchanged('', 'order-unknown');

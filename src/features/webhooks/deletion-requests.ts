@@ -25,13 +25,16 @@ export class DeletionRequests {
     this.#parts = parts;
   }
 
-  /** A repeat adds nothing. @throws RESOURCE_EXHAUSTED, and INVALID_ARGUMENT if the customer cannot be marked */
+  /**
+   * Lists a request to delete the customer. A repeat adds nothing.
+   * @throws RESOURCE_EXHAUSTED, and INVALID_ARGUMENT if the customer cannot be marked
+   */
   async add(keyName: string, customerId: string, context: CallContext): Promise<void> {
     const { people, clock } = this.#parts;
     await this.#checkRoom(context);
     const id = await this.#idOf(keyName, customerId, context);
     const identifiers = [{ kind: DELETION_REQUEST, value: id }];
-    // The mark comes first, because `list` closes a request that has none.
+    // Give the customer the identifier first, because `list` closes a request whose identifier nobody has.
     const { status, refusals } = await people.identify({ customerId, identifiers, isPassive: true }, context);
     if (status === 'suppressed' || refusals.length > 0) {
       const message = `the request to delete this customer cannot be listed (${refusals[0]?.reason ?? 'removed before'}); handle it now`;

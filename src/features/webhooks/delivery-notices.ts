@@ -10,9 +10,9 @@ import type { Delivery, Reading } from './vendors/delivery.js';
 
 const EMAIL_FIELD = /email(?:_address)?"\s*:\s*"([^"]{3,254})"/g;
 const QUOTED = /(column )?"(?:[^"\\]|\\.)*"/g;
-/** Each name costs a lookup whenever the notices are listed. */
+/** The most identifiers that one notice keeps. Each costs a lookup whenever the notices are listed. */
 const NAMES_MAX = 10;
-/** Some of the texts in a body are no addresses. */
+/** The most email fields that are taken from a body. It exceeds `NAMES_MAX`, because some hold no usable address. */
 const CANDIDATES_MAX = 10 * NAMES_MAX;
 
 /** Lists a delivery's rejections and warnings for the key's operator. */
@@ -26,7 +26,8 @@ export function listNotices(
   const names = usableNames(read.length > 0 ? read : addressesIn(delivery)).slice(0, NAMES_MAX);
   const shown = (detail: string) =>
     names.length > 0 ? detail : detail.replace(QUOTED, (text, isName) => (isName ? text : '"…"'));
-  // No removal finds a notice without names, and the id may be a customer's.
+  // No removal can find a notice without identifiers. So such a notice shows the object's id only for an order or a
+  // charge, where it is not a customer's id.
   const excerpt = names.length > 0 || /^(?:order|charge)/.test(topic) ? { topic, id: reference } : { topic };
   for (const { reason, detail } of rejections)
     keys.rejected.addOnce(digest, { reason, detail: shown(detail) }, excerpt, names);
@@ -34,7 +35,7 @@ export function listNotices(
     keys.warnings.addOnce(digest, { reason: code, detail: shown(message) }, excerpt, names);
 }
 
-/** The body may be malformed in any way. */
+/** Finds email addresses in the raw body with a pattern, because the body may be malformed in any way. */
 function addressesIn({ body }: Delivery): Identifier[] {
   const values = new Set<string>();
   for (const [, value] of asBuffer(body).toString().matchAll(EMAIL_FIELD))

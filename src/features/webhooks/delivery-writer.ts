@@ -96,7 +96,7 @@ export class DeliveryWriter {
         results.push(status);
         if (status === 'suppressed') break;
         if (customerId !== '') this.names.push({ kind: CUSTOMER_ID, value: customerId });
-        // Vendors reorder their webhooks all the time.
+        // Drop the warning `outdated`, because webhooks arrive out of order all the time.
         this.warnings.push(...warnings.filter(({ code }) => code !== 'outdated'));
       } catch (thrown) {
         results.push(this.#reject(thrown));
@@ -200,7 +200,7 @@ export class DeliveryWriter {
     appendId,
     event,
   }: Extract<DeliveryWrite, { kind: 'event' }>): Promise<NodeReportResult> {
-    // These calls could append to reserved aggregates, and a mapping must not.
+    // Refuse reserved names. The internal calls below could append to reserved aggregates, and a mapping must not.
     checkOrdinary(customer.customerId ?? '', aggregate);
     const append = {
       aggregateType: aggregate,
@@ -209,7 +209,8 @@ export class DeliveryWriter {
       events: [proposed(event)],
     };
     const { people, calls } = this.#parts;
-    // Webhooks need a feature level that has guards, so no stream is ever taken back.
+    // `onStreamBegun` is not needed, because webhooks require a feature level at which writes are guarded against
+    // removals.
     const result = await forCustomer(
       people,
       customer,
@@ -285,7 +286,7 @@ export class DeliveryWriter {
   }
 }
 
-/** The name that proves most comes first. */
+/** Returns the request's customer id and then its identifiers, the strongest first. */
 function namesOf({ customerId, identifiers }: IdentifyRequest): Identifier[] {
   return [
     ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),

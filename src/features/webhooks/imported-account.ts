@@ -53,7 +53,10 @@ export async function claimImportedAccount(
   }
 }
 
-/** Sales under another address than the account's show either a former address or a contact. */
+/**
+ * Rates the evidence that an imported customer is this account. Sales under another address are weak evidence, because
+ * it may be either a former address or somebody else's.
+ */
 async function proofFor(
   parts: IdentityServices,
   customerId: string,

@@ -30,7 +30,10 @@ export function checkWebhookKey(
     );
 }
 
-/** One shop's secret must not sign for another shop. @throws INVALID_ARGUMENT */
+/**
+ * Refuses a name whose secret variable another key already uses. One shop's secret must not sign for another shop.
+ * @throws INVALID_ARGUMENT
+ */
 export function checkOwnVariable(name: string, keys: readonly WriteKey[]): void {
   const variable = secretVariableOf(name);
   const other = keys.find((key) => key.webhook && secretVariableOf(key.name) === variable);

@@ -2,9 +2,9 @@
  * Receives the webhooks of shops and payment providers. After the signature is checked, `vendors/` translates the
  * payload into writes, and `delivery-writer.ts` carries them out.
  *
- * Vendors repeat and reorder their webhooks, so every write can be repeated. A delivery fails only if sending it again
- * may help. One that can never be stored is acknowledged and listed for the operator, because vendors disable a webhook
- * that keeps failing.
+ * Vendors repeat and reorder their webhooks, so every write can be repeated. Once a delivery has passed the checks of
+ * size, signature and rate, it fails only if sending it again may help. One that can never be stored is acknowledged
+ * and listed for the operator, because vendors disable a webhook that keeps failing.
  */
 
 import { LRUCache } from 'lru-cache';
@@ -42,7 +42,7 @@ export interface ReceiverParts extends DeliveryParts {
 export class WebhookReceiver {
   readonly #parts: ReceiverParts;
   readonly #rates: KeyRates;
-  /** By the key's digest, which covers its settings. */
+  /** Caches each key's parsed settings, by the key's digest, which changes with them. */
   readonly #sources = new LRUCache<string, DeliverySource>({ max: TRACKING_LIMITS.keysMax });
 
   constructor(parts: ReceiverParts) {
@@ -50,7 +50,10 @@ export class WebhookReceiver {
     this.#rates = new KeyRates(parts.clock);
   }
 
-  /** Returns false for a ping, which is unsigned. @throws UNAUTHENTICATED, UNAVAILABLE without a secret, RESOURCE_EXHAUSTED */
+  /**
+   * Checks a delivery's signature and the key's rate. Returns false for a ping, which is unsigned.
+   * @throws UNAUTHENTICATED, UNAVAILABLE without a secret, RESOURCE_EXHAUSTED
+   */
   async admit(key: StoredKey, delivery: Delivery): Promise<boolean> {
     const { keys, secrets, clock } = this.#parts;
     const { vendor } = this.#sourceOf(key);
@@ -132,7 +135,10 @@ export class WebhookReceiver {
       );
   }
 
-  /** The store checks a deadline only between its steps, and a step can wait for an election. */
+  /**
+   * Fails the write at the time limit. The store checks a deadline only between its steps, and a step can wait for an
+   * election.
+   */
   async #inTime(writing: Promise<DeliveryResult>): Promise<DeliveryResult> {
     const result = await within(this.#parts.clock, WEBHOOK_LIMITS.storingMsMax, writing);
     if (result === undefined)

@@ -59,7 +59,7 @@ export class DeliveredRecord {
         : { kind: 'ignored', reason: 'left-out', message };
     }
     const writes = writesOf(read.customerId, read.events);
-    // The outcome of a dispute has a topic of its own.
+    // Do not warn about an undecided dispute, because its outcome arrives in a separate webhook.
     const remarks = this.cells.remarks.filter((remark) => remark !== DISPUTE_UNDECIDED);
     return {
       kind: 'writes',
@@ -72,7 +72,10 @@ export class DeliveredRecord {
     return asAccount(readPerson(this.cells, this.chosen, customerId, this.source.shop));
   }
 
-  /** A record without an email address keeps the id that an import gives it, and its identifiers link that customer. */
+  /**
+   * Returns the request that identifies the record's customer. A record without an email address keeps the id that an
+   * import gives it, and its identifiers link that customer.
+   */
   customer(
     customerId: string,
     events: readonly KeyedEvent[],
@@ -89,7 +92,8 @@ export class DeliveredRecord {
     // A report of a profile expects the email address first.
     const ids = { ...(email ? { email } : phone && !contact && { phone }), ...numbers };
     const [kind] = Object.keys(numbers);
-    // A family shares a phone number, so it only links their customers, which can be undone.
+    // A buyer with only a phone number gets an id from the number and the name. A family shares a number, so it must
+    // only link their customers, which can be undone.
     const ownId = hasOnlyPhone(person) ? derivedCustomerId(phone, name) : customerId;
     return {
       ...(email === '' &&

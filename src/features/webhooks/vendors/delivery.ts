@@ -14,7 +14,7 @@ export const DELETED_AFTER_MS = 2;
 export const RESTORED_AFTER_MS = 3;
 
 export interface Delivery {
-  /** The names are in lower case. */
+  /** The HTTP headers, with their names in lower case. */
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** The bytes as they arrived. */
   readonly body: Uint8Array;
@@ -43,7 +43,7 @@ export interface DeliveredCustomer extends IdentifyRequest {
   readonly importedId?: string;
 }
 
-/** Every write can be repeated. */
+/** One write that a webhook asks for. Each can safely be repeated. */
 export type DeliveryWrite =
   | { readonly kind: 'sale'; readonly customer: DeliveredCustomer; readonly report: Report }
   /** A refund names no customer. It belongs to the customer who has the payment. */
@@ -66,7 +66,7 @@ export type DeliveryWrite =
       readonly kind: 'event';
       readonly customer: DeliveredCustomer;
       readonly aggregate: string;
-      /** As the text of a UUID. An import with the same mapping derives the same id. */
+      /** The append id, as the text of a UUID. An import with the same mapping derives the same id. */
       readonly appendId: string;
       readonly event: NewSaleEvent;
     };
@@ -96,7 +96,7 @@ export type Meaning =
   | { readonly kind: 'deletion'; readonly number: string; readonly customer: DeliveredCustomer };
 
 export type Reading = Meaning & {
-  /** Empty if the delivery names none. */
+  /** The webhook's topic, such as `orders/create`. Empty if the delivery names none. */
   readonly topic: string;
   /** The vendor's id of the object or event, by which an operator finds it there. It may be empty. */
   readonly reference: string;

@@ -39,7 +39,7 @@ export interface Envelope {
   readonly isTest: boolean;
   /** The connected account that a platform gets the event for. */
   readonly account?: string;
-  /** Empty if the vendor sends none. */
+  /** The payload's API version. Empty if the vendor sends none. */
   readonly version: string;
   readonly isVersionUsable: boolean;
   /** What to choose at the vendor in order to get payloads that Ringfold reads. */

@@ -28,7 +28,7 @@ export function readCustomer(
     const registration = events.find(({ type }) => type === 'registered')!;
     const statement = {
       consents: consentsOf(events, row, nowMs),
-      // The vendors' times are whole seconds, and a customer is often changed in the second of its creation.
+      // Date a creation a millisecond earlier, so that a change in the same second wins. Vendors send whole seconds.
       asOfMs: content.isCreation ? asOfMs - 1 : asOfMs,
       registeredAtMs: registration.occurredAtMs,
     };
@@ -39,13 +39,14 @@ export function readCustomer(
       // A shop sends the whole address, so a part that it lacks is empty.
       if (contact.address) contact.address = withEmptyParts(contact.address);
       const write = profileWrite(record, customer, contact, statement);
-      // Newer versions of Shopify's API leave the field out.
+      // Leave the tags alone unless the payload lists them all. Newer versions of Shopify's API omit `tags`.
       if (!row.hasAllTags || object.tags == null) return [write];
-      // A rule that refuses a tag must not keep the contact data out.
+      // Write the tags separately, so that a rule that refuses a tag does not keep the contact data out.
       const tags = { ...tagsOf(record, 'all', customerId, keyed), sinceMs: statement.registeredAtMs };
       return [write, profileWrite(record, customer, {}, { consents: [], asOfMs: statement.asOfMs, tags })];
     }
-    // A payment provider's stale or missing fields must not replace what the shop knows.
+    // Date unchanged fields at the registration, so that a payment provider's stale values do not replace what the shop
+    // knows.
     const fields = Object.entries(contact);
     const old = Object.fromEntries(fields.filter(([field]) => !Object.hasOwn(previous, field)));
     const fresh = Object.fromEntries(fields.filter(([field]) => Object.hasOwn(previous, field)));
@@ -65,7 +66,10 @@ export function readCustomer(
   });
 }
 
-/** `previous` has only the parts of an address that have changed. An unreadable value must not cost the new one. */
+/**
+ * Returns the contact data from before the change. `previous` has only the changed parts of an address. Unreadable data
+ * gives an empty result, so that the new values are still stored.
+ */
 function previousContactOf(
   { source, chosen }: DeliveredRecord,
   object: Payload,
@@ -83,7 +87,10 @@ function previousContactOf(
   }
 }
 
-/** The record has only the customer's number and the tags that have changed. It does not bring a removed person back. */
+/**
+ * Reads a webhook about added or removed tags. The record has only the customer's number and the tags that have
+ * changed. It does not bring a removed person back.
+ */
 export function readTagChange(
   record: DeliveredRecord,
   asOfMs: number,
@@ -102,7 +109,10 @@ export function readTagChange(
   });
 }
 
-/** The tags belong to the list that an import of the same shop's customers has. Unusable ones are left out, with a remark. */
+/**
+ * Returns the record's tags, under the same list name that an import of the shop's customers uses. Unusable tags are
+ * left out, with a remark.
+ */
 function tagsOf(
   record: DeliveredRecord,
   kind: StatedTags['kind'],
@@ -155,7 +165,7 @@ export function readDeletion(record: DeliveredRecord): Meaning {
   };
 }
 
-/** Unusable contact data is left out, with a remark. */
+/** Builds the write for a profile statement. Unusable contact data is left out, with a remark. */
 export function profileWrite(
   { source, cells }: DeliveredRecord,
   customer: DeliveredCustomer,

@@ -32,8 +32,8 @@ export function readSale(record: DeliveredRecord, asOfMs: number): Meaning {
     const ownEmail = person.contact === undefined ? email : person.ownEmail;
     const stated = { ...fields, ...(ownEmail && { email: ownEmail }) };
     if (Object.keys(stated).length === 0) return [sale];
-    // The buyer gave the name and address with the order, so a later refund must not bring them back. Earlier releases
-    // stored a contact with the order's time, and the account's own address must outrank it.
+    // Date the buyer's details at the order, so that a later refund does not bring old ones back. An account's own
+    // address gets one more millisecond, to outrank a contact that earlier releases stored with the order's time.
     const statedAtMs = Math.min(customer.occurredAtMs!, asOfMs) + (person.ownEmail ? 1 : 0);
     return [sale, profileWrite(record, customer, stated, { consents: [], asOfMs: statedAtMs })];
   };
@@ -59,7 +59,10 @@ export function readDispute(record: DeliveredRecord, asOfMs: number): Meaning {
     : { kind: 'ignored', reason: 'left-out', message: 'only a dispute that is lost or won is stored' };
 }
 
-/** The charge's own events have the sum of its refunds, but none of them follows a failure. */
+/**
+ * Reads a refund only if it has failed. The charge's own webhooks carry the sum of its refunds, but none is sent after
+ * a failure.
+ */
 export function readRefund(
   record: DeliveredRecord,
   asOfMs: number,

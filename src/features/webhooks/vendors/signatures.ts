@@ -43,7 +43,7 @@ export function signatureFault(
     : undefined;
 }
 
-/** While a secret is being rotated, Stripe sends one signature for each. */
+/** Returns all values with this prefix. While a secret is being rotated, Stripe sends one signature for each secret. */
 function valuesIn(header: string, prefix: string): string[] {
   return header.split(',').flatMap((part) => (part.startsWith(prefix) ? part.slice(prefix.length) : []));
 }

@@ -15,7 +15,7 @@ export function stripeEnvelope(event: Payload): Envelope {
     isTest: event.livemode === false,
     account: textIn(event.account),
     version,
-    // A thin event only names its object, and a node calls nobody.
+    // Stripe's thin events are unusable: they only name their object, and a node never calls Stripe to fetch it.
     isVersionUsable: event.object === 'event' && /^(?:\d{4}-\d\d-\d\d|$)/.test(version),
     versionAdvice: 'choose snapshot events of a released version',
     customerNumber: object.customer,
