@@ -158,13 +158,14 @@ describe('ringfold import', () => {
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^26 lines, 1 event imported, 25 bad lines, /);
     const told = stderr.trimEnd().split('\n');
-    expect(told[0]).toBe('stdin line 2: it is not JSON (INVALID_ARGUMENT)');
-    expect(told[1]).toBe('  garbage 0 \\u001b');
+    expect(told[0]).toBe('stdin line 1: data.tag: bad (INVALID_EVENT)');
+    expect(told[2]).toBe('stdin line 2: it is not JSON (INVALID_ARGUMENT)');
+    expect(told[3]).toBe('  garbage 0 \\u001b');
     expect(told).toHaveLength(41);
     expect(told.at(-1)).toBe('… and 5 more bad lines');
     expect(client.log).toMatchObject([{ customerId: 'c1' }]);
     const json = await importing(stdin, client, '--keep-going', '--format', 'jsonl');
-    expect(JSON.parse(json.stderr.split('\n')[0]!)).toEqual({
+    expect(JSON.parse(json.stderr.split('\n')[1]!)).toEqual({
       badLine: {
         file: 'stdin',
         line: 2,
