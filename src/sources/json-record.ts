@@ -48,11 +48,11 @@ function parse(text: string): unknown {
   } catch (thrown) {
     if (thrown instanceof InexactJsonError) throw new BadLine(thrown.message);
     try {
-      const mended = withoutLastCommas(text.replaceAll(RECORD_SEPARATOR, '')).replace(
+      const repaired = withoutLastCommas(text.replaceAll(RECORD_SEPARATOR, '')).replace(
         STRING_OR_TRAILING_COMMA,
         (_, string = '') => string,
       );
-      return parseExactJson(mended);
+      return parseExactJson(repaired);
     } catch (again) {
       if (again instanceof InexactJsonError) throw new BadLine(again.message);
       throw new BadLine(reasonOf(text));

@@ -21,7 +21,10 @@ const RETRY_MS = 500;
  * to search, and their visit must not cost a whole count.
  */
 const UNWATCHED_MS_MAX = 5000;
-/** Sorting for a later page caches this many further places. Otherwise an export would scan all persons for each page. */
+/**
+ * From the second page on, a scan also caches this many following persons in sort order. Otherwise an export would scan
+ * all persons for each page.
+ */
 const PLACES_AHEAD = 8000;
 
 /**

@@ -15,7 +15,7 @@ import type { OrderMessage } from './order-message.js';
 import { type OrderParts, writeOrder } from './order-writer.js';
 import { Rejection } from './rejections.js';
 import type { TrackedMessage } from './tracked-message.js';
-import { orderLineOf, type Traits } from './traits.js';
+import { statementOf, type Traits } from './traits.js';
 import { badProducts, ledgerWarning, onlyActivity, profileWarning, type Warning } from './warnings.js';
 
 /** The errors that reject a message, because a retry would fail in the same way. */
@@ -105,7 +105,7 @@ export class MessageWriter {
     const events = [this.#eventOf({ ...message, data: traits.others })];
     const request = {
       ...recipient,
-      statement: orderLineOf(traits, { ...message, occurredAtMs: asOfMs }),
+      statement: statementOf(traits, { ...message, occurredAtMs: asOfMs }),
       isAccount: message.userId !== undefined,
       metadata: { source: TRACKING_SOURCE, messageId: message.messageId },
       message: {

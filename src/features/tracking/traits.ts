@@ -70,7 +70,7 @@ export function readTraits(given: Fields): Traits {
   };
 }
 
-export function orderLineOf({ profile, createdAtMs }: Traits, message: Message): ProfileStatement {
+export function statementOf({ profile, createdAtMs }: Traits, message: Message): ProfileStatement {
   const { userId, occurredAtMs, statedAtMs, isAhead } = message;
   const isRegistered = userId !== undefined && createdAtMs !== undefined;
   return {

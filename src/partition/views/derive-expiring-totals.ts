@@ -48,7 +48,8 @@ export class ExpiringTotals {
     this.definition = definition;
     this.expiresAfterMs = definition.expiresAfterMs!;
     this.totalRowOf = totalRowOf;
-    // A total by customer needs no runs, because all its events are in one partition.
+    // Runs (bursts of events) let readers work out when a key expires across partitions. A total by customer has all its
+    // events in one partition, so it needs none.
     this.keepsRuns = areRunsKnown && !definition.isByCustomer;
   }
 

@@ -164,8 +164,8 @@ class Round {
   }
 
   /**
-   * Ends an unfinished round. A feed cannot go on from the middle of a partition's past, so unfinished partitions keep
-   * the earlier round's result.
+   * Returns the result of an interrupted round. A partition that was not read to its end keeps the earlier round's events
+   * and cursor, because a subscription from a half-way cursor would deliver old events as new.
    */
   completedBy(earlier: Found): Found {
     if (this.#checkpoint === undefined) return earlier;

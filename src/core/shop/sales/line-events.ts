@@ -13,7 +13,7 @@ import { areEqual, effectOf, isNothing } from './sums.js';
 
 /** Times this close count as equal, because CSV exports round times to the minute. */
 export const TIME_TOLERANCE_MS = 60_000;
-/** The most matching entries whose ids one event stores in its metadata. */
+/** An event's metadata stores the ids of at most this many matching ledger entries. */
 const MATCHES_MAX = 100;
 
 /** Whether the line states other sums than its source has stated before. */

@@ -84,7 +84,8 @@ export class StoreLayout {
   static async read(recovery: Recovery, isToBeWhole: boolean): Promise<StoreLayout> {
     const layout = new StoreLayout(recovery);
     await layout.readKnown();
-    // Do not guess at replicas that other nodes also have.
+    // Inferring a missing replica's slot from its rows is a guess. Do it only if no other node is known to have a copy, or
+    // if every partition must get a replica.
     if (isToBeWhole || layout.otherReplicaNodes.length === 0)
       await layout.findMissing(isToBeWhole || layout.otherMembers.length === 0);
     return layout;

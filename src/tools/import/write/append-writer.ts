@@ -3,7 +3,7 @@
  * A batch takes these steps:
  *
  * 1. Lines of an export are restored unchanged.
- * 2. Values that the model refuses are repaired or left out (values/).
+ * 2. Values that the model refuses are repaired or left out (invalid-fields/).
  * 3. The lines are compared with the store, and the resulting appends are sent. After a conflict, this step repeats.
  * 4. The node decides on the dated statements of list rows.
  *

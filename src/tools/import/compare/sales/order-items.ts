@@ -25,8 +25,7 @@ export async function unstorableItems(
   const orders = appends.filter((append) => itemsOf(append) !== undefined);
   if (orders.length === 0) return unstorable;
   // Leave out the items of an order that has too many, because the user of a shop's export cannot split the order.
-  for (const order of orders)
-    if (order.record !== undefined && areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
+  for (const order of orders) if (areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
   await probe.learn(orders[0]!);
   const support = probe.supportOf('order-placed');
   if (support === 'yes') return unstorable;

@@ -28,8 +28,7 @@ export class RemovedOrders {
         ['order-placed', 'payment-received'].includes(sale.events[0]!.type),
     );
     const checks = await this.#store.checkAppends(orders, this.#callOptions);
-    for (const [at, { record }] of orders.entries())
-      if (record !== undefined && hasUsedId(checks[at]!)) this.#records.add(record);
-    return [...sales.keys()].filter(({ record }) => record !== undefined && this.#records.has(record));
+    for (const [at, { record }] of orders.entries()) if (hasUsedId(checks[at]!)) this.#records.add(record);
+    return [...sales.keys()].filter(({ record }) => this.#records.has(record));
   }
 }
