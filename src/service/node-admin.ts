@@ -28,7 +28,7 @@ import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
 import { CallEnd } from './call-end.js';
-import type { ModelReport } from './model-report.js';
+import type { ModelReport } from './model-status.js';
 import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {

@@ -55,7 +55,7 @@ import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
 import { handlersOf, withoutReserved } from './handlers.js';
-import { ModelReport } from './model-report.js';
+import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';

@@ -3,7 +3,7 @@ import type { ServedCounts } from '../partition/partition-copy.js';
 import type { Report } from '../ports/metrics.js';
 import { NODE_METRICS } from '../ports/node-metrics.js';
 import type { IntakeNumbers } from './intake/intake.js';
-import type { ModelReport } from './model-report.js';
+import type { ModelReport } from './model-status.js';
 
 /** The numbers that a node's parts keep anyway, at one moment. */
 export interface NodeNumbers {

@@ -45,7 +45,6 @@ import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
 import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
-import { recordIdentifier } from './customer-sales.js';
 import { doubtfulLinks } from './doubtful-links.js';
 import { ensureIdentity } from './ensure-identity.js';
 import type { Withdrawal } from './identifier-claims.js';
@@ -65,6 +64,7 @@ import { relatedCustomers } from './related-customers.js';
 import { unfinishedRemovalOf } from './removal-record.js';
 import { removePerson } from './remove-person.js';
 import { listRefusals } from './review-list.js';
+import { recordIdentifier } from './sales-for-removal.js';
 import { type IdentityEnvironment, type IdentityServices, identityServices } from './services.js';
 
 /** A person's events are streamed in batches of about this size. */

@@ -11,10 +11,10 @@ import { uuidBytes } from '../../lib/uuid/uuid.js';
 import { findAll, STREAM_EXISTS } from '../reserved-streams.js';
 import { identity, namedSalesIndex } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { candidatesForSale, entriesHeldBy, withCustomerEvents } from './customer-sales.js';
 import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { isKnown } from './person-graph.js';
+import { candidatesForSale, entriesHeldBy, withCustomerEvents } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';
 import { identifierOf, numberedCustomers, numbersOf, vendorNumbersOf } from './vendor-number-lookup.js';
 

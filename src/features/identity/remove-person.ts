@@ -10,13 +10,13 @@ import { ReservedStreams } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { identity } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { recordIdentifier, salesToSuppress, withCustomerEvents } from './customer-sales.js';
 import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
 import { readPerson, storedPerson } from './person-reading.js';
 import { storePresumedLinks } from './presumed-links.js';
 import { findMentions, redactMentions } from './redact-mentions.js';
 import { RemovalRecord } from './removal-record.js';
+import { recordIdentifier, salesToSuppress, withCustomerEvents } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';
 import { customersOfNumber, identifierOf, numbersOf } from './vendor-number-lookup.js';
 

@@ -13,7 +13,7 @@ import { storedReportOf } from '../../core/shop/sales/stored-report.js';
 import { internalIdNameOf } from '../../core/shop/sales/suppression-names.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { searchHolders, searchSale } from '../find-customers-by-index.js';
-import { entriesHeldBy, suppressSale } from '../identity/customer-sales.js';
+import { entriesHeldBy, suppressSale } from '../identity/sales-for-removal.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import type { Reporter } from '../reports/reporter.js';
 import { DELETED_AFTER_MS, type DeliveryWrite, RESTORED_AFTER_MS } from './vendors/delivery.js';

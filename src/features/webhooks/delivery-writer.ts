@@ -11,8 +11,8 @@ import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid/uuid.js';
 import { searchPayers } from '../find-customers-by-index.js';
-import { holdersOfOrder, suppressSale } from '../identity/customer-sales.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
+import { holdersOfOrder, suppressSale } from '../identity/sales-for-removal.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import { reportProfile } from '../reports/report-profile.js';

@@ -9,8 +9,8 @@ import type { DecimalSign } from '../../../src/sources/date-and-decimal-formats.
 import { dateOrderOf, parseDate } from '../../../src/sources/dates.js';
 import { moneyOf } from '../../../src/sources/minor-units.js';
 import type { NumberedAppend } from '../../../src/tools/import/imported-append.js';
-import { explained } from '../../../src/tools/import/write/values/explain-refusal.js';
-import { looksOdd, repairedData } from '../../../src/tools/import/write/values/repair-values.js';
+import { explained } from '../../../src/tools/import/write/invalid-fields/explain-refusal.js';
+import { looksOdd, repairedData } from '../../../src/tools/import/write/invalid-fields/repair-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;

@@ -27,10 +27,10 @@ import { streamOf } from '../imported-append.js';
 import { DeduplicatingWriter } from './deduplicating-writer.js';
 import { ExportRestorer } from './export-restorer.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
+import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
+import { ValueRepairer } from './invalid-fields/value-repairer.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
-import { SideFieldRepairer } from './values/side-field-repairer.js';
-import { ValueRepairer } from './values/value-repairer.js';
 
 /** After this many rounds in a row without progress, the appends that still conflict become bad lines. */
 const COMPARISONS_MAX = 20;

@@ -11,7 +11,7 @@ import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend } from '../imported-append.js';
 import type { GuardedWrites } from './guarded-writes.js';
-import { explained } from './values/explain-refusal.js';
+import { explained } from './invalid-fields/explain-refusal.js';
 
 interface Parts {
   readonly store: ImportStore;
