@@ -102,6 +102,12 @@ function readConfigFile(path: string): ConfigFile {
     return { path, content: JSON.parse(text) };
   } catch (thrown) {
     const { code, message } = thrown as NodeJS.ErrnoException;
+    // This message of the parser quotes the text around the mistake, which may be a secret.
+    if (message.endsWith('is not valid JSON'))
+      throw invalidFile(
+        path,
+        'cannot be read: it is not JSON; look for a text without double quotes, or a comma too many',
+      );
     throw invalidFile(path, code === 'ENOENT' ? 'does not exist' : `cannot be read: ${message}`, thrown);
   }
 }

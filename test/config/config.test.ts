@@ -313,6 +313,13 @@ describe('the config file', () => {
     expect(loadConfig({ flags: { config: undefined }, environment: {} }).partitions).toBe(8);
   });
 
+  it('is not quoted when it is malformed, because it may hold secrets', () => {
+    const config = fileWith('unquoted.json', '{"gossipKey": hunter2}');
+    const { message, cause } = thrownBy(() => loadConfig({ flags: { config } }));
+    expect(message).toContain('it is not JSON');
+    expect(`${message} ${cause}`).not.toContain('hunter2');
+  });
+
   it('must be there and must be JSON', () => {
     const missing = join(directory, 'missing.json');
     expect(thrownBy(() => loadConfig({ flags: { config: missing } })).message).toContain(
