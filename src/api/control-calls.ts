@@ -18,14 +18,14 @@ import {
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
 import { hasNarrowRights } from '../core/access/fine-grained-rights.js';
-import type { SnapshotChunk, SnapshotRequest } from '../core/cluster-admin.js';
+import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { call, FOR_OPERATORS, type LoggedRead, table } from './call.js';
 import { WRITE_KEY_CALLS } from './write-key-calls.js';
 
 export const CLUSTER_ADMIN_SERVICE_NAME = 'ringfold.v1.ClusterAdmin';
 
-const snapshotCodec = callCodec<SnapshotRequest, SnapshotChunk>(
+const snapshotCodec = callCodec<SnapshotRequest, SnapshotPiece>(
   plain(v1.SnapshotRequest, {
     partition: checked(checkPartition),
     removalsOnly: ABSENT_IF_EMPTY,

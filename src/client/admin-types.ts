@@ -15,7 +15,7 @@ import type {
   NodeView,
   PartitionList,
   RecordBackupRequest,
-  SnapshotChunk,
+  SnapshotPiece,
   SnapshotRequest,
   SplitRequest,
   SplitView,
@@ -54,8 +54,8 @@ export type {
   PartitionView,
   ReplicaStatus,
   ReplicaView,
-  SnapshotChunk,
   SnapshotMoment,
+  SnapshotPiece,
   SplitView,
   TopologyUpdate,
   UpgradeView,
@@ -130,7 +130,7 @@ export interface AdminClient {
    * breaks off after the first chunk, it fails with UNAVAILABLE and must be restarted. Leaving the iteration ends it.
    * @throws INVALID_ARGUMENT: no such partition, or `since` is not a position in its history
    */
-  snapshot(options: SnapshotOptions): AsyncIterable<SnapshotChunk>;
+  snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece>;
   /**
    * Records a backup as the cluster's last good one, which `listMembers` then reports. `ringfold backup` calls it.
    * @throws INVALID_ARGUMENT: another cluster, or one that needs `ringfold upgrade`

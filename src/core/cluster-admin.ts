@@ -283,7 +283,7 @@ export interface SnapshotMoment extends MarkedPosition {
 }
 
 /** A chunk of a snapshot. Chunks are ordered by customer hash. */
-export interface SnapshotChunk {
+export interface SnapshotPiece {
   /** Set in the first chunk, which holds nothing else. */
   readonly moment?: SnapshotMoment;
   /** Set beside `moment` if `withSuppressions` is obeyed. A node of an earlier release ignores that option. */
@@ -332,7 +332,7 @@ export interface ClusterAdmin {
    * Yields a partition's contents, or the changes since an earlier snapshot, as of one moment after the call.
    * @throws INVALID_ARGUMENT (no such partition, or `since` is not a position in its history), UNAVAILABLE
    */
-  snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotChunk>;
+  snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotPiece>;
   /** Resolves when the move is agreed on, before it is done. @throws INVALID_ARGUMENT, UNAVAILABLE */
   movePartition(request: MoveRequest, context: CallContext): Promise<void>;
   /**

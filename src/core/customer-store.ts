@@ -97,7 +97,7 @@ export interface CallContext extends Budgeted {
 export interface AnswerRoom {
   /** Call this before building an answer, so that no work is wasted on a caller who was just refused another one. */
   check(): void;
-  charge(sizeBytes: number): void;
+  claim(sizeBytes: number): void;
 }
 
 /** The events to append to one stream. */

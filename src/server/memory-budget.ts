@@ -265,7 +265,7 @@ export class ConnectionMemory implements AnswerRoom {
     if (this.wasRefusedInTurn) throw NO_ROOM;
   }
 
-  charge(sizeBytes: number): void {
+  claim(sizeBytes: number): void {
     if (sizeBytes <= SMALL_BYTES) return;
     const { own, all } = this;
     this.budget.resetAfterTurn(this);

@@ -10,7 +10,7 @@ import type {
   MoveRequest,
   NodeView,
   RecordBackupRequest,
-  SnapshotChunk,
+  SnapshotPiece,
   SnapshotRequest,
   SplitRequest,
   SplitView,
@@ -221,7 +221,7 @@ export class NodeAdmin implements ClusterAdmin {
     await this.engine.admin.movePartition(request);
   }
 
-  async *snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotChunk> {
+  async *snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotPiece> {
     const { partition } = request;
     this.checkPartition(partition);
     const { ownership, nodeId, peers } = this.engine;
@@ -261,7 +261,7 @@ export class NodeAdmin implements ClusterAdmin {
   private async *snapshotHere(
     request: SnapshotRequest,
     context: Pick<CallContext, 'signal' | 'deadlineMs'>,
-  ): AsyncIterable<SnapshotChunk> {
+  ): AsyncIterable<SnapshotPiece> {
     if (this.openSnapshots >= SNAPSHOTS_AT_ONCE_MAX) {
       const message = `a node gives at most ${SNAPSHOTS_AT_ONCE_MAX} snapshots at a time; wait until one has ended`;
       throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: SNAPSHOT_RETRY_AFTER_MS });

@@ -6,8 +6,8 @@ import type {
   NodeView,
   PartitionList,
   RecordBackupOptions,
-  SnapshotChunk,
   SnapshotOptions,
+  SnapshotPiece,
   SplitPartitionOptions,
   SplitView,
   TopologyUpdate,
@@ -98,7 +98,7 @@ export class FakeAdminClient implements AdminClient {
     removalsOnly,
     withSuppressions,
     ...options
-  }: SnapshotOptions): AsyncIterable<SnapshotChunk> {
+  }: SnapshotOptions): AsyncIterable<SnapshotPiece> {
     return this.#admin.snapshot({ partition, since, removalsOnly, withSuppressions }, this.#context(options));
   }
 

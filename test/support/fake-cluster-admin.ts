@@ -5,7 +5,7 @@ import type {
   MoveRequest,
   NodeView,
   RecordBackupRequest,
-  SnapshotChunk,
+  SnapshotPiece,
   SnapshotRequest,
   SplitRequest,
   SplitView,
@@ -29,7 +29,7 @@ export class FakeClusterAdmin implements ClusterAdmin {
   /** Watches that were begun and are not over. */
   openWatches = 0;
   /** What a partition holds. */
-  snapshotOf: (request: SnapshotRequest) => Iterable<SnapshotChunk> | AsyncIterable<SnapshotChunk> = () => [];
+  snapshotOf: (request: SnapshotRequest) => Iterable<SnapshotPiece> | AsyncIterable<SnapshotPiece> = () => [];
   /** Runs before each call; what it throws fails the call, what it waits for delays it. */
   before: (method: string, context: CallContext) => void | Promise<void> = () => {};
   private readonly updates: TopologyUpdate[] = [];
@@ -115,7 +115,7 @@ export class FakeClusterAdmin implements ClusterAdmin {
     await this.arrived('recordBackup', request, context);
   }
 
-  async *snapshot(request: SnapshotRequest, context: CallContext): AsyncGenerator<SnapshotChunk> {
+  async *snapshot(request: SnapshotRequest, context: CallContext): AsyncGenerator<SnapshotPiece> {
     await this.arrived('snapshot', request, context);
     yield* this.snapshotOf(request);
   }

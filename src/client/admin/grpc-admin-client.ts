@@ -12,7 +12,7 @@ import type {
   MemberList,
   NodeView,
   PartitionList,
-  SnapshotChunk,
+  SnapshotPiece,
   SplitView,
   TopologyUpdate,
   UpgradeView,
@@ -167,7 +167,7 @@ export class GrpcAdminClient implements AdminClient {
     await this.call(CONTROL_CALLS.movePartition, options, request, MOVE_OPTIONS);
   }
 
-  snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotChunk, void, undefined> {
+  snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
     const request = () => {
       const { partition, since, removalsOnly, withSuppressions } = options;
       checkPartition(partition);

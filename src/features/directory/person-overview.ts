@@ -18,7 +18,7 @@ export function personOverview(readings: Readings): Composite<OverviewRequest, P
       checkCount(request.orderLimit ?? 0, LIMITS.pageItemsMax, 'orders');
       const overview = await readings.run(context, (reading) => overviewIn(calls, request, reading));
       const parts = [overview.person, ...overview.aggregates].flatMap((one) => [one, ...one.customers]);
-      context.room?.charge(parts.reduce((sum, { state }) => sum + state.length, 0));
+      context.room?.claim(parts.reduce((sum, { state }) => sum + state.length, 0));
       return overview;
     },
   };

@@ -291,7 +291,7 @@ export class NodePeople implements People {
    */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
     const person = await this.services.readings.run(caller, (reading) => this.#personIn(request, reading));
-    caller.room?.charge(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
+    caller.room?.claim(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
     if (person === NOBODY || !request.withRelated) return person;
     const context = new InnerContext(caller);
     const customers = await this.identitiesOf(person.personId, context);

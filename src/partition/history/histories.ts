@@ -7,7 +7,7 @@
  */
 
 import { decodeExportCursor, type ExportCursor } from '../../codec/export-cursor.js';
-import type { SnapshotChunk, SnapshotRequest } from '../../core/cluster-admin.js';
+import type { SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type {
   CallContext,
   CustomerHistory,
@@ -80,7 +80,7 @@ export class Histories {
    * @throws INVALID_ARGUMENT when `since` is no position of this partition's history; UNAVAILABLE when the partition is
    * split meanwhile
    */
-  async *snapshot(request: SnapshotRequest): AsyncIterable<SnapshotChunk> {
+  async *snapshot(request: SnapshotRequest): AsyncIterable<SnapshotPiece> {
     const scope = new PartitionScope(this.copy);
     await scope.readIndex();
     yield* scope.iterate(snapshotHistories(scope, this.environment.digest, request));

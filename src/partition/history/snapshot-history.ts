@@ -9,7 +9,7 @@ import {
   indexOfCommit,
 } from '../../codec/rows.js';
 import { exportCodec } from '../../codec/wire/history.js';
-import type { SnapshotChunk, SnapshotMoment, SnapshotRequest } from '../../core/cluster-admin.js';
+import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved-names.js';
@@ -67,7 +67,7 @@ export async function* snapshotHistories(
   scope: PartitionScope,
   digest: Digest,
   { since, removalsOnly, withSuppressions = false }: SnapshotRequest,
-): AsyncGenerator<SnapshotChunk> {
+): AsyncGenerator<SnapshotPiece> {
   const { clock, partition } = scope;
   const source = { partition, rows: scope, digest };
   const { moment, rows } = await openMoment(scope, since);
@@ -163,7 +163,7 @@ async function* chunksOf(
   rows: MomentRows,
   moment: SnapshotMoment,
   since: MarkedPosition | undefined,
-): AsyncGenerator<SnapshotChunk> {
+): AsyncGenerator<SnapshotPiece> {
   const sinceIndex = since?.index ?? -1;
   const chunks = new CountedChunks(source, moment.start);
   yield { moment, ...chunks.take() };
@@ -222,7 +222,7 @@ async function* removalChunks(
   { tombstones, customers }: MomentRows,
   moment: SnapshotMoment,
   withSuppressions: boolean,
-): AsyncGenerator<SnapshotChunk> {
+): AsyncGenerator<SnapshotPiece> {
   const chunks = new CountedChunks(source, moment.start);
   yield { moment, ...(withSuppressions && { hasSuppressions: true }), ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
@@ -247,7 +247,7 @@ async function* suppressionChunks(
   customers: ScanCursor,
   endHash: number,
   chunks: CountedChunks,
-): AsyncGenerator<SnapshotChunk> {
+): AsyncGenerator<SnapshotPiece> {
   const { rows } = source;
   for (let row = await customers.peek(); row && hashOf(row.key) < endHash; row = await customers.peek()) {
     await customers.next();
@@ -411,7 +411,7 @@ class CountedChunks {
     this.counts.values++;
   }
 
-  take(): Omit<SnapshotChunk, 'moment'> {
+  take(): Omit<SnapshotPiece, 'moment'> {
     const { firstHash, lastHash, counts } = this;
     const customers = this.chunks.take();
     const histories = exportCodec.response.encode({ customers, cursor: NO_BYTES });

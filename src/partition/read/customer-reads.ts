@@ -345,7 +345,7 @@ export class CustomerReads {
     if (isSame && isComparable && !isRedacted && this.positions.isOfThisHistory(since, request.held)) {
       return { status: 'not_modified', revision, stateVersion, recordedAtMs, sessionToken };
     }
-    room?.charge(state.length);
+    room?.claim(state.length);
     return { status: 'found', state, revision, stateVersion, recordedAtMs, sessionToken };
   }
 
@@ -363,7 +363,7 @@ export class CustomerReads {
     const address = customerAddress('', request.customerId, hash);
     const read = () => {
       const values = copy.guard(() => readValues(copy, address, request));
-      room?.charge(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
+      room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
       return values && { values, sessionToken: this.#tokenOf(request, hash) };
     };
     const result = withRows(copy, read, (hold) => {

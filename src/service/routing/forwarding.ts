@@ -119,7 +119,7 @@ export class ForwardedRoom implements AnswerRoom {
     throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: RETRY_MS });
   }
 
-  charge(sizeBytes: number): void {
+  claim(sizeBytes: number): void {
     if (sizeBytes < LARGE_BYTES_MIN) return;
     this.check();
     if (this.claimedBytes === 0)

@@ -37,7 +37,7 @@ export class ModelFallback implements Fallback {
       const answer = await this.#askStandIns(failed, thrown);
       this.#record(failed, thrown, answer === undefined ? 'failed' : 'answered');
       if (answer === undefined) throw thrown;
-      context.room?.charge(call.answerBytes?.(answer) ?? 0);
+      context.room?.claim(call.answerBytes?.(answer) ?? 0);
       if (context instanceof Reading) context.requireUnchanged();
       return call.methodName === CALLS.get.methodName ? { ...answer, isRefolded: true } : answer;
     }
@@ -92,7 +92,7 @@ export class ModelFallback implements Fallback {
     if (call.methodName === CALLS.explain.methodName)
       return await refolds.explain(request as ExplainRequest, context);
     const result = await refolds.get(request as GetRequest, context);
-    if (result.status === 'found') context.room?.charge(result.state.length);
+    if (result.status === 'found') context.room?.claim(result.state.length);
     return result;
   }
 

@@ -2,7 +2,7 @@ import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
-import type { SnapshotChunk, SnapshotRequest } from '../../../src/core/cluster-admin.js';
+import type { SnapshotPiece, SnapshotRequest } from '../../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
@@ -22,7 +22,7 @@ const nothing = { histories, firstHash: 0, lastHash: 0, events: 0, values: 0, re
 /** A cluster of two partitions that have nothing. */
 function emptyCluster(onPiece: () => unknown = () => undefined): FakeMembers {
   const members = new FakeMembers({ partitionCount: 2 });
-  members.admin.snapshotOf = async function* ({ partition }: SnapshotRequest): AsyncGenerator<SnapshotChunk> {
+  members.admin.snapshotOf = async function* ({ partition }: SnapshotRequest): AsyncGenerator<SnapshotPiece> {
     await onPiece();
     const { start, end } = members.cluster.partitions[partition]!;
     yield { ...nothing, moment: { start, end, index: 7, mark: 3, takenAtMs: 1_000_000 } };
@@ -122,7 +122,7 @@ it('ringfold removals goes on when a partition is split meanwhile', async () => 
     const removal = { ...who, aggregateType: 'customer', lastRevision: 1, lastRecordedAtMs: 1 };
     return { ...who, removals: [removal], removedAppends: [], events: [] };
   };
-  const piece = (...hashes: number[]): SnapshotChunk => ({
+  const piece = (...hashes: number[]): SnapshotPiece => ({
     ...nothing,
     histories: CUSTOMER_STORE_SERVICE.export.responseSerialize({
       customers: hashes.map(removed),
