@@ -1,4 +1,4 @@
-import type { Submitter } from '../api/call.js';
+import type { Handler, Submitter } from '../api/call.js';
 import { CALLS, type CallName, type Calls } from '../api/calls.js';
 import { CONSUMER_CALLS } from '../api/consumer-calls.js';
 import { PEOPLE_CALLS } from '../api/people-calls.js';
@@ -197,11 +197,11 @@ function methodsOf<Service extends object, Name extends CallName>(
   service: Service,
   calls: Record<Name, unknown>,
 ) {
+  const members = service as Record<string, Handler>;
   const methods = Object.keys(calls).flatMap((name) => {
-    const handler: unknown = Reflect.get(service, name);
-    return handler === undefined
-      ? []
-      : [[name, typeof handler === 'function' ? handler.bind(service) : handler]];
+    const member: unknown = members[name];
+    const method: Handler = (request, context) => members[name]!(request, context);
+    return member === undefined ? [] : [[name, typeof member === 'function' ? method : member]];
   });
   return Object.fromEntries(methods) as Pick<Service, keyof Service & Name>;
 }
