@@ -312,6 +312,12 @@ describe('a node', () => {
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
     await expect.poll(scrape).toContain('consumer="mail"');
     const shown = parseExposition(await scrape());
+    // The metrics of certificates have no samples without TLS.
+    const pem = (name: string) => join(import.meta.dirname, `../support/certificates/${name}.pem`);
+    await using secured = await startRealNode({ tlsCert: pem('node'), tlsKey: pem('node-key') });
+    const withTls = parseExposition(await (await fetch(`http://${secured.metricsAddress}/metrics`)).text());
+    for (const [name, metric] of withTls)
+      if (name.startsWith('ringfold_certificate_')) shown.set(name, metric);
     const page = await readFile(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
     const table = new Map(
       [...page.matchAll(/^\| `(\w+)` \| (\w+) \|/gm)].map(([, name, type]) => [name!, type!]),
