@@ -118,6 +118,15 @@ it('only warns in a dry run if a rule has not seen the earlier lines', async () 
   );
 });
 
+it('warns in a dry run that a rule has not seen the lines of an export', async () => {
+  await shop.root.append('exported', { type: 'name-changed', data: { name: 'A' } });
+  const { stdout } = await shop.command(shop.rootToken, ['export', '--customer', 'exported']);
+  const lines = stdout.trimEnd().replaceAll('"exported"', '"copy"').split('\n');
+  const summary = await dryRun([...lines, ...renamings('copy', ['A'])]);
+  expect(summary).toMatchObject({ events: 2 });
+  expect(summary.printed).toContain('without some earlier lines');
+});
+
 it('runs the rules in the dry run of a dated list', async () => {
   const list = (name: string) => [
     'Customer ID,First Name,Last Name,Email,Accepts Email Marketing,Total Spent,Total Orders',

@@ -72,6 +72,8 @@ export class DryRunStore implements ImportStore {
     sizeCalculation: ({ sizeBytes }) => sizeBytes,
   });
   readonly #begun = new OccurrenceCounter();
+  /** The streams that lines of an export would add events to. Such events are in no overlay. */
+  readonly #restored = new OccurrenceCounter();
 
   constructor(node: CheckedStore, callOptions: CallOptions) {
     this.#node = node;
@@ -124,7 +126,13 @@ export class DryRunStore implements ImportStore {
   }
 
   async restore(histories: readonly CustomerHistory[]): Promise<RestoreOutcome[]> {
-    return await foreseeRestore(this.#stored, histories);
+    const outcomes = await foreseeRestore(this.#stored, histories);
+    for (const [at, outcome] of outcomes.entries()) {
+      if (outcome instanceof RingfoldError || outcome.events === 0) continue;
+      const { customerId, events } = histories[at]!;
+      this.#restored.next(digestOf(streamOf({ customerId, aggregate: events[0]!.aggregateType })));
+    }
+    return outcomes;
   }
 
   /** The node decides which events a statement needs. Of these, this store drops the ones that it has planned already. */
@@ -178,7 +186,8 @@ export class DryRunStore implements ImportStore {
 
   /** Whether an append was planned for the item's stream, even if its overlay has been dropped from memory since. */
   #hasPlanned(item: AppendItem): boolean {
-    return this.#begun.countOf(digestOf(streamOf(item))) > 0;
+    const digest = digestOf(streamOf(item));
+    return this.#begun.countOf(digest) + this.#restored.countOf(digest) > 0;
   }
 
   /** Returns the check that the node would give if the planned appends were stored. */
