@@ -59,7 +59,7 @@ export interface RowChunk {
   readonly firstHash: number;
   readonly lastHash: number;
   readonly events: number;
-  /** The number of values, including those that the chunk leaves out because they have not changed. */
+  /** The number of values, including the unchanged values that the chunk leaves out. */
   readonly values: number;
   readonly removals: number;
 }

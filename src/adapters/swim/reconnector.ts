@@ -94,7 +94,7 @@ export class Reconnector {
     return host !== ownHost && (known === undefined || known.state === 2);
   }
 
-  /** Resolves the names of missing seeds again, and contacts those that have a new address. */
+  /** Resolves the names of missing seeds again, and contacts each seed that has a new address. */
   private async contactByName(): Promise<void> {
     if (this.isResolving) return;
     this.isResolving = true;

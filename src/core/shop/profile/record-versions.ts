@@ -74,7 +74,7 @@ export function storedVersionMs(
 /** Positive if the record follows the one that has stated `known`, and 0 if nothing orders the two. */
 export function compareVersions(version: RecordVersion, known: StoredFact, knownAtMs: number): number {
   if (version.atMs !== knownAtMs || version.previous === undefined) return version.atMs - knownAtMs;
-  // Of two changes within one second, the later one has the earlier one's value in `previous`.
+  // If two changes fall within one second, the later one has the earlier one's value in `previous`.
   return isSameValue(Object(version.previous)[known.name] ?? null, known.value) ? 1 : -1;
 }
 

@@ -4,7 +4,7 @@ import { entryKindOf, isMoney } from './report.js';
 import { quoteIn } from './stored-report.js';
 
 /**
- * Filters new events down to those that may count as `type` for a person. Matching the sales of linked customers can
+ * Returns the new events that may count as `type` for a person. Matching the sales of linked customers can
  * turn one sale event into an adjustment of another type. This check needs no ledger, and may keep too many.
  */
 export function possiblyCountedAs(type: string, events: readonly RecordedEvent[]): RecordedEvent[] {

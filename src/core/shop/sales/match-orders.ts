@@ -36,7 +36,7 @@ export class Orders {
   readonly #placed = new Map<string | undefined, Timeline<Order>>();
   readonly #unplaced = new Map<string | undefined, Order[]>();
 
-  /** @param entries sorted by time. Only those that place an order are added; use `orderFor` for the others. */
+  /** @param entries sorted by time. An entry is added only if it places an order; use `orderFor` for the others. */
   constructor(entries: readonly LedgerEntry[]) {
     const placings = entries.filter(placesOrder);
     const undone = placings.length > 1 ? copiesUndoneByHand(entries) : undefined;

@@ -26,7 +26,7 @@ export interface Holder {
   readonly ledger: Ledger;
   /** Whether this is the customer that the report names, or is linked to that customer. */
   readonly isLinked: boolean;
-  /** Who the customer is. A report can give a sale to another buyer only if this is set for both customers. */
+  /** Identifies the buyer. A report can give a sale to another buyer only if this is set for both customers. */
   readonly buyer?: Buyer | undefined;
 }
 
