@@ -67,15 +67,10 @@ export class PartitionSplitter implements PartitionSplits {
   private readonly proposed = new Set<number>();
   /** New partitions whose replica is not open yet, each with the log that applied the split. */
   private readonly opening = new Map<number, AnyLog>();
-  private isStopped = false;
 
   constructor(options: PartitionSplitterOptions) {
     this.options = options;
     this.bandwidth = new BandwidthLimit(options.clock, options.bytesPerSecond);
-  }
-
-  stop(): void {
-    this.isStopped = true;
   }
 
   /** Takes the next step of each split. Called periodically, and after each step. */
@@ -173,7 +168,7 @@ export class PartitionSplitter implements PartitionSplits {
     const replica = this.replicaOf(partition.number);
     const raft = replica?.activeLog?.raft;
     // Wait while the partition is being restored: it would refuse the split, and a copy would double the work.
-    if (raft === undefined || this.isStopped || partition.restoration.isClosed) return;
+    if (raft === undefined || partition.restoration.isClosed) return;
     const { copy } = partition.splitting;
     if (copy === undefined) {
       const isVoter = raft.configuration.replicas.some(
@@ -240,7 +235,7 @@ export class PartitionSplitter implements PartitionSplits {
   }
 
   private once(child: number, work: () => Promise<void>, what: string): void {
-    if (this.proposed.has(child) || this.isStopped) return;
+    if (this.proposed.has(child)) return;
     this.proposed.add(child);
     work()
       .catch((thrown: unknown) => {
