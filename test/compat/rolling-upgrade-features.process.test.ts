@@ -4,7 +4,7 @@ import { type Client, connect } from '../../src/client/index.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { Release, ReleasedHosts } from '../support/releases.js';
-import { finished, runRingfold, spawnRingfold } from '../support/ringfold-process.js';
+import { finished, runRingfold, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const PATIENTLY = { deadlineMs: 60_000 };
@@ -107,4 +107,24 @@ it('keeps indexes, values, consumers and backups of the second release working t
   await expect.poll(() => found(current, 'phone', '+49305551001')).toEqual(['customer-0']);
   await expect.poll(() => found(current, 'tag', 'thanked')).toEqual(customers.toSorted());
   expect(await orderWithItems()).toMatchObject({ firstRevision: 0n });
+});
+
+it('asks for an update when a new backup is restored into a node of the second release', {
+  timeout: 300_000,
+}, async (test) => {
+  const release = await Release.build('second');
+  if (release === undefined) return test.skip();
+  const source = await startRingfold(await temporaryDirectory());
+  const backup = join(await temporaryDirectory(), 'backup');
+  expect(await runRingfold('backup', backup, '--control', source.controlAddress)).toMatchObject({
+    exitCode: 0,
+  });
+
+  const target = await startRingfold(await temporaryDirectory(), { wrapper: release.wrapper });
+  const result = await runRingfold('restore', backup, '--control', target.controlAddress);
+
+  expect(result.exitCode).not.toBe(0);
+  expect(result.stderr.replace(/\s+/g, ' ')).toContain(
+    'This backup needs nodes of this version: update them',
+  );
 });
