@@ -84,6 +84,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     right: (caller) => caller.needAny('append'),
     rightToSend: (caller) => caller.needAny('append'),
     filter: filterAppends,
+    // The verdicts of rules depend on the state, so a check counts as a read.
+    logAs: streamRead('checkAppends'),
     exchangeField: 21,
   }),
 

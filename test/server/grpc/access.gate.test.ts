@@ -373,6 +373,7 @@ it('audits appends and removals through an export and a backup, and reads in a f
   for (const id of ['ana', 'bo']) await shop.append(id, TAGGED);
   await shop.remove('bo');
   await shop.get('a\n\u009b2J');
+  await shop.checkAppends([{ customerId: 'cy', events: TAGGED }]);
   const { stdout } = await command(rootToken, ['export']);
   expect(stdout).toMatch(/"customerId":"ana".*"actor":"shop"/);
   expect(stdout).toMatch(/"removed".*"audit":\{"actor":"shop","at":"2/);
@@ -390,9 +391,9 @@ it('audits appends and removals through an export and a backup, and reads in a f
     );
   }
   await stop();
-  expect(await readFile(readLog, 'utf8')).toContain(
-    '"account":"shop","call":"get","customerId":"a\\n\\u009b2J"',
-  );
+  const logged = await readFile(readLog, 'utf8');
+  expect(logged).toContain('"account":"shop","call":"checkAppends","customerId":"cy"');
+  expect(logged).toContain('"account":"shop","call":"get","customerId":"a\\n\\u009b2J"');
 });
 
 it('manages accounts from the command line', async () => {
