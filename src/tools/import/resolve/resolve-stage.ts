@@ -158,8 +158,8 @@ export class ResolveStage implements ImportTarget {
   /** Step 2. Finds the candidates for each record in the store. */
   async #lookUp(window: readonly NumberedAppend[][]): Promise<Candidates> {
     await this.#globalIds?.applyTo(window);
-    // Wait for the writes in flight. A stream that is written during its lookup would have to be read again.
-    if (!this.#identifies) await this.#next.settle();
+    // Wait for the writes in flight. A lookup could otherwise find half of a record, and results would vary.
+    await this.#next.settle();
     return await this.#ids.lookUp(window);
   }
 
