@@ -411,8 +411,8 @@ export type AppendCheck =
   /** The append is valid, and its id is unused. `rules` is undefined if no rule has judged it. */
   | { readonly status: 'new'; readonly head: StreamHead; readonly rules: RuleCheck | undefined }
   /**
-   * The id is used, so the outcome would be a repeat or APPEND_ID_REUSED. `removed`: a removal or retention has dropped
-   * its events since.
+   * The id is used, so the outcome would be a repeat or APPEND_ID_REUSED. `removed`: its customer or stream was removed
+   * since. Events that retention has dropped are `stored`, because the state includes them.
    */
   | { readonly status: 'stored' | 'removed'; readonly outcome: AppendOutcome };
 

@@ -28,7 +28,7 @@ export type AppendCheck =
    * the refused ones.
    */
   | { readonly status: 'new'; readonly hasRules: boolean; readonly ruleError: RingfoldError | undefined }
-  /** The append id was used before. `removed` means that a removal or retention has since dropped its events. */
+  /** The append id was used before. Events that retention has dropped are `stored`, as the state includes them. */
   | {
       readonly status: 'stored' | 'removed';
       /** What the append would get: the first answer again, or APPEND_ID_REUSED. */

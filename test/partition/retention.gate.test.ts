@@ -1,10 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../src/client/index.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -71,4 +73,64 @@ it('a node keeps the latest events and the state of all, which go with an export
   const got = await runAt(second, ['get', 'ana', ...ofMeter]);
   expect(JSON.parse(got.stdout)).toMatchObject({ revision: 47, state: { sum: 1176 } });
   expect((await runAt(second, ['export'])).stdout).toBe(exported.stdout);
+});
+
+describe('an import of events that retention has dropped', () => {
+  const readings = (count: number, value = 1) =>
+    Array.from({ length: count }, (_, at) =>
+      JSON.stringify({ customerId: 'ana', aggregate: 'meter', key: `r${at}`, type: 'read', data: { value } }),
+    ).join('\n');
+  const RESTORE = ['--on-removed', 'restore'];
+
+  async function imported(stdin: string, ...options: string[]) {
+    const { stdout, ...result } = await runAt(node!, ['import', '-', '--json', ...options], { stdin });
+    return { ...result, ...JSON.parse(stdout) };
+  }
+  const sum = async () => JSON.parse((await runAt(node!, ['get', 'ana', ...ofMeter])).stdout).state.sum;
+  const exported = async () => (await runAt(node!, ['export'])).stdout;
+  const whenTruncated = () => waitUntil(async () => (await exported()).includes('stateBefore'));
+
+  async function expectRepeats(file: string, repeatedEvents: number): Promise<void> {
+    for (const options of [['--dry-run'], [], RESTORE])
+      expect(await imported(file, ...options)).toMatchObject({ exitCode: 0, events: 0, repeatedEvents });
+    expect(await sum()).toBe(48);
+  }
+
+  it.for([8, FEATURE_LEVEL])(
+    'adds nothing at feature level %i, even in a copy of the store',
+    async (level) => {
+      stayAtFeatureLevel(level);
+      const first = await start('first');
+      await imported(readings(5));
+      const early = await exported();
+      await imported(readings(48));
+      await whenTruncated();
+      await expectRepeats(readings(48), 48);
+      await expectRepeats(early, 5);
+
+      const late = await exported();
+      await first.stop();
+      await start('second');
+      await imported(late);
+      await expectRepeats(readings(48), 48);
+      await expectRepeats(early, 5);
+    },
+  );
+
+  it('refuses a changed line, and restores the events once after a removal', async () => {
+    await start('first');
+    await imported(readings(48));
+    await whenTruncated();
+    for (const options of [[], ['--on-change', 'correct']])
+      expect(await imported(readings(1, 2), ...options)).toMatchObject({
+        exitCode: 4,
+        stderr: expect.stringContaining('retention'),
+      });
+    expect(await imported(readings(1, 2), '--on-change', 'skip')).toMatchObject({ exitCode: 0, events: 0 });
+
+    await runAt(node!, ['remove', 'ana', '--yes']);
+    expect(await imported(readings(48))).toMatchObject({ exitCode: 1, removedEvents: 48 });
+    expect(await imported(readings(48), ...RESTORE)).toMatchObject({ exitCode: 0, events: 48 });
+    await expectRepeats(readings(48), 48);
+  });
 });

@@ -118,6 +118,17 @@ export function goneOf(tombstone: Tombstone | undefined, aggregateType: string):
   return cut !== undefined && cut.lastRevision > (removed?.lastRevision ?? -1) ? cut : removed;
 }
 
+/** Whether retention has dropped the event at this revision. Unlike a removed event, it still counts in the state. */
+export function isTruncatedAt(
+  tombstone: Tombstone | undefined,
+  aggregateType: string,
+  revision: number,
+): boolean {
+  const covers = (stream: RemovedStream) =>
+    stream.aggregateType === aggregateType && revision <= stream.lastRevision;
+  return tombstone?.cuts?.some(covers) === true && !tombstone.streams.some(covers);
+}
+
 /** The first answer to an append id. */
 export interface AppendRecord {
   firstRevision: number;

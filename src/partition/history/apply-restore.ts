@@ -6,6 +6,7 @@ import {
   type AppendRecord,
   type CustomerRecord,
   headOf,
+  isTruncatedAt,
   type RemovedStream,
   type Tombstone,
 } from '../../core/stream/records.js';
@@ -205,7 +206,8 @@ function decideCommit(
   if (earlier !== undefined) {
     const removed = removedStream(aggregateType, earlier, customer, tombstone);
     const { firstRevision } = earlier;
-    const isRemoved = removed !== undefined || earlier.index === 0;
+    const isGone = removed !== undefined || earlier.index === 0;
+    const isRemoved = isGone && !isTruncatedAt(tombstone, aggregateType, firstRevision);
     return { as: isRemoved ? 'removed' : 'repeated', removed, firstRevision };
   }
   const last = lastOf(aggregateType, customer, tombstone);

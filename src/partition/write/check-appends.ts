@@ -8,6 +8,7 @@ import type { AppendRequest, AppendResult, CallContext, WriteRequest } from '../
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
+import { isTruncatedAt } from '../../core/stream/records.js';
 import type { CustomerWrites } from './customer-writes.js';
 import { IncomingWrite, meetsStages } from './write-for-stages.js';
 
@@ -52,11 +53,19 @@ export async function checkAppends(
   if (first !== undefined && 'error' in first && first.error.retryable) throw first.error;
   const entries = prepared.flatMap((one) => ('entry' in one ? one.entry : []));
   const ruleErrors = await writes.rules?.preview(entries, hash, context);
-  const { firstRevision, lastRevision } = await writes.revisionsOf(customerId, aggregateType, hash);
+  const { firstRevision, lastRevision, tombstone } = await writes.revisionsOf(
+    customerId,
+    aggregateType,
+    hash,
+  );
+  const isRemoved = (revision: number | undefined) =>
+    revision !== undefined &&
+    revision < (firstRevision ?? Number.POSITIVE_INFINITY) &&
+    !isTruncatedAt(tombstone, aggregateType, revision);
   const checks = prepared.map((one): AppendCheck => {
     if ('error' in one) return { status: 'refused', error: one.error };
     if ('answer' in one)
-      return { status: isRemoved(one.answer, firstRevision) ? 'removed' : 'stored', answer: one.answer };
+      return { status: isRemoved(firstRevisionIn(one.answer)) ? 'removed' : 'stored', answer: one.answer };
     return {
       status: 'new',
       hasRules: ruleErrors?.has(one.entry) ?? false,
@@ -105,15 +114,9 @@ function preparedFrom(thrown: unknown): Prepared {
   throw thrown;
 }
 
-/**
- * Whether an earlier append's events were removed or truncated since. An append that has stored no events, because
- * filters dropped them all, cannot have lost any.
- */
-function isRemoved(
-  answer: AppendResult | RingfoldError,
-  firstKeptRevision = Number.POSITIVE_INFINITY,
-): boolean {
+/** Returns where an earlier append's events began. Undefined if it stored none, because filters dropped them all. */
+function firstRevisionIn(answer: AppendResult | RingfoldError): number | undefined {
   const { firstRevision, lastRevision } = answer instanceof RingfoldError ? answer.details : answer;
   const hadEvents = firstRevision !== undefined && Number(lastRevision) >= Number(firstRevision);
-  return hadEvents && Number(firstRevision) < firstKeptRevision;
+  return hadEvents ? Number(firstRevision) : undefined;
 }

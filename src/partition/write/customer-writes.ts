@@ -200,15 +200,19 @@ export class CustomerWrites {
     }
   }
 
-  /** Returns the first revision that a stream still has, and the last one that it ever had. Call it after `catchUp`. */
+  /**
+   * Returns the first revision that a stream still has, the last one that it ever had, and the tombstone that says why
+   * earlier ones are gone. Call it after `catchUp`.
+   */
   async revisionsOf(customerId: string, aggregateType: string, hash: number) {
     const { copy } = this;
     const address = customerAddress('', customerId, hash);
     const read = () => {
       const customer = copy.customers.latest(address);
       const head = headOf(customer, aggregateType);
-      const last = head ?? goneOf(copy.customers.latestTombstone(address), aggregateType);
-      return { firstRevision: head?.firstRevision, lastRevision: last?.lastRevision };
+      const tombstone = copy.customers.latestTombstone(address);
+      const last = head ?? goneOf(tombstone, aggregateType);
+      return { firstRevision: head?.firstRevision, lastRevision: last?.lastRevision, tombstone };
     };
     return await withRows(copy, () => {
       this.checkHere(hash);

@@ -16,6 +16,7 @@ import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { firstRevisionOf, streamOf } from './imported-append.js';
+import { firstCountedRevision } from './truncated-events.js';
 
 const READS_AT_ONCE_MAX = 64;
 const NO_STREAM: StreamHead = { status: 'not_found', revision: undefined };
@@ -34,7 +35,7 @@ export async function probeAppends(
     options,
   );
   const revisions = outcomes.map(firstRevisionOf);
-  const firstKept = await readFirstRevisions(
+  const firstCounted = await readFirstRevisions(
     client,
     items.filter((_, at) => revisions[at] !== undefined),
     options,
@@ -47,7 +48,7 @@ export async function probeAppends(
       return { status: 'refused', error: outcome.error };
     const wasFiltered = outcome.ok && outcome.lastRevision < outcome.firstRevision;
     const isRemoved =
-      revision !== undefined && !wasFiltered && revision < (firstKept.get(stream) ?? revision + 1n);
+      revision !== undefined && !wasFiltered && revision < (firstCounted.get(stream) ?? revision + 1n);
     return { status: isRemoved ? 'removed' : 'stored', outcome };
   });
 }
@@ -77,13 +78,10 @@ async function readRemovedHeads(client: Client, items: readonly AppendItem[], op
   return heads;
 }
 
-/** Returns the revision of the oldest event of each stream that has events. */
 async function readFirstRevisions(client: Client, items: readonly AppendItem[], options?: CallOptions) {
-  const revisions = new Map<string, bigint>();
+  const revisions = new Map<string, bigint | undefined>();
   await mapInBatches([...groupBy(items, streamOf)], READS_AT_ONCE_MAX, async ([stream, [item]]) => {
-    const { customerId, aggregate } = item!;
-    for await (const { revision } of client.read(customerId, { ...options, aggregate, limit: 1 }))
-      revisions.set(stream, revision);
+    revisions.set(stream, await firstCountedRevision(client, item!, options));
   });
   return revisions;
 }

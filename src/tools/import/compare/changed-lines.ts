@@ -69,8 +69,8 @@ export class ChangedLines {
       }
     }
     const recorded = await mapInBatches(toCompare, AT_ONCE_MAX, async ([append, firstRevision]) => {
-      const { contents } = await this.#recorded.read(append, firstRevision);
-      return { append, firstRevision, contents };
+      const version = await this.#recorded.read(append, firstRevision);
+      return { append, firstRevision, contents: version?.contents };
     });
     // Keep the order of the file, because the last version wins.
     for (const { append, firstRevision, contents } of recorded.sort(byLine)) {
@@ -91,7 +91,8 @@ export class ChangedLines {
     return fates;
   }
 
-  #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly EventContent[]): Fate {
+  #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly EventContent[] | undefined): Fate {
+    if (contents === undefined) return this.#onChange === 'skip' ? 'changed' : notComparable();
     const difference = changeOf(contents, append.events);
     if (difference === undefined) {
       this.#waiting.delete(nameOf(append));
@@ -112,6 +113,7 @@ export class ChangedLines {
   async #correct(append: NumberedAppend, firstRevision: bigint): Promise<Fate> {
     try {
       const recorded = await this.#recorded.read(append, firstRevision);
+      if (recorded === undefined) return notComparable();
       const difference = changeOf(recorded.contents, append.events);
       if (difference === undefined) return 'repeated';
       const events = correctionsOf(recorded.contents, append);
@@ -133,6 +135,14 @@ export function changedError(difference: string): RingfoldError {
   return new RingfoldError(
     'APPEND_ID_REUSED',
     `it was imported before and has changed: ${difference}; ${advice}`,
+  );
+}
+
+function notComparable(): RingfoldError {
+  return new RingfoldError(
+    'APPEND_ID_REUSED',
+    'it was imported before and may have changed, but retention has dropped the events to compare it with; ' +
+      'append the difference yourself, or keep what was recorded with --on-change skip',
   );
 }
 

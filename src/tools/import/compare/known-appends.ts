@@ -9,7 +9,7 @@ const STREAMS_REMEMBERED_MAX = 100_000;
 /** A line that an earlier append has stored. */
 export interface KnownAppend {
   readonly firstRevision: bigint;
-  /** A removal or retention has dropped its events since. */
+  /** A removal has deleted its events since. */
   readonly isRemoved: boolean;
 }
 
@@ -21,7 +21,7 @@ export class KnownAppends {
   readonly #callOptions: CallOptions;
   /** By stream: whether it had events or was removed before this import. */
   readonly #existedBefore = lruCache<boolean>(STREAMS_REMEMBERED_MAX);
-  /** By stream: a revision that is still stored. Events are dropped oldest first, so all later ones are stored too. */
+  /** By stream: a revision that was not removed. A removal takes all events, so no later one was removed either. */
   readonly #storedFrom = lruCache<bigint>(STREAMS_REMEMBERED_MAX);
 
   constructor(store: ImportStore, callOptions: CallOptions) {

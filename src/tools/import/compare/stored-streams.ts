@@ -27,6 +27,11 @@ export interface StoredStream extends StreamHead {
   readonly events: readonly RecordedEvent[];
 }
 
+/** Whether the stream has events, and earlier ones were removed or truncated. */
+export function lacksStart({ events }: StoredStream): boolean {
+  return (events[0]?.revision ?? 0n) > 0n;
+}
+
 /** Reads the streams of a batch: one lookup for all of them, then only the events that this import has not seen. */
 export class StoredStreams {
   readonly #store: ReadStore;

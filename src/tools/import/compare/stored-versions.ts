@@ -5,6 +5,7 @@ import { followingId } from '../append-ids.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
 import { firstRevisionOf } from '../imported-append.js';
+import { isNotRetained } from '../truncated-events.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
 import { type EventContent, withoutItems } from './event-difference.js';
 
@@ -33,8 +34,11 @@ export class StoredVersions {
     this.#callOptions = callOptions;
   }
 
-  /** @param firstRevision where the original events begin */
-  async read(append: ImportedAppend, firstRevision: bigint): Promise<StoredVersion> {
+  /**
+   * Returns undefined if retention has dropped the latest version.
+   * @param firstRevision where the original events begin
+   */
+  async read(append: ImportedAppend, firstRevision: bigint): Promise<StoredVersion | undefined> {
     let last: bigint | undefined;
     let corrections = 0;
     while (corrections < CORRECTIONS_MAX) {
@@ -43,7 +47,10 @@ export class StoredVersions {
       last = next;
       corrections++;
     }
-    const events = await this.#eventsFrom(append, last ?? firstRevision);
+    const events = await this.#eventsFrom(append, last ?? firstRevision).catch((thrown: unknown) => {
+      if (!isNotRetained(thrown)) throw thrown;
+    });
+    if (events === undefined) return undefined;
     const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_FIELD];
     return { contents: (corrected as EventContent[] | undefined) ?? events, corrections };
   }

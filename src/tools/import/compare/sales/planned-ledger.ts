@@ -12,7 +12,7 @@ import { isSame } from '../../../../lib/json/json-equality.js';
 import { followingId } from '../../append-ids.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { EventContent } from '../event-difference.js';
-import type { StoredStream } from '../stored-streams.js';
+import { lacksStart, type StoredStream } from '../stored-streams.js';
 import { StreamOverlay } from '../stream-overlay.js';
 
 /** A customer who was removed and imported again more often than this is compared by append ids alone. */
@@ -44,7 +44,7 @@ export class PlannedLedger {
 
   /** Whether earlier events were removed or truncated. */
   get lacksStart(): boolean {
-    return (this.#stored.events[0]?.revision ?? 0n) > 0n;
+    return lacksStart(this.#stored);
   }
 
   /** The last revision that was read. */
