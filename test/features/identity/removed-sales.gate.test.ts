@@ -250,6 +250,46 @@ describe('what dates from after a removal', () => {
     expect((await store.import([charge])).output).toContain('removed-person');
   });
 
+  describe.for([{ options: [] }, { options: ['--identify'] }])(
+    'in an import with $options',
+    ({ options }) => {
+      const later = (description: string, amount: number) => ({
+        created: Date.parse(soon()) / 1000,
+        amount,
+        description,
+      });
+
+      it('gets a late payment once an earlier line has brought them back', async () => {
+        const { id, address } = newNames();
+        const eve = address('eve');
+        await store.import([wooOrder(id, eve)], ...options);
+        await store.erase(eve);
+        const late = stripeCharge(`ch_Late${id}`, null, eve, later(`Order #${id}`, 100));
+        expect(await store.import([late], ...options)).toMatchObject({ events: 0 });
+        expect(await store.tracesOf(eve)).toEqual([]);
+        const file = [stripeCharge(`ch_New${id}`, null, eve, later('A course', 200)), late];
+        for (const more of [['--dry-run'], []])
+          expect(await store.import(file, ...options, ...more)).toMatchObject({ exitCode: 0 });
+        expect(await store.tracesOf(`ch_Late${id}`)).not.toEqual([]);
+        expect(await store.import(file, ...options)).toMatchObject({ events: 0, exitCode: 0 });
+      });
+
+      it('stays out as a late payment that names only their Stripe account', async () => {
+        const { id, address, mark } = newNames();
+        await store.send(wooOrder(id, address('eve')), stripeCustomer(`cus_Eve${id}`, address('eve')));
+        await store.erase(address('eve'));
+        const late = stripeCharge(
+          `ch_Late${id}`,
+          `cus_Eve${id}`,
+          address('work'),
+          later(`Order #${id}`, 100),
+        );
+        expect(await store.import([late], ...options)).toMatchObject({ events: 0 });
+        expect(await store.tracesOf(mark)).toEqual([]);
+      });
+    },
+  );
+
   it('stays out as the lost dispute of a removed charge', async () => {
     const { id, address } = newNames();
     await store.send(stripeCharge(`ch_Wes${id}`, null, address('wes')));
@@ -259,7 +299,37 @@ describe('what dates from after a removal', () => {
   });
 });
 
+it('imports the refund of a charge that a webhook has reported again after a plain removal', async () => {
+  const { id, address } = newNames();
+  const charge = (more = {}) => stripeCharge(`ch_Again${id}`, null, address('ida'), more);
+  await store.import([charge()]);
+  await store.shop.client.remove(address('ida'));
+  await store.import([stripeCharge(`ch_Other${id}`, null, address('ida'), { amount: 500 })]);
+  await store.send(charge());
+  const { paid } = await store.shop.sums(address('ida'));
+  for (const options of [[], ['--on-removed', 'restore']]) {
+    await store.import([charge({ amount_refunded: 100 })], ...options);
+    expect(await store.shop.sums(address('ida'))).toMatchObject({ paid, refunded: 1 });
+  }
+});
+
 describe('on a node of its own', () => {
+  it('an account that may only append does not bring a customer back with a refund', async () => {
+    const { root, grant, command, stop } = await startGuardedNode();
+    onTestFinished(stop);
+    const token = await grant('import', { append: ['customer'] });
+    const importCharge = (more = {}) =>
+      command(
+        token,
+        ['import', '-'],
+        JSON.stringify([stripeCharge('ch_Mia', null, 'mia@example.com', more)[2]]),
+      );
+    expect(await importCharge()).toMatchObject({ exitCode: 0 });
+    await root.remove('mia@example.com');
+    expect(await importCharge({ amount_refunded: 100 })).toMatchObject({ exitCode: 1 });
+    expect(await root.get('mia@example.com')).toMatchObject({ status: 'removed' });
+  });
+
   it('a late payment stays out below feature level 9 too', async () => {
     stayAtFeatureLevel(8);
     const earlier = await ConnectedShop.start();

@@ -52,6 +52,19 @@ describe('a later export of a shop', () => {
     expect(await shop.sums(email)).toMatchObject({ paid: 90, refunded: 10 });
   });
 
+  it('keeps the refund of a removed order from a customer who has come back', async () => {
+    await shop.import(exported(90));
+    await shop.client.remove(email);
+    const file = table([
+      shopifyOrder(email, no, 90, { 'Refunded Amount': 90 }),
+      shopifyOrder(email, no + 5000, 20),
+    ]);
+    await shop.import(file);
+    for (const options of [['--dry-run'], []])
+      expect(await shop.import(file, ...options)).toMatchObject({ exitCode: 1, events: 0 });
+    expect(await shop.sums(email)).toMatchObject({ orders: 1, paid: 20, refunded: 0 });
+  });
+
   it.each([
     [
       'an order that has failed',

@@ -60,7 +60,8 @@ export function mainAppendOf(record: PersonRecord): NumberedAppend {
 }
 
 export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
-  return occurrenceIn(appends.flatMap((append) => append.events));
+  const occurrence = occurrenceIn(appends.flatMap((append) => append.events));
+  return appends[0]?.record.isLatePayment ? { ...occurrence, isPassive: true } : occurrence;
 }
 
 /**

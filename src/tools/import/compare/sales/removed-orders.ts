@@ -1,11 +1,19 @@
 import type { CallOptions } from '../../../../client/types.js';
+import { groupBy } from '../../../../lib/collections/group-by.js';
+import { followingId } from '../../append-ids.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
-import { hasUsedId } from '../../imported-append.js';
 import type { OnRemoved } from '../../option-values.js';
-import type { StoredStream } from '../stored-streams.js';
+import { lacksStart, type StoredStream } from '../stored-streams.js';
+import { PlannedLedger } from './planned-ledger.js';
+import { lineOf, SaleRecord } from './sale-record.js';
 
-/** Prevents a new payment or refund for a removed customer's order from bringing that customer back. */
+const MAIN_EVENTS = ['order-placed', 'payment-received'];
+
+/**
+ * Keeps out the new payments and refunds of an order that was removed with its customer. They would bring that customer
+ * back, or count without their order for one who has returned.
+ */
 export class RemovedOrders {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
@@ -19,16 +27,55 @@ export class RemovedOrders {
     this.#onRemoved = onRemoved;
   }
 
-  /** @returns the removed orders and payments among the sales, and the other sales of their records */
-  async among(sales: ReadonlyMap<NumberedAppend, StoredStream>): Promise<NumberedAppend[]> {
+  /**
+   * Returns the removed orders and payments among the sales, and the other sales of their records.
+   * @param streams empty for an account that may only append
+   */
+  async among(
+    sales: readonly NumberedAppend[],
+    streams: ReadonlyMap<NumberedAppend, StoredStream>,
+  ): Promise<NumberedAppend[]> {
     if (this.#onRemoved === 'restore') return [];
-    const orders = [...sales.keys()].filter(
-      (sale) =>
-        sales.get(sale)!.status === 'removed' &&
-        ['order-placed', 'payment-received'].includes(sale.events[0]!.type),
+    const candidates = sales.filter(
+      (sale) => MAIN_EVENTS.includes(sale.events[0]!.type) && mayHaveLostEvents(streams.get(sale)),
     );
-    const checks = await this.#store.checkAppends(orders, this.#callOptions);
-    for (const [at, { record }] of orders.entries()) if (hasUsedId(checks[at]!)) this.#records.add(record);
-    return [...sales.keys()].filter(({ record }) => this.#records.has(record));
+    const removed = await this.#removedAndNotRestored(candidates);
+    const reportedAgain = recordsHeld(removed, streams);
+    for (const { record } of removed) if (!reportedAgain.has(record)) this.#records.add(record);
+    return sales.filter(({ record }) => this.#records.has(record));
   }
+
+  /** Follows the ids that `--on-removed restore` derives, until one is unused or still stored. */
+  async #removedAndNotRestored(sales: readonly NumberedAppend[]): Promise<NumberedAppend[]> {
+    const removed: NumberedAppend[] = [];
+    for (let [left, number] = [sales, 0]; left.length > 0; number++) {
+      const items = left.map((sale) =>
+        number === 0 ? sale : { ...sale, appendId: followingId(sale.appendId, 'restored', number) },
+      );
+      const checks = await this.#store.checkAppends(items, this.#callOptions);
+      if (number > 0) removed.push(...left.filter((_, at) => checks[at]!.status === 'new'));
+      left = left.filter((_, at) => checks[at]!.status === 'removed');
+    }
+    return removed;
+  }
+}
+
+function mayHaveLostEvents(stream: StoredStream | undefined): boolean {
+  return stream === undefined || stream.status === 'removed' || lacksStart(stream);
+}
+
+/** Returns the records whose order or payment is stored under another append id, as after a webhook. */
+function recordsHeld(
+  sales: readonly NumberedAppend[],
+  streams: ReadonlyMap<NumberedAppend, StoredStream>,
+): Set<SourceRecord> {
+  const records = new Set<SourceRecord>();
+  for (const [stream, own] of groupBy(sales, (sale) => streams.get(sale))) {
+    if (stream?.status !== 'found') continue;
+    const { ledger } = new PlannedLedger(stream);
+    for (const sale of own)
+      if (ledger.find(sale.customerId, SaleRecord.reportOf([sale], ''), lineOf(sale)) !== undefined)
+        records.add(sale.record);
+  }
+  return records;
 }

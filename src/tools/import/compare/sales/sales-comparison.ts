@@ -81,8 +81,9 @@ export class SalesComparison implements Comparison {
     const unstorable = await unstorableItems(batch.filter(isSale), this.#probe);
     for (const [order, remark] of unstorable) this.#remarks.add(remark, order);
     const lines = batch.map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line));
-    const stored = await this.#read(lines.filter(isSale), streams);
-    const removed = new Set(await this.#removed.among(stored));
+    const sales = lines.filter(isSale);
+    const stored = await this.#read(sales, streams);
+    const removed = new Set(await this.#removed.among(sales, stored));
     for (const line of removed) stored.delete(line);
     const planned =
       stored.size === 0
