@@ -49,8 +49,6 @@ export interface SourceRecord {
   movements?: (Movement & { readonly customerId: string })[];
   /** What the record has added to the summary's counts of customers. It is subtracted if the record is refused. */
   countedCustomers?: CountedCustomer[];
-  /** Set for a removed person's payment for a removed order. Unlike other payments, it does not bring them back. */
-  isLatePayment?: boolean;
 }
 
 /** A counter in the import's summary, and the digest under which a customer was counted in it. */

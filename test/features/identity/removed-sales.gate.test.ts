@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startGuardedNode } from '../../support/guarded-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { stripePayment, table } from '../../support/shop-exports.js';
 import {
   ConnectedShop,
   type Hook,
@@ -259,7 +260,7 @@ describe('what dates from after a removal', () => {
         description,
       });
 
-      it('gets a late payment once an earlier line has brought them back', async () => {
+      it('gets a late payment once they have come back', async () => {
         const { id, address } = newNames();
         const eve = address('eve');
         await store.import([wooOrder(id, eve)], ...options);
@@ -268,10 +269,28 @@ describe('what dates from after a removal', () => {
         expect(await store.import([late], ...options)).toMatchObject({ events: 0 });
         expect(await store.tracesOf(eve)).toEqual([]);
         const file = [stripeCharge(`ch_New${id}`, null, eve, later('A course', 200)), late];
+        await store.import(file, ...options);
         for (const more of [['--dry-run'], []])
           expect(await store.import(file, ...options, ...more)).toMatchObject({ exitCode: 0 });
         expect(await store.tracesOf(`ch_Late${id}`)).not.toEqual([]);
         expect(await store.import(file, ...options)).toMatchObject({ events: 0, exitCode: 0 });
+      });
+
+      it('stays out as a late payment from a Stripe account that somebody else uses too', async () => {
+        const { id, address } = newNames();
+        await store.import([wooOrder(id, address('eve'))], ...options);
+        await store.erase(address('eve'));
+        const more = {
+          'Created date (UTC)': soon().slice(0, 19).replace('T', ' '),
+          'Customer ID': `cus_Firm${id}`,
+        };
+        const file = table([
+          stripePayment(address('eve'), `ch_Late${id}`, 5, { ...more, Description: `Order #${id}` }),
+          stripePayment(address('bob'), `ch_Bob${id}`, 6, { ...more, Description: 'A course' }),
+        ]);
+        expect(await store.shop.import(file, ...options)).toMatchObject({ exitCode: 1 });
+        expect(await store.tracesOf(address('eve'))).toEqual([]);
+        expect(await store.tracesOf(`ch_Bob${id}`)).not.toEqual([]);
       });
 
       it('stays out as a late payment that names only their Stripe account', async () => {

@@ -64,7 +64,7 @@ export class Identities {
     name: string,
     contact?: string,
   ): Promise<Answer> {
-    const passive = when.isPassive && !this.hasBegunAnew(name);
+    const passive = when.isPassive && !this.#begunAnew.has(name);
     const options = {
       guest,
       passive,
@@ -78,11 +78,6 @@ export class Identities {
     if (isUsable(answer) && answer.linked.length > 0)
       for (const customerId of [answer.customerId, ...answer.linked]) this.#linkedIds.set(customerId, true);
     return answer;
-  }
-
-  /** Whether a record of this dry run has brought the removed person back. @param name as for `identify` */
-  hasBegunAnew(name: string): boolean {
-    return this.#begunAnew.has(name);
   }
 
   /** Whether this import has linked the customer to another one. */

@@ -60,8 +60,7 @@ export function mainAppendOf(record: PersonRecord): NumberedAppend {
 }
 
 export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
-  const occurrence = occurrenceIn(appends.flatMap((append) => append.events));
-  return appends[0]?.record.isLatePayment ? { ...occurrence, isPassive: true } : occurrence;
+  return occurrenceIn(appends.flatMap((append) => append.events));
 }
 
 /**

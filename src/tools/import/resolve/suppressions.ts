@@ -75,15 +75,12 @@ export class Suppressions {
     this.#source = source;
   }
 
-  /**
-   * Whether a vendor's record must stay out whichever customer it would get, because its sale or shop account was
-   * removed. It only marks a late payment, as an earlier record of the file may still bring the payer back.
-   */
+  /** Whether a vendor's record must stay out whichever customer it would get, because its sale or shop account was removed. */
   async isRemovedAtVendor(appends: readonly NumberedAppend[]): Promise<boolean> {
     const first = appends[0]!;
     const person = first.person!;
     if (await this.#hasRemovedName(() => namesOf(appends), first)) return true;
-    if (await this.#isLatePayment(appends)) first.record.isLatePayment = true;
+    if (await this.#isLatePayment(appends)) return true;
     if (person.contact === undefined) return false;
     // The sale may be stored under its contact address, where the later checks would miss that its buyer was removed.
     const account = { email: person.ownEmail, ...accountOf(person), ...payerOf(person) };
@@ -177,13 +174,18 @@ export class Suppressions {
     const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
     if ((await this.#identities.knowsContacts()) && !(await this.#hasRemovedName(namesOfOrders, sales[0])))
       return false;
-    return await this.#staysRemoved(appends);
+    const [answer] = await this.ask([appends]);
+    return Object(answer).status === 'suppressed' && !(await this.#hasReturned(sales[0]));
   }
 
-  /** Whether the record's person was removed and has not returned. */
-  async #staysRemoved(appends: readonly NumberedAppend[]): Promise<boolean> {
-    const [answer] = await this.ask([appends]);
-    return Object(answer).status === 'suppressed';
+  /**
+   * Whether the removed person with the record's email address has begun anew. The record's customer id stays suppressed
+   * if they have returned under another one.
+   */
+  async #hasReturned(append: NumberedAppend): Promise<boolean> {
+    const { email } = append.person!;
+    const answer = email === '' ? undefined : await this.#search({ email }, append);
+    return holderIdOf(answer) !== '' && removedAtMs(answer!) > 0;
   }
 
   /**
@@ -255,16 +257,13 @@ export class Suppressions {
 
   async #isSuppressed(appends: readonly NumberedAppend[], answer: Answer): Promise<boolean> {
     const sinceMs = removedAtMs(answer);
-    const { customerId, stored, record } = appends[0]!;
+    const { customerId, stored } = appends[0]!;
     // An exported event stays out if it was recorded before the removal. A value has no time, so it stays out while its
     // person is suppressed.
     if (stored !== undefined)
       return stored.events[0] === undefined ? !isUsable(answer) : stored.events[0].recordedAtMs <= sinceMs;
     if (precedesRemoval(appends, sinceMs)) return true;
     if (isUsable(answer)) return false;
-    // Ask again, because an earlier record may have brought the payer back since `answer` was given.
-    if (record.isLatePayment)
-      return !this.#identities.hasBegunAnew(customerId) && (await this.#staysRemoved(appends));
     // The record is newer than the removal. `identify` ends the suppression, so that later records of this order are
     // kept too.
     const person = personOf(appends, this.#source);
