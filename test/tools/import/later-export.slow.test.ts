@@ -52,6 +52,14 @@ describe('a later export of a shop', () => {
     expect(await shop.sums(email)).toMatchObject({ paid: 90, refunded: 10 });
   });
 
+  it("adds the refund of a removed order once the provider's payment for it is stored", async () => {
+    await shop.import(exported(90));
+    await shop.client.remove(email);
+    await shop.import(table([stripePayment(email, `ch_${no}`, 90, { Description: `Order #${no}` })]));
+    await shop.import(exported(90, { 'Refunded Amount': 90 }));
+    expect(await shop.sums(email)).toMatchObject({ orders: 0, paid: 90, refunded: 90 });
+  });
+
   it('keeps the refund of a removed order from a customer who has come back', async () => {
     await shop.import(exported(90));
     await shop.client.remove(email);

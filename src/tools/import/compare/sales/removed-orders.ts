@@ -1,4 +1,5 @@
 import type { CallOptions } from '../../../../client/types.js';
+import { entriesOf } from '../../../../core/shop/sales/report-draft.js';
 import { groupBy } from '../../../../lib/collections/group-by.js';
 import { followingId } from '../../append-ids.js';
 import type { ImportStore } from '../../import-store.js';
@@ -64,7 +65,7 @@ function mayHaveLostEvents(stream: StoredStream | undefined): boolean {
   return stream === undefined || stream.status === 'removed' || lacksStart(stream);
 }
 
-/** Returns the records whose order or payment is stored under another append id, as after a webhook. */
+/** Returns the records whose order or payment has been reported again, such as by a webhook or a payment provider. */
 function recordsHeld(
   sales: readonly NumberedAppend[],
   streams: ReadonlyMap<NumberedAppend, StoredStream>,
@@ -73,9 +74,16 @@ function recordsHeld(
   for (const [stream, own] of groupBy(sales, (sale) => streams.get(sale))) {
     if (stream?.status !== 'found') continue;
     const { ledger } = new PlannedLedger(stream);
-    for (const sale of own)
-      if (ledger.find(sale.customerId, SaleRecord.reportOf([sale], ''), lineOf(sale)) !== undefined)
+    const numbers = new Set(
+      ledger.index.all.flatMap((entry) => (entry.kind === 'payment' ? entry.numbers : [])),
+    );
+    for (const sale of own) {
+      const report = SaleRecord.reportOf([sale], '');
+      const [entry] = entriesOf(report, { customerId: sale.customerId, nowMs: 0 });
+      const isPaidOrder = entry!.kind === 'order' && entry!.numbers.some((number) => numbers.has(number));
+      if (isPaidOrder || ledger.find(sale.customerId, report, lineOf(sale)) !== undefined)
         records.add(sale.record);
+    }
   }
   return records;
 }
