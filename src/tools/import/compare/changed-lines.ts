@@ -26,6 +26,13 @@ const MISREAD_STAYS: Remark = {
     'their files with --on-removed restore.',
 };
 
+const TRUNCATED_STAYS: Remark = {
+  code: 'truncated-stays',
+  text: (count) =>
+    `The import skipped ${counted(count, 'event')} that it could not compare, because retention has dropped the ` +
+    'earlier version. If the file has changes there, append the difference yourself.',
+};
+
 /**
  * Applies `--on-change` to lines whose key was imported before with other content. Corrections wait for the end of the file,
  * because the last version of an event in the file wins.
@@ -92,7 +99,7 @@ export class ChangedLines {
   }
 
   #judge(append: NumberedAppend, firstRevision: bigint, contents: readonly EventContent[] | undefined): Fate {
-    if (contents === undefined) return this.#onChange === 'skip' ? 'changed' : notComparable();
+    if (contents === undefined) return this.#judgeTruncated(append);
     const difference = changeOf(contents, append.events);
     if (difference === undefined) {
       this.#waiting.delete(nameOf(append));
@@ -110,10 +117,25 @@ export class ChangedLines {
     return 'waiting';
   }
 
+  /** Judges a line whose append id had other content, which retention has dropped. */
+  #judgeTruncated(append: NumberedAppend): Fate {
+    if (this.#onChange === 'skip') return 'changed';
+    // The events of a sale or a list's row depend on the history and on `--as-of`, so other content proves no change.
+    if (append.aggregate === 'customer') {
+      this.#remarks.add(TRUNCATED_STAYS, append);
+      return 'changed';
+    }
+    return new RingfoldError(
+      'APPEND_ID_REUSED',
+      'it was imported before with other content, which retention has dropped; append the difference yourself, or ' +
+        'keep what was recorded with --on-change skip',
+    );
+  }
+
   async #correct(append: NumberedAppend, firstRevision: bigint): Promise<Fate> {
     try {
       const recorded = await this.#recorded.read(append, firstRevision);
-      if (recorded === undefined) return notComparable();
+      if (recorded === undefined) return this.#judgeTruncated(append);
       const difference = changeOf(recorded.contents, append.events);
       if (difference === undefined) return 'repeated';
       const events = correctionsOf(recorded.contents, append);
@@ -135,14 +157,6 @@ export function changedError(difference: string): RingfoldError {
   return new RingfoldError(
     'APPEND_ID_REUSED',
     `it was imported before and has changed: ${difference}; ${advice}`,
-  );
-}
-
-function notComparable(): RingfoldError {
-  return new RingfoldError(
-    'APPEND_ID_REUSED',
-    'it was imported before and may have changed, but retention has dropped the events to compare it with; ' +
-      'append the difference yourself, or keep what was recorded with --on-change skip',
   );
 }
 

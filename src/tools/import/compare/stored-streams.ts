@@ -12,6 +12,7 @@ import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
+import { firstCountedRevision } from '../truncated-events.js';
 import { EventCache } from './event-cache.js';
 
 const REMEMBERED_BYTES_MAX = 32 * 1024 * 1024;
@@ -72,6 +73,16 @@ export class StoredStreams {
       if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return undefined;
       throw thrown;
     }
+  }
+
+  /** Returns the streams whose oldest events were dropped by retention. @param streams a result of `read` */
+  async truncatedAmong(streams: Iterable<[StreamName, StoredStream]> = []): Promise<Set<StoredStream>> {
+    const names = new Map<StoredStream, StreamName>();
+    for (const [name, stream] of streams) if (lacksStart(stream)) names.set(stream, name);
+    const revisions = await mapInBatches([...names.values()], READS_AT_ONCE_MAX, (name) =>
+      firstCountedRevision(this.#store, name, this.#callOptions),
+    );
+    return new Set([...names.keys()].filter((_, at) => revisions[at] === 0n));
   }
 
   /** Returns the events that this import has last seen in a stream, without a call. */

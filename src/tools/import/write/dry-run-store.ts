@@ -25,18 +25,11 @@ import { uuidText } from '../../../lib/uuid/uuid.js';
 import { memoryBytesOf, OVERHEAD_BYTES } from '../compare/event-cache.js';
 import { newEventOf, storedEventOf } from '../compare/lists/list-events.js';
 import { statementIn } from '../compare/lists/row-statement.js';
-import {
-  asRecorded,
-  lacksStart,
-  type StoredStream,
-  StoredStreams,
-  type StreamName,
-} from '../compare/stored-streams.js';
+import { asRecorded, type StoredStream, StoredStreams } from '../compare/stored-streams.js';
 import { StreamOverlay } from '../compare/stream-overlay.js';
 import type { ImportStore } from '../import-store.js';
 import { streamOf } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
-import { firstCountedRevision } from '../truncated-events.js';
 
 const NOTHING = {
   events: 0,
@@ -132,10 +125,8 @@ export class DryRunStore implements ImportStore {
     return Object.assign(this.#events(customerId, options), { lastRevision: undefined });
   }
 
-  async restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]> {
-    const outcomes = await foreseeRestore(this.#stored, histories, (name) =>
-      firstCountedRevision(this.#node, name, options),
-    );
+  async restore(histories: readonly CustomerHistory[]): Promise<RestoreOutcome[]> {
+    const outcomes = await foreseeRestore(this.#stored, histories);
     for (const [at, outcome] of outcomes.entries()) {
       if (outcome instanceof RingfoldError || outcome.events === 0) continue;
       const { customerId, events } = histories[at]!;
@@ -278,25 +269,21 @@ function answer(events: readonly RecordedEvent[], repeated: boolean, beganStream
 async function foreseeRestore(
   streams: StoredStreams,
   histories: readonly CustomerHistory[],
-  firstCountedIn: (name: StreamName) => Promise<bigint | undefined>,
 ): Promise<RestoreOutcome[]> {
   const names = histories.map(({ customerId, events: [first] }) =>
     first === undefined ? undefined : { customerId, aggregate: first.aggregateType },
   );
   const stored = await streams.readIfAllowed(names.filter((name) => name !== undefined));
-  const isTruncated = new Map<StoredStream, boolean>();
-  for (const [name, stream] of stored ?? [])
-    if (lacksStart(stream) && !isTruncated.has(stream))
-      isTruncated.set(stream, (await firstCountedIn(name)) === 0n);
+  const truncated = await streams.truncatedAmong(stored);
   return histories.map((history, at) => {
     const stream = names[at] && stored?.get(names[at]);
     return stream === undefined
       ? { ...NOTHING, events: history.events.length }
-      : outcomeOf(history, stream, isTruncated.get(stream));
+      : outcomeOf(history, stream, truncated.has(stream));
   });
 }
 
-function outcomeOf({ events }: CustomerHistory, stream: StoredStream, isTruncated = false): RestoreOutcome {
+function outcomeOf({ events }: CustomerHistory, stream: StoredStream, isTruncated: boolean): RestoreOutcome {
   const { appendId, revision } = events[0]!;
   const id = uuidText(appendId);
   const known = stream.events.filter((event) => event.appendId === id);

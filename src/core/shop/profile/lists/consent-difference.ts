@@ -18,11 +18,14 @@ export function consentEvents(events: readonly StoredEvent[], purpose: unknown):
 }
 
 /** Compares the consents of a row with the stored ones. If their order in time is unknown, a refusal wins. */
-export function compareConsents({ events, row, history }: ComparedRow, difference: RowDifference): void {
+export function compareConsents(
+  { events, row, history, isTruncated = false }: ComparedRow,
+  difference: RowDifference,
+): void {
   const stated = events.filter(isAboutConsent);
   for (const event of stated) {
     const purpose = fieldOf(event, 'purpose');
-    const consent = new StoredConsent(purpose, history, difference);
+    const consent = new StoredConsent(purpose, history, isTruncated, difference);
     const isContradicted = stated.some(
       (other) => other.type === WITHDRAWN && fieldOf(other, 'purpose') === purpose,
     );
@@ -33,7 +36,7 @@ export function compareConsents({ events, row, history }: ComparedRow, differenc
   }
   for (const [purpose, answer] of row.refusals) {
     if (stated.some((event) => fieldOf(event, 'purpose') === purpose)) continue;
-    new StoredConsent(purpose, history, difference).refuse(answer);
+    new StoredConsent(purpose, history, isTruncated, difference).refuse(answer);
   }
 }
 
@@ -44,14 +47,17 @@ class StoredConsent {
   readonly #own: readonly StoredEvent[];
   readonly #deciding: StoredEvent | undefined;
   readonly #withdrawal: RowEvent;
+  /** Whether retention may have dropped a consent that still counts. An opt-out is then stored as a change. */
+  readonly #isUnknown: boolean;
 
-  constructor(purpose: unknown, history: ListHistory, difference: RowDifference) {
+  constructor(purpose: unknown, history: ListHistory, isTruncated: boolean, difference: RowDifference) {
     this.#history = history;
     this.#difference = difference;
     this.#events = consentEvents(history.events, purpose);
     this.#own = this.#events.filter((event) => history.isOwn(event));
     this.#deciding = latestEventOf(this.#events);
     this.#withdrawal = { type: WITHDRAWN, data: { purpose } };
+    this.#isUnknown = isTruncated && this.#deciding === undefined;
   }
 
   give(event: RowEvent): void {
@@ -92,6 +98,10 @@ class StoredConsent {
   withdraw(event: RowEvent): void {
     const { added, changes, repeated, remarks } = this.#difference;
     const last = this.#deciding;
+    if (this.#isUnknown) {
+      changes.push(event);
+      return;
+    }
     if (event.occurredAtMs === undefined) {
       if (last?.type === GIVEN) this.refuse('no');
       else (last === undefined ? added : repeated).push(event);
@@ -111,6 +121,7 @@ class StoredConsent {
    */
   refuse(answer: 'no' | 'blank'): void {
     const last = this.#deciding;
+    if (this.#isUnknown && answer === 'no') this.#difference.changes.push(this.#withdrawal);
     if (last?.type !== GIVEN) return;
     const lastOwn = this.#own.at(-1);
     if (lastOwn?.type !== GIVEN) {

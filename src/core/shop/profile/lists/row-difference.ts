@@ -9,6 +9,8 @@ export interface ComparedRow {
   readonly history: ListHistory;
   /** The value of `--on-change`. */
   readonly onChange: 'fail' | 'skip' | 'correct';
+  /** Whether retention has dropped the oldest events, so that `history` is incomplete. */
+  readonly isTruncated?: boolean;
 }
 
 /** What the user should learn about a row. */
@@ -35,6 +37,7 @@ export type RowRemark =
   | 'later-answer-stands'
   | 'list-date-not-kept'
   | 'undated'
+  | 'list-history-truncated'
   | 'not-compared';
 
 /** How a row of a list differs from the stored events of its customer. */

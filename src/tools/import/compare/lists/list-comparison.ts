@@ -67,6 +67,7 @@ export class ListComparison implements Comparison {
     const isDated = this.#policy.asOfMs !== undefined && (await this.#support.hasStatements(rows[0]!));
     const statesTags = isDated && (await this.#support.takesTags());
     const stored = await streams.readIfAllowed(rows);
+    const truncated = await streams.truncatedAmong(stored);
     const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
     for (const append of await this.#importedBefore(removed, isDated)) decisions.set(append, 'removed');
     const histories = new Map<NumberedAppend, ListHistory>();
@@ -99,6 +100,7 @@ export class ListComparison implements Comparison {
         row,
         history,
         onChange: this.#policy.onChange,
+        isTruncated: stream !== undefined && truncated.has(stream),
       };
       const difference = isDated
         ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now(), statesTags)
@@ -108,6 +110,7 @@ export class ListComparison implements Comparison {
       if (replaced.length > stillRedacted.length && difference.changes.length > 0)
         difference.remarks.push('may-undo-redaction');
       if (stream === undefined) difference.remarks.push('not-compared');
+      if (compared.isTruncated) difference.remarks.push('list-history-truncated');
       const sent = rowAppends(append, compared, difference, events);
       const { statement, tagChanges = [] } = difference;
       if (statement !== undefined)

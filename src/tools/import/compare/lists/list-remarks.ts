@@ -61,6 +61,9 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     'A dated list needs `ringfold upgrade` and the built-in customer.',
   undated: (count) =>
     `${counted(count, 'row')} without a date stored as of 1970-01-01, so that every dated event counts as newer.`,
+  'list-history-truncated': (count) =>
+    `Retention has dropped earlier events of the customers of ${counted(count, 'row')}, so changes may be missing. ` +
+    'Check these customers.',
   'not-compared': (count) =>
     `${counted(count, 'row')} not fully compared with the store, so changes may be missing. ` +
     'Import the file with an account that has --read customer and is not masked.',
