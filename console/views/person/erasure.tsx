@@ -1,6 +1,7 @@
 /** The two changes that cannot be undone. */
 import { useState } from 'preact/hooks';
 import {
+  ApiError,
   ask,
   customerPath,
   personPath,
@@ -38,6 +39,14 @@ function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
   };
 }
 
+/** Replaces the node's advice, which is meant for users of the API. */
+function explainChangedPerson(error: unknown): never {
+  if (!(error instanceof ApiError) || error.status !== 412) throw error;
+  throw new Error(
+    'the person has other customers or identifiers now, so nothing was erased: reload the page',
+  );
+}
+
 export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
   const session = useSession();
   const id = printable(customerId);
@@ -53,7 +62,7 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
       receipt,
       leftOut = [],
       searchFailure,
-    } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' });
+    } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' }).catch(explainChangedPerson);
     const outcome = outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
     const remarks = [
       leftOut.length > 0 &&
