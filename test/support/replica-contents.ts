@@ -4,7 +4,7 @@ import { decodeReplicaPlace } from '../../src/codec/replica-rows.js';
 import { packRows, SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js';
 import { groupOfReplicaKey, REPLICA_KEYS, type RowKind, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange, Row, Storage } from '../../src/ports/storage.js';
-import type { LocalNode } from './local-cluster.js';
+import type { LocalCluster, LocalNode } from './local-cluster.js';
 
 /** What a replica holds of one kind of rows; equal contents have equal digests, whichever slots they are in. */
 export interface KindContents {
@@ -17,6 +17,7 @@ export interface KindContents {
 export type NodeContents = Map<number, Map<RowKind, KindContents>>;
 
 const PAGE_ROWS = 1000;
+const STOPS_MAX = 3;
 const CACHE_BYTES = 1024 * 1024;
 
 /** What every group of one node has on disk, of all kinds that are replicated. The node must not run. */
@@ -36,6 +37,21 @@ export async function contentsOf(node: LocalNode): Promise<NodeContents> {
   } finally {
     await storage.close();
     await release();
+  }
+}
+
+/**
+ * Kills all nodes of a quiet cluster, and reads their disks. An election can add an entry at any moment, and replicas are
+ * comparable only at the same index. So if the kill has caught them at different ones, this restarts them and tries again.
+ */
+export async function contentsAtRest(cluster: LocalCluster): Promise<NodeContents[]> {
+  for (let stops = 1; ; stops++) {
+    await cluster.settled({ isQuiet: true });
+    await cluster.killAll();
+    const contents = await Promise.all(cluster.nodes.map(contentsOf));
+    if (stops === STOPS_MAX || compareContents(contents, ['applied']).differences.length === 0)
+      return contents;
+    await Promise.all(cluster.nodes.map((node) => node.restart()));
   }
 }
 
@@ -69,7 +85,10 @@ async function* rowsIn(storage: Storage, range: ByteRange): AsyncGenerator<Row> 
  * Compares the replicas of every group, kind by kind.
  * @returns what differs, in words, and how many rows were found equal on all replicas
  */
-export function compareContents(nodes: readonly NodeContents[]): { differences: string[]; rowCount: number } {
+export function compareContents(
+  nodes: readonly NodeContents[],
+  compared: readonly RowKind[] = SNAPSHOT_KINDS,
+): { differences: string[]; rowCount: number } {
   const differences: string[] = [];
   let rowCount = 0;
   const groups = new Set(nodes.flatMap((contents) => [...contents.keys()]));
@@ -78,7 +97,7 @@ export function compareContents(nodes: readonly NodeContents[]): { differences: 
       const kinds = contents.get(group);
       return kinds === undefined ? [] : [{ node, kinds }];
     });
-    for (const kind of SNAPSHOT_KINDS) {
+    for (const kind of compared) {
       const found = replicas.map(({ node, kinds }) => ({ node, ...kinds.get(kind)! }));
       if (new Set(found.map(({ digest }) => digest)).size === 1) rowCount += found[0]!.rowCount;
       else {

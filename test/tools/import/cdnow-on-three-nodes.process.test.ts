@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';
 import { LocalCluster, type LocalNode } from '../../support/local-cluster.js';
-import { compareContents, contentsOf, type NodeContents } from '../../support/replica-contents.js';
+import {
+  compareContents,
+  contentsAtRest,
+  contentsOf,
+  type NodeContents,
+} from '../../support/replica-contents.js';
 import {
   type FinishedCommand,
   finished,
@@ -78,8 +83,7 @@ async function expectAllThere(cluster: LocalCluster): Promise<NodeContents[]> {
     const { exitCode, stdout } = await runRingfold('status', '--control', process.controlAddress);
     expect(exitCode, stdout).toBe(0);
   }
-  await cluster.killAll();
-  const contents = await Promise.all(cluster.nodes.map(contentsOf));
+  const contents = await contentsAtRest(cluster);
   const { differences, rowCount } = compareContents(contents);
   expect(differences).toEqual([]);
   // A commit and an append id of each line at least.

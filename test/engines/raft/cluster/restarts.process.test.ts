@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { AppendLoad, percentile } from '../../../support/append-load.js';
 import { LocalCluster } from '../../../support/local-cluster.js';
-import { compareContents, contentsOf } from '../../../support/replica-contents.js';
+import { compareContents, contentsAtRest } from '../../../support/replica-contents.js';
 import { times } from '../../../support/thorough.js';
 import { waitUntil } from '../../../support/wait-until.js';
 
@@ -106,7 +106,5 @@ async function clusterUnderLoad(args: readonly string[] = []) {
 async function expectAllThereOnce(cluster: LocalCluster, load: AppendLoad): Promise<void> {
   expect(load.failures).toEqual([]);
   for (const { client } of cluster.nodes) expect(await load.history.violations(client)).toEqual([]);
-  await cluster.settled({ isQuiet: true });
-  await cluster.killAll();
-  expect(compareContents(await Promise.all(cluster.nodes.map(contentsOf))).differences).toEqual([]);
+  expect(compareContents(await contentsAtRest(cluster)).differences).toEqual([]);
 }
