@@ -121,7 +121,7 @@ it('asks for an update when a new backup is restored into a node of the second r
   });
 
   const target = await startRingfold(await temporaryDirectory(), { wrapper: release.wrapper });
-  const result = await runRingfold('restore', backup, '--control', target.controlAddress);
+  const result = await runRingfold('restore', backup, '--address', target.address);
 
   expect(result.exitCode).not.toBe(0);
   expect(result.stderr.replace(/\s+/g, ' ')).toContain(
