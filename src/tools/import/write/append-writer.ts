@@ -78,7 +78,7 @@ export class AppendWriter {
     const fates = await this.#restorer.restore(batch);
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
-    await this.#writer.applyOnRemoved(removed, fates);
+    await this.#writer.applyOnRemovedExportLines(removed, fates);
     await this.#repairer.repair(others);
     await this.#sideFields.repair(others);
     let left: readonly NumberedAppend[] = others.filter(hasContent);

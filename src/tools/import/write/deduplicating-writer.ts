@@ -53,7 +53,7 @@ export class DeduplicatingWriter {
       if (isRemoved) removed.add(append);
       else known.set(append, firstRevision);
     }
-    await this.applyOnRemoved(
+    await this.#applyOnRemoved(
       batch.filter((append) => removed.has(append)),
       fates,
     );
@@ -62,10 +62,26 @@ export class DeduplicatingWriter {
   }
 
   /**
+   * Applies `--on-removed` to the lines of an export that the node has left out as removed. Earlier releases say that of
+   * truncated events too, which would count twice if they were restored.
+   */
+  async applyOnRemovedExportLines(lines: readonly NumberedAppend[], fates: Fates): Promise<void> {
+    const { store, callOptions, policy } = this.#parts;
+    const checks = policy.onRemoved === 'restore' ? await store.checkAppends(lines, callOptions) : [];
+    for (const [at, check] of checks.entries())
+      if (check.status === 'stored' && firstRevisionOf(check.outcome) !== undefined)
+        fates.set(lines[at]!, 'repeated');
+    await this.#applyOnRemoved(
+      lines.filter((line) => fates.get(line) === 'removed'),
+      fates,
+    );
+  }
+
+  /**
    * Applies `--on-removed` to lines whose events were removed. Such a line is restored under a derived id, and under the
    * next one after each further removal. So this follows those ids until one is unused or still stored.
    */
-  async applyOnRemoved(removed: readonly NumberedAppend[], fates: Fates): Promise<void> {
+  async #applyOnRemoved(removed: readonly NumberedAppend[], fates: Fates): Promise<void> {
     const restores = this.#parts.policy.onRemoved === 'restore';
     let left = removed;
     for (let number = 1; left.length > 0; number++) {
