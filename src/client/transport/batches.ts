@@ -56,7 +56,9 @@ export async function sendBatch<Result>(call: BatchCall<Result>, batch: readonly
     while (left.length > 0) {
       const sent = await withRetries(call.nodes, call.bounds, () => sendOnce(call, left));
       left = sent.left;
-      if (left.length > 0) await call.nodes.pause(sent.retryAfterMs, call.bounds);
+      if (left.length === 0) return;
+      await call.nodes.pause(sent.retryAfterMs, call.bounds);
+      call.bounds.onRetry?.();
     }
   } catch (thrown) {
     const error = RingfoldError.from(thrown);

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { invalid, shown } from '../check-arguments.js';
-import type { CallOptions } from '../types.js';
+import { ON_RETRY, type WatchedOptions } from './watch-retries.js';
 
 /**
  * 24 days. Timers count up to 2 ** 31 ms, and gRPC rounds long deadlines up to whole seconds or minutes. A longer
@@ -13,17 +13,19 @@ export interface CallBounds {
   signal?: AbortSignal;
   /** On the scale of `performance.now()`; Infinity for none. */
   deadlineAtMs: number;
+  /** Called before the call, or a part of it, is sent again. */
+  onRetry?: () => void;
 }
 
 /** @throws INVALID_ARGUMENT */
-export function callBounds(options: CallOptions, defaultDeadlineMs: number): CallBounds {
+export function callBounds(options: WatchedOptions, defaultDeadlineMs: number): CallBounds {
   const { signal, deadlineMs = defaultDeadlineMs } = options;
   checkDeadline(deadlineMs);
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
     throw invalid(`signal must be an AbortSignal, not ${shown(signal)}`);
   }
   const boundedMs = deadlineMs > DEADLINE_MS_MAX ? Number.POSITIVE_INFINITY : deadlineMs;
-  return { signal, deadlineAtMs: performance.now() + boundedMs };
+  return { signal, deadlineAtMs: performance.now() + boundedMs, onRetry: options[ON_RETRY] };
 }
 
 /** @throws INVALID_ARGUMENT unless it is a number above 0 */

@@ -108,6 +108,7 @@ function askNamedOwner<Kind extends ExchangeKind>(
   const error = RingfoldError.from(thrown);
   const next = nodes.afterFailure(route, error);
   if (next === undefined) throw error;
+  bounds.onRetry?.();
   return next.connection
     .exchange({ ...call, passOn: next.isPassedOn }, bounds)
     .catch((failure: RingfoldError) => {

@@ -52,6 +52,7 @@ export async function retryAfter<Result>(
     if (delayMs >= remainingMs(bounds)) throw gaveUp(error, failures);
     try {
       await pauses.pause(delayMs, bounds);
+      bounds.onRetry?.();
       return await attempt();
     } catch (again) {
       thrown = again;

@@ -10,6 +10,7 @@
  *   repeated names and email addresses may be written later.
  * - A removed customer comes back only with a new record, or with `--on-removed restore`. If the whole person was
  *   removed, its older records stay out even with that option.
+ * - A retry after a lost answer changes no count (write/retried-writes.ts).
  * - A stage changes only its own result. Any stage can refuse a line, through `BadLines`.
  */
 import { resolve } from 'node:path';
@@ -34,6 +35,7 @@ import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';
 import type { DryRun } from './write/dry-run.js';
+import { RetriedWrites } from './write/retried-writes.js';
 
 /** The options of `ringfold import`. */
 export interface ImportOptions extends MappingOptions {
@@ -160,8 +162,8 @@ export class FileImport {
     const badLines = this.#badLines;
     const { read, resolved, compared, written } = this.#results;
     const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...this.#connection.callOptions };
-    const cluster = client && importStoreOf(client);
-    const store = dryRun?.storeFor(cluster, callOptions) ?? cluster!;
+    const writes = dryRun === undefined ? new RetriedWrites(client!) : undefined;
+    const store = writes?.store ?? dryRun!.storeFor(client && importStoreOf(client), callOptions);
     const announced = client ? audience.around(store, client, callOptions) : store;
     const people = client && peopleChecks(client, callOptions, resolved, options);
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
@@ -177,7 +179,7 @@ export class FileImport {
       ),
       leftOutOrders: new LeftOutOrders({
         store,
-        reports: dryRun === undefined ? client : undefined,
+        reports: writes,
         callOptions,
         streams,
         remarks: compared.remarks,

@@ -1,5 +1,6 @@
 import type { ImportedProfileReport, ReportResult } from '../../client/report-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../terminal/session.js';
 import { probeAppends } from './probe-appends.js';
@@ -57,4 +58,11 @@ export function importStoreOf(client: Client): ImportStore {
       return checks;
     },
   };
+}
+
+/** Ignores the node's refusal of a read that only serves the summary, such as for lack of a right. */
+export function unlessRefused(thrown: unknown): undefined {
+  const { retryable, code } = RingfoldError.from(thrown);
+  if (retryable || code === 'CANCELLED') throw thrown;
+  return undefined;
 }

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { progressNote } from '../../../src/tools/import/report/import-summary.js';
 import { run } from '../../support/command-line.js';
@@ -37,10 +37,11 @@ describe('ringfold import', () => {
         rows: { read: 3, used: 3, leftOut: 0, bad: 0 },
       }),
     });
+    const calls = [vi.spyOn(client, 'getMany'), vi.spyOn(client, 'appendMany')];
     const second = await importing(stdin, client);
     expect(JSON.parse(second.stdout)).toMatchObject({ events: 0, repeatedEvents: 3 });
     expect(client.log).toHaveLength(3);
-    expect(client.callOptions[0]).toMatchObject({ deadlineMs: 120_000 });
+    for (const { mock } of calls) expect(mock.calls[0]?.[1]).toMatchObject({ deadlineMs: 120_000 });
   });
 
   it('tells people what it did', async () => {

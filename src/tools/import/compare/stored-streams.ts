@@ -12,6 +12,7 @@ import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
+import { readRange } from '../read-range.js';
 import { firstCountedRevision } from '../truncated-events.js';
 import { EventCache } from './event-cache.js';
 
@@ -111,34 +112,12 @@ export class StoredStreams {
     const { revision, state } = lookup;
     const known = this.#events.get(stream) ?? [];
     if (known.at(-1)?.revision === revision) return { status: 'found', revision, state, events: [...known] };
-    const events = known.filter((event) => event.revision < revision);
-    await this.#readRest(name, events, revision);
+    const earlier = known.filter((event) => event.revision < revision);
+    const range = { ...name, afterRevision: earlier.at(-1)?.revision, toRevision: revision };
+    const events = earlier.concat(await readRange(this.#store, range, this.#callOptions));
     this.#events.delete(stream);
     this.#events.add(stream, events);
     return { status: 'found', revision, state, events };
-  }
-
-  /**
-   * Reads a stream's remaining events into `events`. The client abandons a read after a short silence, so this retries
-   * until the import's deadline for a call.
-   */
-  async #readRest(
-    { customerId, aggregate }: StreamName,
-    events: RecordedEvent[],
-    toRevision: bigint,
-  ): Promise<void> {
-    const endMs = performance.now() + (this.#callOptions.deadlineMs ?? 0);
-    while (events.at(-1)?.revision !== toRevision) {
-      const last = events.at(-1)?.revision;
-      const range = { ...(last !== undefined && { fromRevision: last + 1n }), toRevision };
-      try {
-        for await (const event of this.#store.read(customerId, { ...this.#callOptions, aggregate, ...range }))
-          events.push(event);
-        return;
-      } catch (thrown) {
-        if (RingfoldError.from(thrown).code !== 'UNAVAILABLE' || performance.now() >= endMs) throw thrown;
-      }
-    }
   }
 }
 

@@ -5,6 +5,7 @@ import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { Semaphore } from '../../../lib/async/semaphore.js';
 import type { Occurrence } from '../../../sources/record-time.js';
 import { lruCache } from '../lru-cache.js';
+import { RetriedIdentify } from './retried-identify.js';
 
 const CALLS_AT_ONCE_MAX = 256;
 const REMEMBERED_MAX = 200_000;
@@ -21,7 +22,8 @@ export class Identities {
   readonly isDryRun: boolean;
   /** Set if the import lacks the right to ask whether the cluster has identifiers. */
   isDenied = false;
-  readonly #client: Pick<Client, 'identify' | 'person' | 'featureLevel'>;
+  readonly #client: Pick<Client, 'person' | 'featureLevel'>;
+  readonly #retried: RetriedIdentify;
   readonly #callOptions: CallOptions;
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
   /** Removed persons whom a newer record has brought back in this dry run. The node does not know of them. */
@@ -33,6 +35,7 @@ export class Identities {
 
   constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
     this.#client = client;
+    this.#retried = new RetriedIdentify(client);
     this.#callOptions = callOptions;
     this.isDryRun = isDryRun;
   }
@@ -130,7 +133,7 @@ export class Identities {
 
   async #identify(ids: Identifiers, options: Parameters<Client['identify']>[1]): Promise<Answer> {
     try {
-      return await this.#calls.run(() => this.#client.identify(ids, { ...this.#callOptions, ...options }));
+      return await this.#calls.run(() => this.#retried.identify(ids, { ...this.#callOptions, ...options }));
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code === 'INVALID_ARGUMENT' && error.details.neededFeatureLevel === undefined) return error;
