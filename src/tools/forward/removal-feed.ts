@@ -16,7 +16,10 @@ const IDLE_SAVE_INTERVAL_MS = 600_000;
 /** A filter of event types that matches no event. Removals pass any such filter. */
 const NO_EVENTS = ['$none'];
 
-/** Sends removals one at a time, and never gives one up. */
+/**
+ * Sends removals one at a time, and never gives one up. Each removed stream gets its own message, because a receiver
+ * may act on only one aggregate.
+ */
 export class RemovalFeed {
   readonly #parts: ForwardParts;
   readonly #settings: ForwardSettings;
@@ -86,15 +89,11 @@ export class RemovalFeed {
   async #follow(from: SubscribeOptions['from']): Promise<void> {
     const subscription = this.#subscribe(from);
     let finished = { checkpoint: subscription.checkpoint };
-    const streams: StreamRemoval[] = [];
     for await (const item of subscription) {
       if (item.kind === 'removed') {
         // Hold the position before this removal until it is delivered. The subscription is already past it.
         this.#position = finished;
-        streams.push(item.removal);
-        if (item.continues) continue;
-        for (const removal of announced(streams.splice(0), this.#settings.aggregates))
-          await this.#deliver(removal);
+        await this.#deliver(item.removal);
         this.#saveAtMs = 0;
       }
       finished = item;
@@ -136,17 +135,4 @@ export class RemovalFeed {
       });
     }
   }
-}
-
-/**
- * Chooses which of the streams that one call has removed from a customer are reported to the receiver. A receiver may
- * act only on `customer`, and needs the last revision of each forwarded stream to tell a late event from that of a
- * customer who has returned.
- */
-function announced(
-  streams: readonly StreamRemoval[],
-  forwarded: readonly string[],
-): readonly StreamRemoval[] {
-  const needed = streams.filter(({ aggregate }) => aggregate === 'customer' || forwarded.includes(aggregate));
-  return needed.length > 0 ? needed : streams;
 }

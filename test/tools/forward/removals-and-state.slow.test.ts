@@ -53,7 +53,16 @@ async function start(receiver: TestReceiver, options: StartNodeOptions = {}) {
       .map(({ data }) => `${data.customerDigest} ${data.aggregate}`)
       .sort();
   };
-  return { node, client, command, forward, removals };
+  /** Returns the `continues` marks that a new subscription gives a customer's two removed streams. */
+  const marksOf = async (customerId: string, aggregates: [string, string]) => {
+    const marks: (true | undefined)[] = [];
+    for await (const item of client.subscribe({ from: 'beginning', aggregates, removals: true })) {
+      if (item.kind !== 'removed' || item.removal.customerDigest !== customerDigest(customerId)) continue;
+      if (marks.push(item.continues) === aggregates.length) break;
+    }
+    return marks;
+  };
+  return { node, client, command, forward, removals, marksOf };
 }
 
 const removalsOf = (...streams: [customerId: string, aggregate: string][]) =>
@@ -76,7 +85,15 @@ async function startWithPerson() {
     expect(customerDigests).toHaveLength(3);
     expect(removals).toContain(removalsOf([event.customerId, '$segments'])[0]);
     const others = removals.filter((one) => !one.endsWith(' $segments'));
-    expect(others).toEqual(removalsOf(['ana', 'customer'], ['guest', 'customer']));
+    expect(others).toEqual(
+      removalsOf(
+        ['ana', 'customer'],
+        ['ana', '$identity'],
+        ['guest', 'customer'],
+        ['guest', '$identity'],
+        ['without-events', '$identity'],
+      ),
+    );
     expect([...new Set(removals.map((one) => one.split(' ')[0]))]).toEqual(customerDigests.toSorted());
   };
   const removePerson = async () => await client.persons.remove((await client.person('ana'))!);
@@ -99,8 +116,9 @@ it('keeps its position through a backup and a restore, and posts the same remova
   expect(await restored.command(['restore', directory])).toMatchObject({ exitCode: 0 });
   expect(await restored.client.values.get(STATE_ID, 'forward-removals')).toBeDefined();
   await restored.forward('--segment', 'vip');
-  await expect.poll(() => receiver.accepted.length).toBeGreaterThan(4);
+  await expect.poll(() => receiver.accepted.length).toBeGreaterThan(7);
   await expectNoRepeats(await restored.removals());
+  expect(await restored.marksOf('ana', ['customer', '$identity'])).toEqual([true, undefined]);
 });
 
 it('posts a removal for each forwarded stream, because each has its own revisions', async () => {
@@ -110,17 +128,20 @@ it('posts a removal for each forwarded stream, because each has its own revision
   await client.append('ana', TAG);
   await client.append('ana', VISIT, { aggregate: 'activity' });
   await client.remove('ana');
-  expect(await removals()).toEqual(removalsOf(['ana', 'customer'], ['ana', 'activity']));
+  expect(await removals()).toEqual(
+    removalsOf(['ana', 'customer'], ['ana', '$identity'], ['ana', 'activity']),
+  );
 });
 
 it('posts both of two removals that it finds together', async () => {
-  const { client, forward, removals } = await start(await new TestReceiver().listen());
+  const { client, forward, removals, marksOf } = await start(await new TestReceiver().listen());
   await (await forward('--aggregate', 'activity'))();
   await client.append('ana', TAG);
   await client.append('ana', VISIT, { aggregate: 'activity' });
   for (const aggregate of ['activity', 'customer']) await client.remove('ana', { aggregate });
   await forward('--aggregate', 'activity');
   expect(await removals()).toEqual(removalsOf(['ana', 'activity'], ['ana', 'customer']));
+  expect(await marksOf('ana', ['customer', 'activity'])).toEqual([undefined, undefined]);
 });
 
 it('is no customer or person, unlike other ids that have only values', async () => {
