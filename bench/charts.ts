@@ -3,7 +3,7 @@ import type { EChartsOption, LineSeriesOption } from 'echarts/types/dist/shared'
 import type { ComparedFigure } from './compare.js';
 import { figure } from './harness.js';
 import { APPENDS, LOOKUPS, ratesOf } from './headlines.js';
-import type { LatencyFigure } from './open-loop.js';
+import type { LatencyFigure } from './latency/latency-figure.js';
 import type { Report } from './report.js';
 import type { Growth } from './scenario.js';
 
@@ -37,7 +37,7 @@ const PERCENTILES = [
   ['max', 'maxMs'],
 ] as const;
 
-/** Throughput beside peers, latency by load, and how cost grows: a chart for each scenario that was measured. */
+/** Throughput beside peers, latency by rate, and how cost grows: a chart for each scenario that was measured. */
 export function drawCharts(report: Report): Chart[] {
   const { comparison, latencies, growths } = report;
   return [
@@ -127,7 +127,7 @@ function throughputChart(figures: readonly ComparedFigure[]): Chart {
   });
 }
 
-/** A line for each who and load, from the median to the worst. */
+/** Draws a line for each system and rate, from the median to the worst. */
 function latencyChart(figures: readonly LatencyFigure[]): Chart {
   const { scenario } = figures[0]!;
   const systems = [...new Set(figures.map(({ system, how }) => `${system}: ${how}`))];
@@ -136,21 +136,16 @@ function latencyChart(figures: readonly LatencyFigure[]): Chart {
     const ofSameSystem = figures.filter(({ system, how }) => `${system}: ${how}` === systems[at]);
     return {
       type: 'line' as const,
-      name: `${systems[at]}, ${loadOf(one)}`,
+      name: `${systems[at]}, ${figure(one.ratePerSecond)}/s`,
       color: COLORS[at % COLORS.length],
       lineStyle: { type: DASHES[ofSameSystem.indexOf(one) % DASHES.length] },
-      data: PERCENTILES.map(([, key]) => one[key]),
+      data: PERCENTILES.map(([, key]) => one[key].median),
     };
   });
-  return drawLines('latency', `${scenario}: latency in ms, by load`, scenario, {
+  return drawLines('latency', `${scenario}: latency in ms, by rate`, scenario, {
     xAxis: { type: 'category', data: PERCENTILES.map(([name]) => name) },
     series,
   });
-}
-
-function loadOf({ share, ratePerSecond }: LatencyFigure): string {
-  const rate = `${figure(ratePerSecond)}/s`;
-  return share === undefined ? rate : `${Math.round(share * 100)} % (${rate})`;
 }
 
 /** Sizes side by side as they were chosen, most of them ten times the one before. */

@@ -1,8 +1,17 @@
 import type { Sample } from './cpu-time.js';
-import { closedLoop, type Scale, type Spread, spreadOf, withDirectory } from './harness.js';
+import {
+  closedLoop,
+  type Scale,
+  type Spread,
+  spreadOf,
+  spreadOfKnown,
+  type WarmUpOutcome,
+  withDirectory,
+} from './harness.js';
 import { type Contender, type Operation, type Peer, type PeerOptions, whyNotHere } from './peers/peer.js';
 import { startRingfold } from './ringfold-nodes.js';
-import { sampleLoop, warmUp } from './timed-loop.js';
+import { continuing, sampleLoop } from './timed-loop.js';
+import { warmUpWithCallers } from './warm-up.js';
 
 const FIRST_VISIT_CALLERS = 64;
 
@@ -30,6 +39,7 @@ export interface ComparedFigure {
   readonly clientCpuUs?: Spread;
   /** Ringfold's rate divided by this one, for each round. */
   readonly ratio?: Spread;
+  readonly warmUps?: readonly WarmUpOutcome[];
 }
 
 export interface Comparison {
@@ -52,7 +62,7 @@ export interface ComparisonOptions extends ContestOptions {
 }
 
 /** Ringfold or a peer, while it runs. */
-interface System {
+export interface System {
   readonly name: string;
   readonly contender: Contender;
   /** Undefined for Ringfold. */
@@ -69,7 +79,8 @@ interface Entry {
 export interface Series {
   readonly system: string;
   readonly how: string;
-  readonly samples: readonly Sample[];
+  readonly samples: Sample[];
+  readonly warmUps?: readonly WarmUpOutcome[];
 }
 
 /** Lets Ringfold and the installed peers take turns at each contest, and checks what all of them hold. */
@@ -112,7 +123,7 @@ export async function compareRunning(
 }
 
 /** Starts the peers for the work, and stops them afterwards. */
-async function withPeers<Result>(
+export async function withPeers<Result>(
   [peer, ...others]: readonly Peer[],
   options: Omit<PeerOptions, 'directory'>,
   work: (systems: readonly System[]) => Promise<Result>,
@@ -143,19 +154,19 @@ async function runContest(
   }
   const times = { warmUpMs: comparison.leadInMs, durationMs: comparison.durationMs };
   const figures: ComparedFigure[] = [];
-  for (const callers of contest.callers) {
+  // The most callers go first, because they warm up the code that all rows share in the least time.
+  for (const callers of contest.callers.toSorted((a, b) => b - a)) {
     note?.(`${contest.scenario}, callers: ${callers}`);
-    for (const { operation } of entries) await warmUp(operation, callers, comparison.steady);
-    const series = entries.map(({ system, operation }) => ({
-      system: system.name,
-      how: operation.how,
-      samples: [] as Sample[],
-    }));
+    const series: Series[] = [];
+    for (const { system, operation } of entries) {
+      const warmUp = await warmUpWithCallers(operation, callers, system.contender.pids, comparison.steady);
+      series.push({ system: system.name, how: operation.how, samples: [], warmUps: [warmUp] });
+    }
     for (let round = 0; round < repetitions; round++) {
       for (const [at, { system, operation }] of entries.entries())
         series[at]!.samples.push(await sampleLoop(operation, callers, times, system.contender.pids));
     }
-    figures.push(...figuresOf(contest.scenario, callers, series));
+    figures.unshift(...figuresOf(contest.scenario, callers, series));
   }
   return figures;
 }
@@ -168,29 +179,21 @@ function entriesOf(contest: Contest, system: System): Entry[] {
   return operations.map((operation) => ({ system, operation: continuing(operation) }));
 }
 
-/** Each run goes on with the next customer, so that none finds in a cache just those of the run before. */
-function continuing({ how, call }: Operation): Operation {
-  let next = 0;
-  return { how, call: () => call(next++) };
-}
-
 /** Returns a row for each series. The first is Ringfold's, and the others get their ratios to it. */
 export function figuresOf(scenario: string, callers: number, series: readonly Series[]): ComparedFigure[] {
   const own = series[0]!.samples;
-  return series.map(({ system, how, samples }, at) => {
-    const serversCpuUs = samples.flatMap((sample) => sample.serversCpuUs ?? []);
-    return {
-      scenario,
-      callers,
-      system,
-      how,
-      perSecond: spreadOf(samples.map(({ perSecond }) => perSecond)),
-      serversCpuUs: serversCpuUs.length === 0 ? undefined : spreadOf(serversCpuUs),
-      clientCpuUs: spreadOf(samples.map(({ clientCpuUs }) => clientCpuUs)),
-      ratio:
-        at === 0
-          ? undefined
-          : spreadOf(samples.map(({ perSecond }, round) => own[round]!.perSecond / perSecond)),
-    };
-  });
+  return series.map(({ system, how, samples, warmUps }, at) => ({
+    scenario,
+    callers,
+    system,
+    how,
+    perSecond: spreadOf(samples.map(({ perSecond }) => perSecond)),
+    serversCpuUs: spreadOfKnown(samples.map(({ serversCpuUs }) => serversCpuUs)),
+    clientCpuUs: spreadOfKnown(samples.map(({ clientCpuUs }) => clientCpuUs)),
+    ratio:
+      at === 0
+        ? undefined
+        : spreadOf(samples.map(({ perSecond }, round) => own[round]!.perSecond / perSecond)),
+    warmUps,
+  }));
 }

@@ -5,11 +5,12 @@ const TICK_US = 10_000;
 
 /** A number of calls: how fast they were answered, and the CPU time of each. */
 export interface Sample {
+  readonly calls: number;
   readonly perSecond: number;
   /** All threads of the servers and of their child processes. Undefined without Linux's `/proc`. */
   readonly serversCpuUs?: number;
-  /** All threads of this process. */
-  readonly clientCpuUs: number;
+  /** All threads of this process. Undefined if another program made the calls. */
+  readonly clientCpuUs?: number;
 }
 
 /** Starts to measure. The returned function ends the sample, and takes the number of calls since the start. */
@@ -22,6 +23,7 @@ export function startSample(pids: readonly number[]): (calls: number) => Sample 
     const { user, system } = process.cpuUsage(clientBefore);
     const serversUs = cpuTimeUs(pids) - serversBeforeUs;
     return {
+      calls,
       perSecond,
       serversCpuUs: pids.length === 0 || Number.isNaN(serversUs) ? undefined : serversUs / calls,
       clientCpuUs: (user + system) / calls,

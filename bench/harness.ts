@@ -29,11 +29,25 @@ export interface Scale {
   };
 }
 
-/** A warm-up ends when it has reached both minimums, or the maximum. */
+/** The numbers of the rule in `warm-up.ts`. */
 export interface WarmUpRule {
+  /** The length of a step, unless the work has rounds of its own. */
+  readonly stepMs: number;
+  /** A system cannot be level before it has answered this many calls, or used `cpuMsMin` on costly ones. */
   readonly callsMin: number;
-  readonly durationMsMin: number;
+  readonly cpuMsMin: number;
+  /** The share by which the CPU time for each call may differ between the last two windows. */
+  readonly tolerance: number;
+  /** The warm-up ends after this time, and the report marks a system that is not level. */
   readonly durationMsMax: number;
+}
+
+export interface WarmUpOutcome {
+  readonly isLevel: boolean;
+  readonly calls: number;
+  readonly durationMs: number;
+  /** CPU time for each call, step by step. */
+  readonly costsUs: readonly number[];
 }
 
 /** Of all chance: each run does the same. */
@@ -51,8 +65,8 @@ export const FULL: Scale = {
   comparison: {
     customers: 10_000,
     partitions: 8,
-    // V8 needs about 5,000 calls to compile the path of a lone append.
-    steady: { callsMin: 5000, durationMsMin: 1500, durationMsMax: 10_000 },
+    // V8 needs about 30,000 appends, or 30 s of CPU time, to compile their path on three nodes.
+    steady: { stepMs: 1000, callsMin: 30_000, cpuMsMin: 30_000, tolerance: 0.1, durationMsMax: 120_000 },
     leadInMs: 200,
     warmUpMs: 500,
     durationMs: 1500,
@@ -71,7 +85,7 @@ export const SMALL: Scale = {
   comparison: {
     customers: 50,
     partitions: 4,
-    steady: { callsMin: 20, durationMsMin: 10, durationMsMax: 50 },
+    steady: { stepMs: 10, callsMin: 20, cpuMsMin: 20, tolerance: 0.1, durationMsMax: 20 },
     leadInMs: 10,
     warmUpMs: 20,
     durationMs: 50,
@@ -93,6 +107,7 @@ export interface Spread {
 export interface Measurement extends Spread {
   scenario: string;
   unit: string;
+  warmUps?: readonly WarmUpOutcome[];
 }
 
 export function measurement(scenario: string, unit: string, values: number[]): Measurement {
@@ -103,6 +118,12 @@ export function spreadOf(values: number[]): Spread {
   const sorted = [...values].sort((a, b) => a - b);
   const median = sorted[Math.floor(sorted.length / 2)]!;
   return { values, median, min: sorted[0]!, max: sorted.at(-1)! };
+}
+
+/** Returns the spread of the values that are known, or undefined if none is. */
+export function spreadOfKnown(values: readonly (number | undefined)[]): Spread | undefined {
+  const known = values.filter((value) => value !== undefined);
+  return known.length === 0 ? undefined : spreadOf(known);
 }
 
 export function figure(value: number): string {
@@ -158,6 +179,11 @@ export function packageRoot(): string {
   let directory = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(directory, 'tsconfig.json'))) directory = dirname(directory);
   return directory;
+}
+
+/** Returns the built file of a program in `bench/`. Tests start it too, because its sources take seconds to load. */
+export function builtProgram(path: string): string {
+  return join(packageRoot(), 'dist-bench', 'bench', path);
 }
 
 /** A result that is wrong makes its speed worthless. */

@@ -1,7 +1,9 @@
 import type { ComparedFigure } from './compare.js';
 import { figure } from './harness.js';
+import { BULK_KINDS, besideTitle } from './latency/bulk-work.js';
 import type { Report } from './report.js';
 import { DAYS } from './shop-day/days.js';
+import { withLevelMark } from './warm-up.js';
 
 /** Another system's way of doing the work: its label, and a pattern for `system: how`. */
 type Rival = readonly [label: string, pattern: RegExp];
@@ -67,14 +69,15 @@ const RATES: readonly RateHeadline[] = [
   ...DAYS.map(({ title, scenario, callers }) => ({ title, scenario, callers, rivals: [POSTGRESQL] })),
 ];
 
-const LATENCY_LOAD = 0.5;
-
 /** The figures that somebody who chooses a datastore asks for first. A figure that the run did not measure has no row. */
 export function headlineRows(report: Report): string[][] {
   return [
     ...RATES.map((headline) => rateRow(report, headline)),
     latencyRow(report, 'Latency of a lookup', 'lookups, one node', [REDIS_GET, POSTGRESQL_STATE]),
     latencyRow(report, 'Latency of an append', 'durable appends, one node', [REDIS_APPEND, POSTGRESQL]),
+    ...BULK_KINDS.map((kind) =>
+      latencyRow(report, `Latency of a lookup beside ${kind}`, besideTitle(kind), [POSTGRESQL]),
+    ),
     measuredRow(report, 'Longest wait when one of three nodes is killed', /^longest wait of any caller/),
     measuredRow(report, 'Memory with a million events, all looked up', /^anonymous memory .* looked up$/),
   ].filter((row) => row !== undefined);
@@ -103,8 +106,8 @@ function rateRow(report: Report, headline: RateHeadline): string[] | undefined {
   ];
 }
 
-function rateOf({ perSecond }: ComparedFigure): string {
-  return `${figure(perSecond.median)}/s`;
+function rateOf(row: ComparedFigure): string {
+  return withLevelMark(`${figure(row.perSecond.median)}/s`, row);
 }
 
 function cpuOf({ serversCpuUs, clientCpuUs }: ComparedFigure): string {
@@ -118,10 +121,15 @@ function latencyRow(
   scenario: string,
   rivals: readonly Rival[],
 ): string[] | undefined {
-  const figures = report.latencies.filter((one) => one.scenario === scenario && one.share === LATENCY_LOAD);
-  const [own, ...others] = labelled(figures, rivals).map(([label, { p50Ms, p99Ms, ratePerSecond }]) => ({
+  const measured = report.latencies.filter((one) => one.scenario === scenario);
+  const rate = Math.max(...measured.map(({ ratePerSecond }) => ratePerSecond));
+  const figures = measured.filter(({ ratePerSecond }) => ratePerSecond === rate);
+  const [own, ...others] = labelled(figures, rivals).map(([label, one]) => ({
     label,
-    text: `${figure(p50Ms)} / ${figure(p99Ms)} ms at ${figure(ratePerSecond)}/s`,
+    text: withLevelMark(
+      `${figure(one.p50Ms.median)} / ${figure(one.p99Ms.median)} ms at ${figure(rate)}/s`,
+      one,
+    ),
   }));
   if (own === undefined) return undefined;
   return [`${title}, p50 / p99`, own.text, others.map(({ label, text }) => `${label}: ${text}`).join('<br>')];

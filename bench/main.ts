@@ -1,29 +1,28 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Chart, drawCharts } from './charts.js';
 import { packageRoot, removeDirectories } from './harness.js';
 import { noProgress, startProgress } from './progress.js';
-import { renderResults, renderTables } from './report.js';
+import { publishReport, saveReport } from './report-files.js';
 import { runScenarios } from './run-scenarios.js';
 import type { Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/index.js';
 import { summaryScenario } from './scenarios/summary.js';
 import { killServers } from './server-process.js';
+import { renderTables } from './terminal-report.js';
+import { terminalTable } from './terminal-table.js';
 
-const RESULTS_FILE = join(packageRoot(), 'bench', 'RESULTS.md');
-const CHARTS_DIRECTORY = join(packageRoot(), 'bench', 'charts');
-
-const USAGE = `Usage: npm run bench -- [--only SCENARIO ...] [--peers] [--small] [--json] [--out FILE] [--results] [--list]
-Default: all scenarios but the summary. Results are checked; a wrong one ends the run.
+const USAGE = `Usage: npm run bench -- [OPTION ...]
+Runs all scenarios but the summary, and checks their results. If one fails, the
+others still run, and the exit code is 1.
 The main figures in one table: --peers --only summary
   --only     run this scenario; may be given more than once
   --list     list the scenarios
-  --peers    beside Redis, PostgreSQL, etcd and NATS, as far as they are installed
+  --peers    beside Redis, PostgreSQL, etcd and NATS, if they are installed
   --small    a moment's work, to see that everything runs
   --json     print JSON instead of tables
-  --out      where to write the JSON, charts beside it; default bench/results/latest.json
-  --results  write bench/RESULTS.md and bench/charts as well`;
+  --out      where to write the JSON, charts beside it;
+             default bench/results/latest.json
+  --results  write bench/RESULTS.md and bench/charts too, unless a part failed`;
 
 const { values } = parsedArguments();
 
@@ -36,7 +35,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 
 if (values.help) console.log(USAGE);
-else if (values.list) for (const { name, about } of SCENARIOS) console.log(`${name.padEnd(18)} ${about}`);
+else if (values.list) list();
 else await run();
 
 function parsedArguments() {
@@ -58,23 +57,25 @@ function parsedArguments() {
   }
 }
 
+function list(): void {
+  const rows = SCENARIOS.map(({ name, about }) => [name, about]);
+  console.log(terminalTable(['scenario', 'what it measures'], rows, process.stdout.columns));
+}
+
 async function run(): Promise<void> {
   if (values.small && values.results) refuse('--small measures nothing: it makes no --results');
   const { peers, small, json, out, results } = values;
   const scenarios = chosen(values.only);
   const progress = json ? noProgress : startProgress(process.stderr, scenarios.length);
   const report = await runScenarios(scenarios, { peers, small }, progress).finally(() => progress.stop());
-  const charts = drawCharts(report);
-  mkdirSync(dirname(out), { recursive: true });
-  writeFileSync(out, `${JSON.stringify(report, null, 2)}\n`);
-  writeCharts(dirname(out), charts);
-  if (results) {
-    rmSync(CHARTS_DIRECTORY, { recursive: true, force: true });
-    writeCharts(CHARTS_DIRECTORY, charts);
-    writeFileSync(RESULTS_FILE, renderResults(report, process.argv.slice(2), charts));
-  }
-  console.log(json ? JSON.stringify(report) : renderTables(report));
+  const text = json ? JSON.stringify(report) : renderTables(report, process.stdout.columns);
+  await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
+  saveReport(report, out);
+  if (results && !publishReport(report, join(packageRoot(), 'bench'), process.argv.slice(2)))
+    console.error('bench/RESULTS.md is unchanged, because a part of the run failed.');
   if (small) console.error('--small only shows that the scenarios run. Its figures mean nothing.');
+  // A failed scenario may have left a connection open, which would keep the process alive.
+  if (report.failures.length > 0) process.exit(1);
 }
 
 function chosen(names: readonly string[]): readonly Scenario[] {
@@ -83,11 +84,6 @@ function chosen(names: readonly string[]): readonly Scenario[] {
   // The summary repeats what the other scenarios measure.
   if (names.length === 0) return SCENARIOS.filter((scenario) => scenario !== summaryScenario);
   return SCENARIOS.filter(({ name }) => names.includes(name));
-}
-
-function writeCharts(directory: string, charts: readonly Chart[]): void {
-  mkdirSync(directory, { recursive: true });
-  for (const { fileName, svg } of charts) writeFileSync(join(directory, fileName), svg);
 }
 
 function refuse(why: string): never {

@@ -1,4 +1,4 @@
-import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import { build, type Histogram } from 'hdr-histogram-js';
 
 /** Fixed arrivals, and how long each waited for its answer. */
@@ -19,25 +19,17 @@ export interface Latencies {
   readonly p99Ms: number;
   readonly p999Ms: number;
   readonly maxMs: number;
-}
-
-/** A row of the latencies' table. */
-export interface LatencyFigure extends Latencies {
-  readonly scenario: string;
-  readonly system: string;
-  readonly how: string;
-  /** Of the throughput that a closed loop reached just before. */
-  readonly share?: number;
-  /** CPU time for each call in the servers. The client's says nothing, because it spins between arrivals. */
-  readonly serversCpuUs?: number;
+  /** Lateness is the time from a call's planned start until it is sent. The latencies include it. */
+  readonly latenessP50Ms: number;
+  readonly latenessP99Ms: number;
 }
 
 /** More wait for their turn, which counts as latency as all waiting does. Less than any client refuses. */
 export const UNDER_WAY_MAX = 1000;
 const MICROSECONDS_MAX = 120_000_000;
 const SIGNIFICANT_DIGITS = 3;
-/** Timers are late by about as much: nearer than that, it looks again each turn of the event loop. */
-const TIMER_SLACK_MS = 2;
+/** The shortest sleep of a timer. Spinning would be more punctual, but would take a core from the servers. */
+const TIMER_TICK_MS = 1;
 
 /**
  * An open loop: a call every so often, whether or not those before were answered. Latency counts from when a call was to
@@ -53,7 +45,7 @@ export async function openLoop(
   const count = Math.max(1, Math.round((ratePerSecond * (warmUpMs + durationMs)) / 1000));
   const arrivals = new Arrivals(call, options, count);
   await arrivals.all();
-  return latenciesOf(arrivals.histogram, ratePerSecond, arrivals.answeredInMs);
+  return latenciesOf(arrivals, ratePerSecond);
 }
 
 /** For a load that goes on until it is told to stop; latencies are taken from it as often as wanted. */
@@ -72,12 +64,12 @@ export class Load {
 
   /** Resolves when `take` has at least one call to report. @throws what a call has thrown */
   async answered(): Promise<void> {
-    while (this.arrivals.histogram.totalCount === 0) await Promise.race([pause(TIMER_SLACK_MS), this.ended]);
+    while (this.arrivals.histogram.totalCount === 0) await Promise.race([pause(TIMER_TICK_MS), this.ended]);
   }
 
   /** Returns the latencies of the calls that were answered since the last time. */
   take(): Latencies {
-    const latencies = latenciesOf(this.arrivals.histogram, this.ratePerSecond, this.arrivals.answeredInMs);
+    const latencies = latenciesOf(this.arrivals, this.ratePerSecond);
     this.arrivals.reset();
     return latencies;
   }
@@ -91,6 +83,7 @@ export class Load {
 
 class Arrivals {
   readonly histogram = newHistogram();
+  readonly lateness = newHistogram();
   private readonly call: (at: number) => Promise<unknown>;
   private readonly intervalMs: number;
   private readonly startedAtMs = performance.now();
@@ -120,19 +113,21 @@ class Arrivals {
 
   reset(): void {
     this.histogram.reset();
+    this.lateness.reset();
     this.takenAtMs = performance.now();
   }
 
+  /** Ends with the next arrival. Overdue calls are still made, or a stall at the end would go uncounted. */
   stop(): void {
-    this.count = this.next;
+    const due = Math.floor((performance.now() - this.startedAtMs) / this.intervalMs) + 1;
+    this.count = Math.min(this.count, due + 1);
   }
 
   async all(): Promise<void> {
     while (this.failure === undefined && (this.next < this.count || this.underWay > 0)) {
       this.beginDue();
       const aheadMs = this.next < this.count ? this.dueAtMs(this.next) - performance.now() : 0;
-      if (aheadMs > TIMER_SLACK_MS) await pause(aheadMs - TIMER_SLACK_MS);
-      else await turn();
+      await pause(Math.max(TIMER_TICK_MS, aheadMs));
     }
     if (this.failure !== undefined) throw this.failure.error;
   }
@@ -150,22 +145,26 @@ class Arrivals {
 
   private async begin(at: number): Promise<void> {
     const dueAtMs = this.dueAtMs(at);
+    const latenessMs = performance.now() - dueAtMs;
     this.underWay++;
     try {
       await this.call(at);
       this.answeredAtMs = performance.now();
-      if (dueAtMs >= this.countedFromMs) this.record(this.answeredAtMs - dueAtMs);
+      if (dueAtMs >= this.countedFromMs) {
+        record(this.histogram, this.answeredAtMs - dueAtMs);
+        record(this.lateness, latenessMs);
+      }
     } catch (error) {
       this.failure ??= { error };
     } finally {
       this.underWay--;
     }
   }
+}
 
-  private record(latencyMs: number): void {
-    const microseconds = Math.max(1, Math.round(latencyMs * 1000));
-    this.histogram.recordValue(Math.min(microseconds, MICROSECONDS_MAX));
-  }
+function record(histogram: Histogram, durationMs: number): void {
+  const microseconds = Math.max(1, Math.round(durationMs * 1000));
+  histogram.recordValue(Math.min(microseconds, MICROSECONDS_MAX));
 }
 
 function newHistogram(): Histogram {
@@ -176,19 +175,23 @@ function newHistogram(): Histogram {
   });
 }
 
-function latenciesOf(histogram: Histogram, ratePerSecond: number, answeredInMs: number): Latencies {
-  // It answers with the upper end of what it cannot tell apart.
-  const percentileMs = (percentile: number) =>
-    Math.min(histogram.getValueAtPercentile(percentile), histogram.maxValue) / 1000;
+function percentileMs(histogram: Histogram, percentile: number): number {
+  // The histogram returns the upper end of a bucket, which may exceed the largest value.
+  return Math.min(histogram.getValueAtPercentile(percentile), histogram.maxValue) / 1000;
+}
+
+function latenciesOf({ histogram, lateness, answeredInMs }: Arrivals, ratePerSecond: number): Latencies {
   const calls = histogram.totalCount;
   return {
     ratePerSecond,
     answeredPerSecond: (calls / answeredInMs) * 1000,
     calls,
-    p50Ms: percentileMs(50),
-    p90Ms: percentileMs(90),
-    p99Ms: percentileMs(99),
-    p999Ms: percentileMs(99.9),
+    p50Ms: percentileMs(histogram, 50),
+    p90Ms: percentileMs(histogram, 90),
+    p99Ms: percentileMs(histogram, 99),
+    p999Ms: percentileMs(histogram, 99.9),
     maxMs: histogram.maxValue / 1000,
+    latenessP50Ms: percentileMs(lateness, 50),
+    latenessP99Ms: percentileMs(lateness, 99),
   };
 }

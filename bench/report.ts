@@ -1,11 +1,22 @@
-import Table from 'cli-table3';
 import type { Chart } from './charts.js';
 import type { ComparedFigure, Comparison } from './compare.js';
-import { type describeMachine, figure, type Measurement, type Scale, withSpread } from './harness.js';
+import { type describeMachine, figure, type Measurement, type Scale } from './harness.js';
 import { headlineRows } from './headlines.js';
-import type { LatencyFigure } from './open-loop.js';
-import type { Conditions, Growth } from './scenario.js';
-import { warmUpText } from './timed-loop.js';
+import type { LatencyFigure } from './latency/latency-figure.js';
+import {
+  COMPARED_HEAD,
+  comparedCells,
+  growthTable,
+  growthTitle,
+  LATENCY_HEAD,
+  latencyCells,
+  MEASURED_HEAD,
+  measuredCells,
+  NOT_LEVEL_LEGEND,
+  type Row,
+} from './report-cells.js';
+import type { Conditions, Failure, Growth } from './scenario.js';
+import { warmUpText } from './warm-up.js';
 
 /** All that a run has found. */
 export interface Report {
@@ -17,48 +28,13 @@ export interface Report {
   readonly latencies: readonly LatencyFigure[];
   readonly growths: readonly Growth[];
   readonly comparison: Comparison;
+  readonly failures: readonly Failure[];
 }
 
-type Row = readonly string[];
-
-const SERVERS_CPU = "servers' CPU, µs";
 const HEADLINES = ['what', 'Ringfold', 'other systems'];
-const MEASURED = ['scenario', 'unit', 'median', 'min', 'max'];
-const COMPARED = [
-  'scenario',
-  'callers',
-  'system',
-  'calls/s',
-  SERVERS_CPU,
-  "client's CPU, µs",
-  'Ringfold / peer',
-];
-const WAITED = [
-  'scenario',
-  'system',
-  'load',
-  'calls/s',
-  'answered/s',
-  SERVERS_CPU,
-  'p50',
-  'p90',
-  'p99',
-  'p99.9',
-  'max',
-];
+const COMPARED = ['scenario', 'callers', ...COMPARED_HEAD];
+const WAITED = ['scenario', 'calls/s', ...LATENCY_HEAD];
 const CONDITIONS = ['scenario', 'nodes', 'clients', 'callers', 'data', 'warm-up', 'measured', 'runs', 'seed'];
-
-export function renderTables({ results, comparison, latencies, growths }: Report): string {
-  const parts: string[] = [];
-  if (comparison.figures.length > 0) parts.push(table(COMPARED, comparison.figures.map(comparedRow)));
-  if (latencies.length > 0) parts.push('Latency in ms', table(WAITED, latencies.map(latencyRow)));
-  if (results.length > 0) parts.push(table(MEASURED, results.map(measuredRow)));
-  for (const growth of growths) {
-    const { head, rows } = growthTable(growth);
-    parts.push(growthTitle(growth), table(head, rows));
-  }
-  return [...parts, ...comparison.skipped].join('\n');
-}
 
 /** The file that holds the last full run. */
 export function renderResults(
@@ -77,10 +53,13 @@ export function renderResults(
     'answer and every append. To repeat it:',
     '',
     '```sh',
-    'apt-get install redis-server postgresql etcd-server nats-server',
+    'apt-get install redis-server postgresql etcd-server nats-server nghttp2-client',
     ['npm run bench --', ...arguments_].join(' '),
     '```',
     '',
+    NOT_LEVEL_LEGEND,
+    '',
+    ...report.comparison.skipped.flatMap((why) => [why, '']),
     ...compared(report),
     ...waited(report.latencies),
     ...measured(report.results),
@@ -97,8 +76,8 @@ function headlines(report: Report): string[] {
     ...markdown(HEADLINES, rows),
     '',
     'Figures are medians, and the tables below give their ranges. A factor is the rate of Ringfold divided by that of the other',
-    'system, from runs that alternate. CPU time is for each call: that of the servers plus that of the client. Latency is from',
-    'one run, at half the rate that 64 callers reach with that system.',
+    'system, from runs that alternate. CPU time is for each call: that of the servers plus that of the client. Latency is at',
+    'the highest measured rate, which is the same for all systems.',
     '',
   ];
 }
@@ -111,13 +90,12 @@ function compared({ scale, comparison }: Report): string[] {
     '',
     `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
     `Each caller waits for its answer and calls again. Before lookups, every customer is looked up once.`,
-    `For each row, the system first warms up for ${warmUpText(steady)}. Only the cold row has no warm-up.`,
+    `For each row, the system first warms up ${warmUpText(steady)}. Only the cold row has no warm-up.`,
     `The systems then take turns for ${scale.repetitions} rounds. A turn measures ${durationMs} ms, after ${leadInMs} ms that do not count.`,
     '"Ringfold / peer" compares turns of the same round. Figures are medians (with minimum and maximum).',
     "CPU time is for each call. The servers' includes all processes and threads of that system, and the client's is that of the benchmark.",
     '',
     ...markdown(COMPARED, comparison.figures.map(comparedRow)),
-    ...comparison.skipped.flatMap((why) => ['', why]),
     '',
   ];
 }
@@ -128,8 +106,9 @@ function waited(latencies: readonly LatencyFigure[]): string[] {
     '## Latency',
     '',
     'Calls start at a fixed rate, whether or not earlier ones are answered. Latency is in milliseconds and counts from the',
-    'planned start. "load" is the rate as a share of what 64 waiting callers reached just before. CPU time is for each call.',
-    "The client's is left out, because it spins between arrivals.",
+    'planned start. Compared systems get the same rates, each from a new, warmed process that sleeps between arrivals.',
+    '"lateness" is the part of the latency before that process sent the call. CPU time is for each call.',
+    'The systems take turns, and figures are medians of the rounds (with minimum and maximum).',
     '',
     ...markdown(WAITED, latencies.map(latencyRow)),
     '',
@@ -138,7 +117,7 @@ function waited(latencies: readonly LatencyFigure[]): string[] {
 
 function measured(results: readonly Measurement[]): string[] {
   if (results.length === 0) return [];
-  return ['## Ringfold alone', '', ...markdown(MEASURED, results.map(measuredRow)), ''];
+  return ['## Ringfold alone', '', ...markdown(MEASURED_HEAD, results.map(measuredCells)), ''];
 }
 
 function grown(growths: readonly Growth[]): string[] {
@@ -176,61 +155,12 @@ function conditions(all: Report['conditions']): string[] {
   return ['## How it was measured', '', ...markdown(CONDITIONS, rows), ''];
 }
 
-function measuredRow({ scenario, unit, median, min, max }: Measurement): Row {
-  return [scenario, unit, figure(median), figure(min), figure(max)];
-}
-
 function comparedRow(row: ComparedFigure): Row {
-  const { scenario, callers, system, how, perSecond, serversCpuUs, clientCpuUs, ratio } = row;
-  return [
-    scenario,
-    String(callers),
-    `${system}: ${how}`,
-    withSpread(perSecond),
-    ...[serversCpuUs, clientCpuUs].map((cpuUs) => (cpuUs === undefined ? '' : withSpread(cpuUs))),
-    ratio === undefined ? '' : `${withSpread(ratio)} ×`,
-  ];
+  return [row.scenario, String(row.callers), ...comparedCells(row)];
 }
 
 function latencyRow(row: LatencyFigure): Row {
-  const { scenario, system, how, share, ratePerSecond, answeredPerSecond, serversCpuUs } = row;
-  return [
-    scenario,
-    `${system}: ${how}`,
-    share === undefined ? '' : `${Math.round(share * 100)} %`,
-    figure(ratePerSecond),
-    figure(answeredPerSecond),
-    serversCpuUs === undefined ? '' : figure(serversCpuUs),
-    ...[row.p50Ms, row.p90Ms, row.p99Ms, row.p999Ms, row.maxMs].map(figure),
-  ];
-}
-
-function growthTitle({ scenario, along, unit }: Growth): string {
-  return `${capitalised(scenario)}, by ${along} (${unit})`;
-}
-
-function capitalised(text: string): string {
-  return `${text[0]!.toUpperCase()}${text.slice(1)}`;
-}
-
-/** A row for each size, a column for each curve. */
-function growthTable({ along, curves }: Growth): { head: Row; rows: Row[] } {
-  const sizes = [...new Set(curves.flatMap(({ points }) => points.map(({ size }) => size)))];
-  const valueAt = (curve: Growth['curves'][number], size: number) => {
-    const point = curve.points.find((one) => one.size === size);
-    return point === undefined ? '' : figure(point.value);
-  };
-  return {
-    head: [along, ...curves.map(({ name }) => name)],
-    rows: sizes.map((size) => [figure(size), ...curves.map((curve) => valueAt(curve, size))]),
-  };
-}
-
-function table(head: Row, rows: readonly Row[]): string {
-  const noLines = { mid: '', 'left-mid': '', 'mid-mid': '', 'right-mid': '' };
-  const drawn = new Table({ head: [...head], style: { head: [], border: [] }, chars: noLines });
-  drawn.push(...rows.map((row) => [...row]));
-  return drawn.toString();
+  return [row.scenario, figure(row.ratePerSecond), ...latencyCells(row)];
 }
 
 function markdown(head: Row, rows: readonly Row[]): string[] {

@@ -15,13 +15,21 @@ import {
 } from './customers.js';
 import { Delivered } from './delivered.js';
 import { checkThat, packageRoot } from './harness.js';
-import { type Contender, eachOf, type Operation } from './peers/peer.js';
+import {
+  type Connection,
+  type Contender,
+  eachOf,
+  type Holding,
+  type Operation,
+  type Target,
+} from './peers/peer.js';
 import { type ClusterOptions, RingfoldCluster } from './ringfold-cluster.js';
 
 const CUSTOMERS_PER_BATCH = 100;
 const LOOKUPS_PER_BATCH = 500;
 const ORDERS_PER_BATCH = 2000;
 const CONSUMER_CONCURRENCY = 256;
+const STALL_MS_MAX = 60_000;
 /** A batch shares the machine with all others. The first question to an index or projection waits until it is built. */
 export const patiently = { deadlineMs: 600_000 };
 
@@ -40,6 +48,7 @@ export interface RingfoldOptions extends ClusterOptions {
 export interface RunningRingfold extends Contender {
   readonly cluster: RingfoldCluster;
   readonly client: Client;
+  readonly target: Target;
   /** Of the customers that are looked up. */
   readonly lookup: Operation;
   /** To others, which `check` counts. */
@@ -67,6 +76,38 @@ export async function startRingfold(options: RingfoldOptions): Promise<RunningRi
   }
 }
 
+/** Its calls have a long deadline, so that a stall counts as latency and not as a failure. */
+export function connectToRingfold(address: string, holding: Holding): Connection {
+  return connectionOf(connect(`${address}?deadlineMs=${STALL_MS_MAX}`), holding, { count: 0 });
+}
+
+function connectionOf(
+  client: Client,
+  { customers, eventCount }: Holding,
+  appended: { count: number },
+): Connection {
+  const names = customerNames(customers);
+  const writers = writerNames(customers);
+  return {
+    lookup: {
+      how: 'linearizable get',
+      call: (at) => checkedLookup(client, names[at % customers]!, eventCount),
+    },
+    append: {
+      how: 'append of an event',
+      call: async () => {
+        const at = appended.count++;
+        const { type, data } = orderEvent(at);
+        await client.append(writers[at % customers]!, { type, data });
+      },
+    },
+    async check() {
+      const found = await countEvents(client, writers);
+      checkThat(found === appended.count, `Ringfold has ${found} of ${appended.count} appended events`);
+    },
+  };
+}
+
 function running(
   client: Client,
   cluster: RingfoldCluster,
@@ -74,25 +115,14 @@ function running(
 ): RunningRingfold {
   const names = customerNames(customers);
   const writers = writerNames(customers);
-  const lookup: Operation = {
-    how: 'linearizable get',
-    call: (at) => checkedLookup(client, names[at % customers]!, eventCount),
-  };
+  const appended = { count: 0 };
+  const { lookup, append, check } = connectionOf(client, { customers, eventCount }, appended);
   const find: Operation = {
     how: 'find by email',
     call: async (at) => {
       const name = names[at % customers]!;
       const found = await client.find('email', `${name}@example.com`, patiently).toArray();
       checkThat(found.length === 1 && found[0]!.customerId === name, `whom the email of ${name} finds`);
-    },
-  };
-  let appended = 0;
-  const append: Operation = {
-    how: 'append of an event',
-    call: async () => {
-      const at = appended++;
-      const { type, data } = orderEvent(at);
-      await client.append(writers[at % customers]!, { type, data });
     },
   };
   const delivered = new Delivered();
@@ -103,7 +133,7 @@ function running(
       consumer ??= client.consume('bench', { concurrency: CONSUMER_CONCURRENCY }, (event) =>
         delivered.note(event.appendId),
       );
-      const at = appended++;
+      const at = appended.count++;
       const { type, data } = orderEvent(at);
       const appendId = randomUUID();
       const isHandled = delivered.wait(appendId);
@@ -115,6 +145,7 @@ function running(
     get pids() {
       return cluster.pids;
     },
+    target: { client: 'ringfold', address: `ringfold://${cluster.addresses.join()}` },
     deliveries: [deliver],
     cluster,
     client,
@@ -137,10 +168,7 @@ function running(
       },
     ],
     revenues: orders === 0 ? [] : [revenue(client, orders)],
-    async check() {
-      const found = await countEvents(client, writers);
-      checkThat(found === appended, `Ringfold has ${found} of ${appended} appended events`);
-    },
+    check,
     async stop() {
       await consumer?.close();
       await client.close();

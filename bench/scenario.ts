@@ -1,6 +1,6 @@
 import type { Comparison } from './compare.js';
 import type { Measurement, Scale } from './harness.js';
-import type { LatencyFigure } from './open-loop.js';
+import type { LatencyFigure } from './latency/latency-figure.js';
 import type { Peer } from './peers/peer.js';
 
 /** What somebody must know to believe a figure, or to repeat it. */
@@ -35,11 +35,19 @@ export interface GrowthPoint {
   readonly value: number;
 }
 
+/** A scenario, or a part of one, that ended with an error. */
+export interface Failure {
+  readonly name: string;
+  readonly message: string;
+  readonly stack?: string;
+}
+
 export interface Findings {
   readonly measurements?: readonly Measurement[];
   readonly latencies?: readonly LatencyFigure[];
   readonly growths?: readonly Growth[];
   readonly comparison?: Comparison;
+  readonly failures?: readonly Failure[];
 }
 
 export interface Run {

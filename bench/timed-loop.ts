@@ -1,5 +1,4 @@
 import { type Sample, startSample } from './cpu-time.js';
-import { figure, type WarmUpRule } from './harness.js';
 import type { Operation } from './peers/peer.js';
 
 export interface LoopTimes {
@@ -8,24 +7,10 @@ export interface LoopTimes {
   readonly durationMs: number;
 }
 
-/** Calls until the rule is met. The first call is not timed, because it may wait for an index to be built. */
-export async function warmUp(
-  { call }: Operation,
-  callers: number,
-  { callsMin, durationMsMin, durationMsMax }: WarmUpRule,
-): Promise<void> {
-  await call(0);
-  const startedAtMs = performance.now();
-  let next = 1;
-  const isWarm = () => performance.now() - startedAtMs >= (next < callsMin ? durationMsMax : durationMsMin);
-  const caller = async () => {
-    while (!isWarm()) await call(next++);
-  };
-  await Promise.all(Array.from({ length: callers }, caller));
-}
-
-export function warmUpText({ callsMin, durationMsMin, durationMsMax }: WarmUpRule): string {
-  return `at least ${figure(callsMin)} calls and ${durationMsMin} ms, but at most ${durationMsMax} ms`;
+/** Makes each loop go on with the next customer, so that none finds just the previous loop's customers in a cache. */
+export function continuing({ how, call }: Operation): Operation {
+  let next = 0;
+  return { how, call: () => call(next++) };
 }
 
 /**

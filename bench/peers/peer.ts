@@ -8,10 +8,30 @@ export interface Operation {
   call(at: number): Promise<unknown>;
 }
 
+/** Where another process reaches a running system. */
+export interface Target {
+  readonly client: 'ringfold' | 'redis' | 'postgresql';
+  readonly address: string;
+}
+
+/** A load generator's own client of a `Target`. */
+export interface Connection {
+  /** The system's fastest lookup. */
+  readonly lookup: Operation;
+  readonly append: Operation;
+  /** Checks that the system has exactly the appends of this connection. */
+  check(): Promise<void>;
+}
+
+/** The customers that a system holds. */
+export type Holding = Pick<PeerOptions, 'customers' | 'eventCount'>;
+
 /** Ringfold or a peer, running and holding the customers. */
 export interface Contender {
   /** The servers whose CPU time counts, each with its child processes. */
   readonly pids: readonly number[];
+  /** Only systems whose latency is measured have one. */
+  readonly target?: Target;
   readonly lookups: readonly Operation[];
   readonly appends: readonly Operation[];
   /** Of state without history. Reads come after each customer has had a put. */
@@ -43,24 +63,28 @@ export interface PeerOptions {
   orders?: number;
 }
 
-/** What Ringfold is compared with. */
-export interface Peer {
+/** Software that may not be installed. */
+export interface Installable {
   readonly name: string;
   /** Programs that it needs. */
   readonly programs: readonly string[];
   readonly debianPackage: string;
+}
+
+/** What Ringfold is compared with. */
+export interface Peer extends Installable {
   start(options: PeerOptions): Promise<RunningPeer>;
 }
 
 /** Undefined when it can be started here; else what to do about it. */
-export function whyNotHere({ name, programs, debianPackage }: Peer): string | undefined {
+export function whyNotHere({ name, programs, debianPackage }: Installable): string | undefined {
   const missing = programs.filter((program) => findProgram(program) === undefined);
   if (missing.length === 0) return undefined;
   return `${name} is skipped: ${missing.join(' and ')} not found; apt-get install ${debianPackage}`;
 }
 
 /** @throws Error when it is not there: see `whyNotHere` */
-export function programOf({ name, debianPackage }: Peer, program: string): string {
+export function programOf({ name, debianPackage }: Installable, program: string): string {
   const path = findProgram(program);
   if (path === undefined) throw new Error(`${name} needs ${program}: apt-get install ${debianPackage}`);
   return path;

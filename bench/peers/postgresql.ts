@@ -7,12 +7,22 @@ import {
   orderEvent,
   ordersOf,
   revenueCheck,
+  type StoredEvent,
   writerNames,
 } from '../customers.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
 import { pidsOf, type ServerProcess } from '../server-process.js';
-import { eachOf, type Operation, type Peer, type PeerOptions, programOf, type RunningPeer } from './peer.js';
+import {
+  type Connection,
+  eachOf,
+  type Holding,
+  type Operation,
+  type Peer,
+  type PeerOptions,
+  programOf,
+  type RunningPeer,
+} from './peer.js';
 import { startPostgresql } from './postgresql-server.js';
 
 /** More only makes its processes wait for each other on a small machine. */
@@ -39,19 +49,18 @@ export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Pr
     const [port] = await freePorts(1);
     const programs = { initdb: programOf(postgresql, 'initdb'), postgres: programOf(postgresql, 'postgres') };
     const server = await startPostgresql(programs, directory, port!);
-    const address = { host: '127.0.0.1', port, user: 'bench', database: 'postgres' };
-    // Connections keep their prepared statements while other systems have their turns.
-    const pool = new pg.Pool({ ...address, max: CONNECTIONS, idleTimeoutMillis: 0 });
-    pool.on('error', () => undefined);
+    const url = `postgres://bench@127.0.0.1:${port}/postgres`;
+    const pool = poolOf(url);
     try {
       await server.answers(() => pool.query('select 1'));
       await fill(pool, options);
       await fillOrders(pool, orders);
       await pool.query('vacuum analyze');
-      const pipelined = await Pipelined.connect(address);
+      const pipelined = await Pipelined.connect({ connectionString: url });
       return {
         ...(await running(pool, pipelined, server, options)),
-        url: `postgres://bench@127.0.0.1:${port}/postgres`,
+        url,
+        target: { client: 'postgresql', address: url },
         schemaSizeBytes: (schema) => schemaSizeBytes(pool, schema),
       };
     } catch (error) {
@@ -61,6 +70,45 @@ export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Pr
     }
   },
 };
+
+export async function connectToPostgresql(url: string, holding: Holding): Promise<Connection> {
+  const pool = poolOf(url);
+  const appended = { count: 0 };
+  return {
+    lookup: readyMadeState(await Pipelined.connect({ connectionString: url }), 'pipelined', holding),
+    append: insert(pool, holding.customers, appended),
+    check: () => checkAppended(pool, appended.count),
+  };
+}
+
+export function poolOf(url: string): pg.Pool {
+  // Connections keep their prepared statements while other systems have their turns.
+  const pool = new pg.Pool({ connectionString: url, max: CONNECTIONS, idleTimeoutMillis: 0 });
+  return pool.on('error', () => undefined);
+}
+
+export async function checkAppended(pool: pg.Pool, appended: number): Promise<void> {
+  const { rows } = await pool.query<{ found: number }>(
+    "select count(*)::int4 as found from events where customer like 'writer-%'",
+  );
+  const { found } = rows[0]!;
+  checkThat(found === appended, `PostgreSQL has ${found} of ${appended} appended events`);
+}
+
+/** Inserts the events with one statement. */
+export async function insertEvents(
+  pool: pg.Pool,
+  events: readonly (StoredEvent & { customer: string; revision: number })[],
+): Promise<void> {
+  const rows = events.map(({ occurredAtMs, recordedAtMs, ...columns }) => ({
+    occurred_at_ms: occurredAtMs,
+    recorded_at_ms: recordedAtMs,
+    ...columns,
+  }));
+  await pool.query('insert into events select * from json_populate_recordset(null::events, $1)', [
+    JSON.stringify(rows),
+  ]);
+}
 
 /** Whoever sends queries: a pool, which gives each query a connection for itself, or connections that are shared. */
 type Queries = Pick<pg.Pool, 'query'>;
@@ -79,6 +127,8 @@ export class Pipelined {
       { length: PIPELINED_CONNECTIONS },
       () => new pg.Client({ ...address, pipeline: true }),
     );
+    // A lost connection also fails its queries, which report it.
+    for (const client of clients) client.on('error', () => undefined);
     await Promise.all(clients.map((client) => client.connect()));
     return new Pipelined(clients);
   }
@@ -111,13 +161,7 @@ async function running(
     appends: [insert(pool, customers, appended)],
     finds: [foundByEmail(pipelined, customers)],
     revenues: orders === 0 ? [] : [revenue(pool, orders)],
-    async check() {
-      const { rows } = await pool.query<{ found: number }>(
-        "select count(*)::int4 as found from events where customer like 'writer-%'",
-      );
-      const { found } = rows[0]!;
-      checkThat(found === appended.count, `PostgreSQL has ${found} of ${appended.count} appended events`);
-    },
+    check: () => checkAppended(pool, appended.count),
     async stop() {
       await Promise.all([pool.end(), pipelined.end()]);
       // A fast shutdown: it does not wait for anybody.
@@ -158,7 +202,7 @@ function insert(pool: pg.Pool, customers: number, appended: { count: number }): 
   };
 }
 
-interface EventRow {
+export interface EventRow {
   type: string;
   version: number;
   data: unknown;
@@ -166,7 +210,11 @@ interface EventRow {
   recorded_at_ms: string;
 }
 
-function foldedEvents(queries: Queries, how: string, { customers, eventCount }: PeerOptions): Operation {
+export function eventOfRow({ type, version, data, occurred_at_ms, recorded_at_ms }: EventRow): StoredEvent {
+  return { type, version, data, occurredAtMs: Number(occurred_at_ms), recordedAtMs: Number(recorded_at_ms) };
+}
+
+function foldedEvents(queries: Queries, how: string, { customers, eventCount }: Holding): Operation {
   const names = customerNames(customers);
   return {
     how: `query of the events, folded by the client, ${how}`,
@@ -179,19 +227,12 @@ function foldedEvents(queries: Queries, how: string, { customers, eventCount }: 
           ' where customer = $1 order by revision',
         values: [name],
       });
-      const events = rows.map(({ type, version, data, occurred_at_ms, recorded_at_ms }) => ({
-        type,
-        version,
-        data,
-        occurredAtMs: Number(occurred_at_ms),
-        recordedAtMs: Number(recorded_at_ms),
-      }));
-      checkState(name, foldHistory(name, events), eventCount);
+      checkState(name, foldHistory(name, rows.map(eventOfRow)), eventCount);
     },
   };
 }
 
-function readyMadeState(queries: Queries, how: string, { customers, eventCount }: PeerOptions): Operation {
+function readyMadeState(queries: Queries, how: string, { customers, eventCount }: Holding): Operation {
   const names = customerNames(customers);
   return {
     how: `query of a ready-made state, ${how}`,
@@ -267,25 +308,13 @@ async function fill(pool: pg.Pool, { customers, eventCount }: PeerOptions): Prom
   await eachOf(Math.ceil(customers / CUSTOMERS_PER_FILL), 4, async (part) => {
     const some = names.slice(part * CUSTOMERS_PER_FILL, (part + 1) * CUSTOMERS_PER_FILL);
     const events = some.flatMap((customer) =>
-      historyOf(customer, eventCount).map(
-        ({ type, version, data, occurredAtMs, recordedAtMs }, revision) => ({
-          customer,
-          revision,
-          type,
-          version,
-          data,
-          occurred_at_ms: occurredAtMs,
-          recorded_at_ms: recordedAtMs,
-        }),
-      ),
+      historyOf(customer, eventCount).map((event, revision) => ({ customer, revision, ...event })),
     );
     const states = some.map((customer) => ({
       customer,
       state: foldHistory(customer, historyOf(customer, eventCount)),
     }));
-    await pool.query('insert into events select * from json_populate_recordset(null::events, $1)', [
-      JSON.stringify(events),
-    ]);
+    await insertEvents(pool, events);
     await pool.query('insert into states select * from json_populate_recordset(null::states, $1)', [
       JSON.stringify(states),
     ]);

@@ -12,7 +12,15 @@ import { Delivered } from '../delivered.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
 import { pidsOf, ServerProcess } from '../server-process.js';
-import { eachOf, type Operation, type Peer, programOf, type RunningPeer } from './peer.js';
+import {
+  type Connection,
+  eachOf,
+  type Holding,
+  type Operation,
+  type Peer,
+  programOf,
+  type RunningPeer,
+} from './peer.js';
 
 /** One node, every command on disk before its answer; the client sends the commands of a turn together. */
 export const redis: Peer = {
@@ -28,22 +36,15 @@ export const redis: Peer = {
       // Nothing else that would cost it something.
       ...['--save', '', '--auto-aof-rewrite-percentage', '0'],
     ]);
-    const client = new Redis({
-      host: '127.0.0.1',
-      port,
-      enableAutoPipelining: true,
-      lazyConnect: true,
-      // It is tried again here.
-      retryStrategy: () => null,
-    });
-    client.on('error', () => undefined);
+    const address = `redis://127.0.0.1:${port}`;
+    const client = clientOf(address);
     try {
       await server.answers(async () => {
         if (client.status !== 'ready') await client.connect();
         await client.ping();
       });
       if (eventCount !== 0) await fill(client, customers);
-      return running(client, server, customers);
+      return { ...(await running(client, server, customers)), target: { client: 'redis', address } };
     } catch (error) {
       client.disconnect();
       await server.stop();
@@ -52,22 +53,51 @@ export const redis: Peer = {
   },
 };
 
+export async function connectToRedis(address: string, { customers }: Holding): Promise<Connection> {
+  const client = clientOf(address);
+  await client.connect();
+  return { lookup: lookups(client, customers)[0]!, ...countedAppends(client, writerNames(customers)) };
+}
+
+function clientOf(address: string): Redis {
+  // The caller retries a connection that fails.
+  const client = new Redis(address, {
+    enableAutoPipelining: true,
+    lazyConnect: true,
+    retryStrategy: () => null,
+  });
+  return client.on('error', () => undefined);
+}
+
+function countedAppends(client: Redis, writers: readonly string[]): Omit<Connection, 'lookup'> {
+  let appended = 0;
+  return {
+    append: {
+      how: 'RPUSH, appendfsync always',
+      call: async () => {
+        const at = appended++;
+        await client.rpush(`events:${writers[at % writers.length]}`, JSON.stringify(orderEvent(at)));
+      },
+    },
+    async check() {
+      let found = 0;
+      await eachOf(writers.length, 256, async (at) => {
+        const length = await client.llen(`events:${writers[at]}`);
+        found += length;
+      });
+      checkThat(found === appended, `Redis has ${found} of ${appended} appended events`);
+    },
+  };
+}
+
 async function running(client: Redis, server: ServerProcess, customers: number): Promise<RunningPeer> {
   const writers = writerNames(customers);
-  const appended = { count: 0 };
+  const { append, check } = countedAppends(client, writers);
   return {
     version: /redis_version:(\S+)/.exec(await client.info('server'))?.[1] ?? 'unknown',
     pids: pidsOf([server]),
     lookups: lookups(client, customers),
-    appends: [
-      {
-        how: 'RPUSH, appendfsync always',
-        call: async () => {
-          const at = appended.count++;
-          await client.rpush(`events:${writers[at % customers]}`, JSON.stringify(orderEvent(at)));
-        },
-      },
-    ],
+    appends: [append],
     valuePuts: [
       {
         how: 'SET, appendfsync always',
@@ -84,14 +114,7 @@ async function running(client: Redis, server: ServerProcess, customers: number):
       },
     ],
     deliveries: [await delivery(client, writers)],
-    async check() {
-      let found = 0;
-      await eachOf(customers, 256, async (at) => {
-        const length = await client.llen(`events:${writers[at]}`);
-        found += length;
-      });
-      checkThat(found === appended.count, `Redis has ${found} of ${appended.count} appended events`);
-    },
+    check,
     async stop() {
       client.disconnect();
       await server.stop();

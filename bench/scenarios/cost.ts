@@ -6,16 +6,17 @@ import {
   NODE_COUNTS,
   type Scale,
   SEED,
+  type WarmUpOutcome,
   withDirectory,
 } from '../harness.js';
 import type { Operation } from '../peers/peer.js';
 import type { ClusterNode } from '../ringfold-cluster.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Scenario } from '../scenario.js';
+import { continuing } from '../timed-loop.js';
+import { warmUpText, warmUpWithCallers } from '../warm-up.js';
 
 const CALLERS = 256;
-/** The compiler goes on optimising a node's code for more than 100,000 calls. */
-const WARM_UP_RUNS = 2;
 
 /** What the processes have used since they began. */
 interface Usage {
@@ -26,18 +27,24 @@ interface Usage {
   readonly storedBytes: number;
 }
 
+/** What one call used in each repetition. */
+interface Costs {
+  readonly runs: readonly Usage[];
+  readonly warmUps: readonly WarmUpOutcome[];
+}
+
 /** CPU time hardly depends on what else the machine does, so it shows a slower version where rates do not. */
 export const costScenario: Scenario = {
   name: 'cost',
   about: 'CPU time, fsyncs, rows and bytes of an append, and CPU time of a lookup',
   peers: [],
 
-  conditions: ({ name, appendsPerRun, repetitions, comparison: { customers } }) => ({
+  conditions: ({ name, appendsPerRun, repetitions, comparison: { customers, steady } }) => ({
     nodes: NODE_COUNTS[name],
     clients: 1,
     callers: [CALLERS],
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
-    warmUp: `${WARM_UP_RUNS * appendsPerRun} calls`,
+    warmUp: warmUpText(steady),
     duration: `${appendsPerRun} calls`,
     repetitions,
     seed: SEED,
@@ -62,8 +69,10 @@ async function costs(directory: string, nodeCount: number, scale: Scale): Promis
     const lookups = await perCall(ringfold, ringfold.lookup, scale);
     const appends = await perCall(ringfold, ringfold.append, scale);
     await ringfold.check();
-    const row = (what: string, unit: string, runs: readonly Usage[], figure: (usage: Usage) => number) =>
-      measurement(`${what}, ${where}, ${CALLERS} callers`, unit, runs.map(figure));
+    const row = (what: string, unit: string, { runs, warmUps }: Costs, figure: (usage: Usage) => number) => ({
+      ...measurement(`${what}, ${where}, ${CALLERS} callers`, unit, runs.map(figure)),
+      warmUps,
+    });
     return [
       row('CPU time of a lookup in the client', 'µs', lookups, (usage) => usage.clientCpuUs),
       row('CPU time of a lookup in the nodes', 'µs', lookups, (usage) => usage.nodesCpuUs),
@@ -78,17 +87,18 @@ async function costs(directory: string, nodeCount: number, scale: Scale): Promis
   }
 }
 
-/** Returns what one call uses, for each repetition. */
-export async function perCall(
-  ringfold: RunningRingfold,
-  { call }: Operation,
-  scale: Scale,
-): Promise<Usage[]> {
-  await closedLoop(CALLERS, WARM_UP_RUNS * scale.appendsPerRun, call);
+/** Warms up the nodes, and measures what one call uses. */
+export async function perCall(ringfold: RunningRingfold, operation: Operation, scale: Scale): Promise<Costs> {
+  const warmUp = await warmUpWithCallers(
+    continuing(operation),
+    CALLERS,
+    ringfold.pids,
+    scale.comparison.steady,
+  );
   const runs: Usage[] = [];
   for (let i = 0; i < scale.repetitions; i++) {
     const before = await usageOf(ringfold.cluster.nodes);
-    await closedLoop(CALLERS, scale.appendsPerRun, call);
+    await closedLoop(CALLERS, scale.appendsPerRun, operation.call);
     const after = await usageOf(ringfold.cluster.nodes);
     const used = (figure: keyof Usage) => (after[figure] - before[figure]) / scale.appendsPerRun;
     runs.push({
@@ -99,7 +109,7 @@ export async function perCall(
       storedBytes: used('storedBytes'),
     });
   }
-  return runs;
+  return { runs, warmUps: [warmUp] };
 }
 
 /** Of the nodes and this process. */

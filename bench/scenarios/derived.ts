@@ -18,6 +18,7 @@ import {
   startRingfold,
 } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import { warmUpText, warmUpTogether } from '../warm-up.js';
 import { usageOf } from './cost.js';
 
 const CALLERS = 256;
@@ -61,12 +62,12 @@ export const derivedScenario: Scenario = {
   about: 'what indexes and projections take off the throughput of appends',
   peers: [],
 
-  conditions: ({ name, repetitions }) => ({
+  conditions: ({ name, repetitions, comparison: { steady } }) => ({
     nodes: [1],
     clients: 1,
     callers: [CALLERS],
     data: `${CUSTOMERS[name]} customers`,
-    warmUp: `${APPENDS[name]} appends`,
+    warmUp: warmUpText(steady),
     duration: `${APPENDS[name]} appends until they are counted, alternately with and without`,
     repetitions,
     seed: SEED,
@@ -106,14 +107,14 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
       await kept.counted(node.client);
       const alone = ordersOf(without, scale);
       const beside = ordersOf(node, scale, kept);
-      await alone.place();
-      await beside.place();
+      const round = async () => [await alone.place(), await beside.place()] as const;
+      const warmUps = await warmUpTogether(round, scale.comparison.steady);
       const [throughputs, cpuTimes, extrasUs]: [number[], number[], number[]] = [[], [], []];
       for (let i = 0; i < scale.repetitions; i++) {
-        const [less, more] = [await alone.place(), await beside.place()];
-        throughputs.push((less.durationMs / more.durationMs) * 100);
-        cpuTimes.push((more.cpuUs / less.cpuUs) * 100);
-        extrasUs.push((more.cpuUs - less.cpuUs) / APPENDS[scale.name]);
+        const [less, more] = await round();
+        throughputs.push((more.perSecond / less.perSecond) * 100);
+        cpuTimes.push((more.serversCpuUs / less.serversCpuUs) * 100);
+        extrasUs.push(more.serversCpuUs - less.serversCpuUs);
       }
       await alone.check();
       await beside.check();
@@ -121,7 +122,7 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
         measurement(`append throughput with ${kept.what}`, '% of without', throughputs),
         measurement(`CPU time of the node with ${kept.what}`, '% of without', cpuTimes),
         measurement(`CPU time of an append with ${kept.what}`, 'µs more', extrasUs),
-      ];
+      ].map((row) => ({ ...row, warmUps }));
     } finally {
       await node.stop();
     }
@@ -133,6 +134,7 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
 function ordersOf({ client, cluster }: RunningRingfold, scale: Scale, kept?: Kept) {
   const customers = CUSTOMERS[scale.name];
   const writers = writerNames(customers);
+  const calls = APPENDS[scale.name];
   let placed = 0;
   const place = async () => {
     const { type, data } = orderEvent(placed);
@@ -142,10 +144,11 @@ function ordersOf({ client, cluster }: RunningRingfold, scale: Scale, kept?: Kep
     async place() {
       const before = await usageOf(cluster.nodes);
       const startedAtMs = performance.now();
-      await closedLoop(CALLERS, APPENDS[scale.name], place);
+      await closedLoop(CALLERS, calls, place);
       await kept?.counted(client);
       const durationMs = performance.now() - startedAtMs;
-      return { durationMs, cpuUs: (await usageOf(cluster.nodes)).nodesCpuUs - before.nodesCpuUs };
+      const cpuUs = (await usageOf(cluster.nodes)).nodesCpuUs - before.nodesCpuUs;
+      return { calls, perSecond: (1000 * calls) / durationMs, serversCpuUs: cpuUs / calls };
     },
     async check() {
       const found = await countEvents(client, writers);

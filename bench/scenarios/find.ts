@@ -13,7 +13,7 @@ import type { Operation } from '../peers/peer.js';
 import { postgresql } from '../peers/postgresql.js';
 import { REVENUE_MODEL, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 
 const CALLERS = [1, 64];
 const ORDERS: Record<Scale['name'], number> = { full: 1_000_000, small: 2000 };

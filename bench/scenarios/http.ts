@@ -12,10 +12,13 @@ import {
   measurement,
   type Scale,
   SEED,
+  type WarmUpOutcome,
   withDirectory,
 } from '../harness.js';
 import { type ClusterNode, RingfoldCluster } from '../ringfold-cluster.js';
 import type { Scenario } from '../scenario.js';
+import { continuing } from '../timed-loop.js';
+import { warmUpText, warmUpWithCallers } from '../warm-up.js';
 
 const CALLERS = 64;
 
@@ -28,12 +31,12 @@ export const httpScenario: Scenario = {
   name: 'http',
   about: 'lookups over HTTP beside unary gRPC calls, on one node',
   peers: [],
-  conditions: ({ customers, eventsPerCustomer, grpcCallsPerRun, repetitions }) => ({
+  conditions: ({ customers, eventsPerCustomer, grpcCallsPerRun, repetitions, comparison: { steady } }) => ({
     nodes: [1],
     clients: 1,
     callers: [CALLERS],
     data: `${customers} customers of ${eventsPerCustomer} events`,
-    warmUp: 'each customer once with each protocol',
+    warmUp: warmUpText(steady),
     duration: `${grpcCallsPerRun} lookups, alternating the protocols`,
     repetitions,
     seed: SEED,
@@ -47,7 +50,7 @@ export const httpScenario: Scenario = {
       });
       try {
         await fill(cluster.nodes[0]!, scale);
-        return { measurements: await measure(cluster.nodes[0]!, scale) };
+        return { measurements: await measure(cluster, scale) };
       } finally {
         await cluster.stop();
       }
@@ -66,28 +69,33 @@ async function fill({ address }: ClusterNode, { customers, eventsPerCustomer }: 
   });
 }
 
-async function measure({ address, httpUrl }: ClusterNode, scale: Scale): Promise<Measurement[]> {
+async function measure({ nodes, pids }: RingfoldCluster, scale: Scale): Promise<Measurement[]> {
+  const { address, httpUrl } = nodes[0]!;
   const agent = new Agent({ keepAlive: true });
   const channel = new Client(address, credentials.createInsecure());
-  const protocols = [
-    { name: 'HTTP/1.1', lookUp: (id: string) => overHttp(agent, httpUrl, id), rates: [] as number[] },
-    { name: 'unary gRPC', lookUp: (id: string) => overGrpc(channel, id), rates: [] as number[] },
-  ];
-  const rateOf = async (lookUp: (id: string) => Promise<State>, count: number) => {
-    const durationMs = await closedLoop(CALLERS, count, async (at) => {
+  const protocol = (how: string, lookUp: (id: string) => Promise<State>) => {
+    const call = async (at: number) => {
       const state = await lookUp(customerIdOf(at, scale.customers));
       checkThat(state.orders.placed === scale.eventsPerCustomer, 'a state lacks orders');
-    });
-    return (count / durationMs) * 1000;
+    };
+    return { operation: continuing({ how, call }), rates: [] as number[], warmUps: [] as WarmUpOutcome[] };
   };
+  const protocols = [
+    protocol('HTTP/1.1', (id) => overHttp(agent, httpUrl, id)),
+    protocol('unary gRPC', (id) => overGrpc(channel, id)),
+  ];
+  const calls = scale.grpcCallsPerRun;
   try {
-    for (const { lookUp } of protocols) await rateOf(lookUp, scale.customers);
+    for (const { operation, warmUps } of protocols)
+      warmUps.push(await warmUpWithCallers(operation, CALLERS, pids, scale.comparison.steady));
     for (let round = 0; round < scale.repetitions; round++) {
-      for (const { lookUp, rates } of protocols) rates.push(await rateOf(lookUp, scale.grpcCallsPerRun));
+      for (const { operation, rates } of protocols)
+        rates.push((1000 * calls) / (await closedLoop(CALLERS, calls, operation.call)));
     }
-    return protocols.map(({ name, rates }) =>
-      measurement(`lookups over ${name}, ${CALLERS} callers`, '1/s', rates),
-    );
+    return protocols.map(({ operation, rates, warmUps }) => ({
+      ...measurement(`lookups over ${operation.how}, ${CALLERS} callers`, '1/s', rates),
+      warmUps,
+    }));
   } finally {
     agent.destroy();
     channel.close();

@@ -3,7 +3,7 @@ import { type Scale, SEED } from '../harness.js';
 import { postgresql } from '../peers/postgresql.js';
 import { redis } from '../peers/redis.js';
 import type { Run, Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 
 const EVENT_COUNT = 10;
 const CALLERS = 64;

@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { measurement, type Scale, SEED, withDirectory } from '../harness.js';
-import { type LatencyFigure, Load, UNDER_WAY_MAX } from '../open-loop.js';
+import { type LatencyFigure, latencyFigure } from '../latency/latency-figure.js';
+import { Load, UNDER_WAY_MAX } from '../open-loop.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
 import { callsPerSecond } from '../timed-loop.js';
@@ -59,7 +60,7 @@ async function addUnderLoad({ cluster, lookup, append }: RunningRingfold, run: R
     load.take();
     const result = await work();
     await load.answered();
-    latencies.push({ scenario, system: 'Ringfold', how, ...load.take() });
+    latencies.push(latencyFigure({ scenario, system: 'Ringfold', how }, [load.take()]));
     return result;
   };
   try {

@@ -17,7 +17,7 @@ import { postgresql, type RunningPostgresql } from '../peers/postgresql.js';
 import { withCluster } from '../ringfold-cluster.js';
 import { countEvents, patiently, startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 
 /** With only four, two of three nodes may own them all, and the third would never serve a share. */
 const PARTITIONS: Record<Scale['name'], number> = { full: 64, small: 16 };

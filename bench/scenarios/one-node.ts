@@ -5,7 +5,7 @@ import { closedLoop, figure, type Scale, SEED, withDirectory } from '../harness.
 import { PEERS_OF_ONE_NODE } from '../peers/index.js';
 import { startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 import { mixedOperations } from './mixed.js';
 
 const FIRST_APPENDS: Record<Scale['name'], number> = { full: 1000, small: 10 };

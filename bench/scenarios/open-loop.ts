@@ -1,102 +1,110 @@
-import { startSample } from '../cpu-time.js';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type System, withPeers } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { figure, type Scale, SEED, withDirectory } from '../harness.js';
-import { type LatencyFigure, openLoop, UNDER_WAY_MAX } from '../open-loop.js';
+import {
+  LATENCY_ROUNDS,
+  type LatencyFigure,
+  type LatencyLabel,
+  type LatencyRound,
+  latencyFigure,
+} from '../latency/latency-figure.js';
+import { LoadGenerator } from '../latency/load-generator.js';
+import { UNDER_WAY_MAX } from '../open-loop.js';
 import { PEERS_OF_ONE_NODE } from '../peers/index.js';
-import { type Contender, eachOf, type Operation, type Peer, whyNotHere } from '../peers/peer.js';
+import { whyNotHere } from '../peers/peer.js';
 import { startRingfold } from '../ringfold-nodes.js';
-import type { Findings, Run, Scenario } from '../scenario.js';
-import { callsPerSecond, warmUp, warmUpText } from '../timed-loop.js';
+import type { Run, Scenario } from '../scenario.js';
+import { warmUpText } from '../warm-up.js';
 
-const CALLERS_OF_THE_CLOSED_LOOP = 64;
-/** Of what the closed loop reached. */
-const SHARES = [0.25, 0.5, 0.75];
-const DURATION_MS: Record<Scale['name'], number> = { full: 5000, small: 50 };
+/** On two cores, the higher rate is about half of what the slowest system can take. */
+const LOADS = [
+  { scenario: 'lookups, one node', operation: 'lookup', ratesPerSecond: [1000, 7000] },
+  { scenario: 'durable appends, one node', operation: 'append', ratesPerSecond: [500, 2000] },
+] as const;
+const TURN_MS: Record<Scale['name'], number> = { full: 3000, small: 20 };
 
-/** How long lookups and appends take at a given load, of one node and of its peers, each at its own share. */
+interface Entry {
+  readonly label: LatencyLabel;
+  readonly generator: LoadGenerator;
+}
+
+/** docs/internals/performance.md describes the method. */
 export const openLoopScenario: Scenario = {
   name: 'open-loop',
-  about: 'latency of lookups and appends on one node at 25, 50 and 75 % of its throughput, beside peers',
+  about: 'latency of lookups and appends on one node, at the same fixed rates as peers',
   peers: PEERS_OF_ONE_NODE,
 
-  conditions: (scale) => ({
+  conditions: ({ name, comparison: { customers, steady } }) => ({
     nodes: [1],
     clients: 1,
     callers: [UNDER_WAY_MAX],
-    data: `${figure(scale.comparison.customers)} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
-    warmUp: `${warmUpText(scale.comparison.steady)}; and of lookups once every customer`,
-    duration: `${DURATION_MS[scale.name]} ms of fixed arrivals, after a closed loop of ${CALLERS_OF_THE_CLOSED_LOOP} callers`,
-    repetitions: 1,
+    data: `${figure(customers)} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
+    warmUp: `${warmUpText(steady)}; and one round at each rate`,
+    duration: `${TURN_MS[name]} ms of fixed arrivals, alternating with the peers`,
+    repetitions: LATENCY_ROUNDS[name],
     seed: SEED,
   }),
 
   async run(run) {
     const { customers, partitions } = run.scale.comparison;
-    const latencies = await withDirectory(async (directory) => {
+    const installed = run.peers.filter((peer) => whyNotHere(peer) === undefined);
+    const latencies: LatencyFigure[] = [];
+    await withDirectory(async (directory) => {
       const ringfold = await startRingfold({ directory, customers, partitions, nodeCount: 1 });
-      return await measureAll('Ringfold', ringfold, run);
+      await withPeers(installed, { customers }, async (peers) => {
+        const systems = [{ name: 'Ringfold', contender: ringfold }, ...peers];
+        for (const load of LOADS) latencies.push(...(await measureLoad(load, systems, run)));
+      }).finally(() => ringfold.stop());
     });
-    const skipped: string[] = [];
-    for (const peer of run.peers) {
-      const why = whyNotHere(peer);
-      if (why === undefined) latencies.push(...(await measurePeer(peer, run)));
-      else skipped.push(why);
-    }
-    return { latencies, comparison: { figures: [], skipped } } satisfies Findings;
+    const skipped = run.peers.flatMap((peer) => whyNotHere(peer) ?? []);
+    return { latencies, comparison: { figures: [], skipped } };
   },
 };
 
-async function measurePeer(peer: Peer, run: Run): Promise<LatencyFigure[]> {
-  return await withDirectory(async (directory) => {
-    const running = await peer.start({ directory, customers: run.scale.comparison.customers });
-    return await measureAll(`${peer.name} ${running.version}`, running, run);
-  });
-}
-
-/** Checks what it holds, and stops it. */
-async function measureAll(system: string, contender: Contender, run: Run): Promise<LatencyFigure[]> {
+async function measureLoad(
+  { scenario, operation, ratesPerSecond }: (typeof LOADS)[number],
+  systems: readonly System[],
+  run: Run,
+): Promise<LatencyFigure[]> {
+  const { customers } = run.scale.comparison;
+  const generators = systems.map(() => new LoadGenerator(run.scale));
   try {
-    const figures: LatencyFigure[] = [];
-    // A peer's lookups of a stored state are its fastest, and the others would add a minute.
-    for (const operation of contender.lookups.filter(({ how }) => !how.includes('folded'))) {
-      // First lookups fold the events, and would lower the throughput that the rates are shares of.
-      await eachOf(run.scale.comparison.customers, CALLERS_OF_THE_CLOSED_LOOP, operation.call);
-      figures.push(...(await measure('lookups, one node', system, operation, contender, run)));
+    const entries: Entry[] = [];
+    for (const [at, { name, contender }] of systems.entries()) {
+      run.note(`${scenario}: ${name}, warm-up`);
+      const generator = generators[at]!;
+      const prepared = await generator.prepare({
+        target: contender.target!,
+        pids: contender.pids,
+        operation,
+        customers,
+      });
+      entries.push({ generator, label: { scenario, system: name, ...prepared } });
     }
-    for (const operation of contender.appends)
-      figures.push(...(await measure('durable appends, one node', system, operation, contender, run)));
-    await contender.check();
+    const figures: LatencyFigure[] = [];
+    // The highest rate goes first, because it warms up the code for small batches in the least time.
+    for (const rate of ratesPerSecond.toReversed())
+      figures.unshift(...(await measureRate(rate, entries, run)));
+    for (const generator of generators) await generator.check();
     return figures;
   } finally {
-    await contender.stop();
+    for (const generator of generators) await generator[Symbol.asyncDispose]();
   }
 }
 
-async function measure(
-  scenario: string,
-  system: string,
-  operation: Operation,
-  { pids }: Contender,
+async function measureRate(
+  ratePerSecond: number,
+  entries: readonly Entry[],
   { scale, note }: Run,
 ): Promise<LatencyFigure[]> {
-  const { how } = operation;
-  const { steady, leadInMs, durationMs } = scale.comparison;
-  note(`${system}: ${how}`);
-  await warmUp(operation, CALLERS_OF_THE_CLOSED_LOOP, steady);
-  const times = { warmUpMs: leadInMs, durationMs };
-  const throughput = await callsPerSecond(operation, CALLERS_OF_THE_CLOSED_LOOP, times);
-  const figures: LatencyFigure[] = [];
-  for (const share of SHARES) {
-    const load = {
-      ratePerSecond: share * throughput,
-      warmUpMs: leadInMs,
-      durationMs: DURATION_MS[scale.name],
-    };
-    let calls = 0;
-    const endSample = startSample(pids);
-    const latencies = await openLoop(() => operation.call(calls++), load);
-    const { serversCpuUs } = endSample(calls);
-    figures.push({ scenario, system, how, share, serversCpuUs, ...latencies });
+  const rounds = entries.map((): LatencyRound[] => []);
+  for (let round = 0; round <= LATENCY_ROUNDS[scale.name]; round++) {
+    for (const [at, { label, generator }] of entries.entries()) {
+      note(`${figure(ratePerSecond)}/s, ${round === 0 ? 'warm-up' : `round ${round}`}: ${label.system}`);
+      const turn = await generator.during(ratePerSecond, () => pause(TURN_MS[scale.name]));
+      if (round > 0) rounds[at]!.push(turn);
+    }
   }
-  return figures;
+  return entries.map(({ label }, at) => latencyFigure(label, rounds[at]!));
 }

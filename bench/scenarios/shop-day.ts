@@ -9,12 +9,7 @@ import { withPostgresqlShop } from '../shop-day/postgresql-shop.js';
 import { withRingfoldShop } from '../shop-day/ringfold-shop.js';
 import type { Shop } from '../shop-day/shop.js';
 import { type Visit, Visits } from '../shop-day/visits.js';
-
-/**
- * Nobody returns in the first round, so it takes a second one to warm up every path. Two rounds have more calls than
- * the warm-up of the other comparisons must have.
- */
-const WARM_UP_ROUNDS = 2;
+import { warmUpText, warmUpTogether } from '../warm-up.js';
 
 /** docs/internals/performance.md describes the method. */
 export const shopDayScenario: Scenario = {
@@ -22,12 +17,12 @@ export const shopDayScenario: Scenario = {
   about: 'page views, log-ins, orders and reads of persons, with five segments, beside PostgreSQL',
   peers: [postgresql],
 
-  conditions: ({ name, repetitions }) => ({
+  conditions: ({ name, repetitions, comparison: { steady } }) => ({
     nodes: [...new Set(DAYS.map(({ nodeCount }) => nodeCount))],
     clients: 1,
     callers: [...new Set(DAYS.map(({ callers }) => callers))],
     data: 'new and returning visitors, who view pages, log in and order; five segments',
-    warmUp: `${WARM_UP_ROUNDS} rounds`,
+    warmUp: `whole rounds, ${warmUpText(steady)}`,
     duration:
       `rounds of ${DAYS.map(({ visits }) => visits[name]).join(', ')} visits in the order of the rows, ` +
       'until the segments are up to date, alternating with the peer',
@@ -54,16 +49,25 @@ export const shopDayScenario: Scenario = {
 /** The first shop is Ringfold. */
 async function measure(day: Day, shops: readonly Shop[], { scale, note }: Run): Promise<ComparedFigure[]> {
   const visits = new Visits();
-  const series = shops.map(({ system, how }) => ({ system, how, samples: [] as Sample[] }));
-  for (let round = -WARM_UP_ROUNDS; round < scale.repetitions; round++) {
+  const playRound = async (title: string) => {
     const planned = visits.nextRound(day.visits[scale.name]);
-    for (const [at, shop] of shops.entries()) {
-      note(`${day.scenario}: ${shop.system}, ${round < 0 ? 'warm-up' : `round ${round + 1}`}`);
-      const sample = await sampleOf(shop, planned, day.callers);
-      if (round >= 0) series[at]!.samples.push(sample);
+    const samples: Sample[] = [];
+    for (const shop of shops) {
+      note(`${day.scenario}: ${shop.system}, ${title}`);
+      samples.push(await sampleOf(shop, planned, day.callers));
       await shop.maintain?.();
     }
-  }
+    return samples;
+  };
+  const warmUps = await warmUpTogether(() => playRound('warm-up'), scale.comparison.steady);
+  const rounds: Sample[][] = [];
+  while (rounds.length < scale.repetitions) rounds.push(await playRound(`round ${rounds.length + 1}`));
+  const series = shops.map(({ system, how }, at) => ({
+    system,
+    how,
+    samples: rounds.map((samples) => samples[at]!),
+    warmUps: [warmUps[at]!],
+  }));
   for (const shop of shops) await visits.check(shop);
   return figuresOf(day.scenario, day.callers, series);
 }

@@ -1,5 +1,6 @@
 import { type ComparedFigure, type Comparison, type Contest, compareRunning } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
+import { attempt, mergeFindings } from '../findings.js';
 import { type Measurement, measurement, SEED, withDirectory } from '../harness.js';
 import { etcd } from '../peers/etcd.js';
 import { nats } from '../peers/nats.js';
@@ -7,7 +8,7 @@ import type { Peer } from '../peers/peer.js';
 import { postgresql } from '../peers/postgresql.js';
 import { redis } from '../peers/redis.js';
 import { startRingfold } from '../ringfold-nodes.js';
-import type { Run, Scenario } from '../scenario.js';
+import type { Findings, Run, Scenario } from '../scenario.js';
 import { measureBulk } from './bulk.js';
 import { perCall } from './cost.js';
 import { measureChangingIndex } from './derived.js';
@@ -48,21 +49,18 @@ export const summaryScenario: Scenario = {
   }),
 
   async run(run) {
-    const { peers } = run;
-    const oneNode = await measureCluster(1, ONE_NODE, run);
-    const manyWriters = await compareManyWriters({ ...run, peers: peers.filter((peer) => peer === redis) });
-    const threeNodes = await measureCluster(3, THREE_NODES, run);
-    const comparisons = [oneNode.comparison, manyWriters, threeNodes.comparison];
-    return {
-      measurements: [
-        ...comparisons.flatMap(({ figures }) => figures.map(rowOf)),
-        oneNode.appendCost,
-        threeNodes.appendCost,
-        ...(await measureChangingIndex(run)),
-        ...(await measureBulk(run)),
-      ],
-      comparison: { figures: [], skipped: comparisons.flatMap(({ skipped }) => skipped) },
+    const besideRedis = { ...run, peers: run.peers.filter((peer) => peer === redis) };
+    const parts: Record<string, () => Promise<Findings>> = {
+      'one node': () => measureCluster(1, ONE_NODE, run),
+      'many writers': async () => summarise(await compareManyWriters(besideRedis)),
+      'three nodes': () => measureCluster(3, THREE_NODES, run),
+      index: async () => ({ measurements: await measureChangingIndex(run) }),
+      bulk: async () => ({ measurements: await measureBulk(run) }),
     };
+    const found: Findings[] = [];
+    for (const [name, measure] of Object.entries(parts))
+      found.push(await attempt(`summary (${name})`, measure, run.note));
+    return mergeFindings(found);
   },
 };
 
@@ -76,7 +74,7 @@ async function measureCluster(
   nodeCount: number,
   contests: readonly Contest[],
   { scale, note, ...run }: Run,
-): Promise<{ comparison: Comparison; appendCost: Measurement }> {
+): Promise<Findings> {
   const { customers, partitions } = scale.comparison;
   const peers = run.peers.filter((peer) => contests.some((contest) => contest.peers?.includes(peer)));
   const what = `CPU time of an append, client and ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`}`;
@@ -86,20 +84,25 @@ async function measureCluster(
     try {
       await ringfold.cluster.readyFor(scale);
       // The cost is measured first, because the contest of searches leaves an index behind.
-      const usages = await perCall(ringfold, ringfold.append, scale);
-      const costsUs = usages.map(({ clientCpuUs, nodesCpuUs }) => clientCpuUs + nodesCpuUs);
+      const { runs, warmUps } = await perCall(ringfold, ringfold.append, scale);
+      const costsUs = runs.map(({ clientCpuUs, nodesCpuUs }) => clientCpuUs + nodesCpuUs);
       const comparison = await compareRunning(ringfold, { peers, contests, note }, scale);
-      return { comparison, appendCost: measurement(what, 'µs', costsUs) };
+      const appendCost = { ...measurement(what, 'µs', costsUs), warmUps };
+      return mergeFindings([summarise(comparison), { measurements: [appendCost] }]);
     } finally {
       await ringfold.stop();
     }
   });
 }
 
+function summarise({ figures, skipped }: Comparison): Findings {
+  return { measurements: figures.map(rowOf), comparison: { figures: [], skipped } };
+}
+
 /** Ringfold's figure becomes its rate, and a peer's figure becomes the ratio of the two. */
-function rowOf({ scenario, callers, system, perSecond, ratio }: ComparedFigure): Measurement {
+function rowOf({ scenario, callers, system, perSecond, ratio, warmUps }: ComparedFigure): Measurement {
   const what = `${scenario}, ${callers} ${callers === 1 ? 'caller' : 'callers'}`;
   return ratio === undefined
-    ? { scenario: what, unit: '1/s', ...perSecond }
-    : { scenario: what, unit: `× ${system}`, ...ratio };
+    ? { scenario: what, unit: '1/s', warmUps, ...perSecond }
+    : { scenario: what, unit: `× ${system}`, warmUps, ...ratio };
 }

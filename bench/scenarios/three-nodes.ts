@@ -3,7 +3,7 @@ import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { SEED } from '../harness.js';
 import { PEERS_OF_THREE_NODES } from '../peers/index.js';
 import type { Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 
 export const REPLICATED_LOOKUPS: Contest = {
   scenario: 'linearizable lookups of a customer of 20 events, three nodes',

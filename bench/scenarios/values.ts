@@ -2,7 +2,7 @@ import { type Contest, compare } from '../compare.js';
 import { SEED } from '../harness.js';
 import { redis } from '../peers/redis.js';
 import type { Scenario } from '../scenario.js';
-import { warmUpText } from '../timed-loop.js';
+import { warmUpText } from '../warm-up.js';
 
 const CALLERS = [64, 256];
 

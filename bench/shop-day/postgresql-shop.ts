@@ -1,8 +1,6 @@
-import { extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import pg from 'pg';
-import { packageRoot, withDirectory } from '../harness.js';
+import { builtProgram, withDirectory } from '../harness.js';
 import { CONNECTIONS, Pipelined, postgresql } from '../peers/postgresql.js';
 import { pidsOf, ServerProcess } from '../server-process.js';
 import type { Day } from './days.js';
@@ -65,7 +63,10 @@ function direct(pool: pg.Pool): Entrance {
 
 async function startService(day: Day, pool: pg.PoolConfig): Promise<Entrance> {
   const options: ServiceOptions = { pool: { ...pool, options: SERVICE_SETTINGS }, writeKey: WRITE_KEY };
-  const service = new ServerProcess(process.execPath, [...serviceProgram(), JSON.stringify(options)]);
+  const service = new ServerProcess(process.execPath, [
+    builtProgram('shop-day/postgresql-service.js'),
+    JSON.stringify(options),
+  ]);
   const sender = new Sender(day, [await service.firstLine()], WRITE_KEY);
   return {
     how: 'tables for this shop; writes through a node:http service, one statement a request; reads through pg',
@@ -76,13 +77,6 @@ async function startService(day: Day, pool: pg.PoolConfig): Promise<Entrance> {
       await service.stop();
     },
   };
-}
-
-/** Tests run the benchmark from its sources, which Node.js 20 cannot load by itself. */
-function serviceProgram(): string[] {
-  const extension = extname(fileURLToPath(import.meta.url));
-  const file = fileURLToPath(import.meta.url).replace(/[^/\\]+$/, `postgresql-service${extension}`);
-  return extension === '.ts' ? [join(packageRoot(), 'node_modules', '.bin', 'jiti'), file] : [file];
 }
 
 function queriesOf(

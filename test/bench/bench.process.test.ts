@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { type Comparison, compare } from '../../bench/compare.js';
 import { SMALL } from '../../bench/harness.js';
 import { type Contender, type Peer, whyNotHere } from '../../bench/peers/peer.js';
+import type { Report } from '../../bench/report.js';
 import type { Findings, Scenario } from '../../bench/scenario.js';
 import { SCENARIOS } from '../../bench/scenarios/index.js';
 import { oneNodeScenario } from '../../bench/scenarios/one-node.js';
@@ -14,16 +15,26 @@ import { threeNodesScenario } from '../../bench/scenarios/three-nodes.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { finished } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { buildPrograms } from './build-programs.js';
 
-/** These have their own tests below, which also pass without any peer. */
-const BESIDE_PEERS = [oneNodeScenario, threeNodesScenario, shopDayScenario];
+/** These have their own tests, which also pass without any peer. */
+const BESIDE_PEERS = [
+  oneNodeScenario,
+  threeNodesScenario,
+  shopDayScenario,
+  openLoopScenario,
+];
 const ALONE = SCENARIOS.filter((scenario) => !BESIDE_PEERS.includes(scenario));
+
+beforeAll(buildPrograms);
 
 describe('the benchmarks', () => {
   it.each(ALONE.map((scenario) => [scenario.name, scenario] as const))(
     '%s runs without any peer, and checks its results',
     async (_, scenario) => {
-      const values = valuesOf(await small(scenario, []));
+      const findings = await small(scenario, []);
+      expect(findings.failures ?? []).toEqual([]);
+      const values = valuesOf(findings);
       expect(values).not.toEqual([]);
       for (const [what, value] of values) expect(value, what).toBeGreaterThan(0);
     },
@@ -43,14 +54,6 @@ describe('the benchmarks', () => {
       const ratios = figures.filter(({ system }) => system.startsWith(peer.name)).map(({ ratio }) => ratio);
       expect(ratios.length, peer.name).toBeGreaterThanOrEqual(ratiosMin);
       for (const ratio of ratios) expect(ratio?.median, peer.name).toBeGreaterThan(0);
-    }
-  });
-
-  it('measure the latency of a peer like that of Ringfold, each at three shares of its throughput', async () => {
-    const { latencies = [] } = await small(openLoopScenario, [madeUpPeer()]);
-    const rowsOf = (name: string) => latencies.filter(({ system }) => system.startsWith(name));
-    for (const name of ['Ringfold', 'Nobody 1']) {
-      expect(rowsOf(name).map(({ share }) => share)).toEqual([0.25, 0.5, 0.75, 0.25, 0.5, 0.75]);
     }
   });
 
@@ -89,6 +92,22 @@ it('`npm run bench` builds the program, and writes its results', async () => {
   expect(await readFile(file, 'utf8')).toContain('"median"');
 });
 
+it('`npm run bench` keeps the other parts of the summary if one fails, and exits with 1', async () => {
+  const directory = await temporaryDirectory();
+  await writeFile(join(directory, 'etcd'), '#!/bin/sh\nexit 3\n', { mode: 0o755 });
+  const file = join(directory, 'results.json');
+  const args = ['run', 'bench', '--', '--small', '--peers', '--only', 'summary', '--out', file];
+  const env = { ...process.env, PATH: `${directory}:${process.env.PATH}` };
+  const { exitCode, stdout, stderr } = await finished(spawn('npm', args, { env }));
+  expect(exitCode, stderr).toBe(1);
+  expect(stdout).toContain('FAILED: summary (three nodes)');
+  const { results, failures }: Report = JSON.parse(await readFile(file, 'utf8'));
+  expect(failures.map(({ name }) => name)).toEqual(['summary (three nodes)']);
+  expect(results.map(({ scenario }) => scenario)).toEqual(
+    expect.arrayContaining(['durable appends, one node, 64 callers', 'restore, 10 generated customers']),
+  );
+});
+
 function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {
   return scenario.run({ scale: SMALL, peers, note: () => undefined });
 }
@@ -102,7 +121,7 @@ function valuesOf({ measurements = [], latencies = [], growths = [], comparison 
         [scenario, unit === '%' || unit.endsWith(' more') ? Math.abs(median) + 1 : median] as const,
     ),
     ...latencies.flatMap(({ scenario, p50Ms, maxMs, answeredPerSecond }) =>
-      [p50Ms, maxMs, answeredPerSecond].map((value) => [scenario, value] as const),
+      [p50Ms, maxMs, answeredPerSecond].map(({ median }) => [scenario, median] as const),
     ),
     ...growths.flatMap(({ scenario, curves }) =>
       curves.flatMap(({ points }) => points.map(({ value }) => [scenario, value] as const)),
@@ -140,7 +159,8 @@ function madeUpPeer(overrides: Partial<Contender> = {}): Peer {
 
 function expectSpeeds(figures: Comparison['figures']): void {
   expect(figures).not.toEqual([]);
-  for (const { system, how, perSecond, serversCpuUs, clientCpuUs } of figures) {
+  for (const { system, how, perSecond, serversCpuUs, clientCpuUs, warmUps = [] } of figures) {
+    expect(warmUps, `${system}: ${how}`).toHaveLength(system === 'Ringfold, cold' ? 0 : 1);
     expect(clientCpuUs?.median, `${system}: ${how}`).toBeGreaterThan(0);
     // A small run can be shorter than a tick of the servers' clock.
     if (process.platform === 'linux')

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { drawCharts } from '../../bench/charts.js';
 import { FULL, spreadOf } from '../../bench/harness.js';
+import { latencyFigure } from '../../bench/latency/latency-figure.js';
 import type { Report } from '../../bench/report.js';
+import { aRound } from './latency-round.js';
 
 const nothing: Report = {
   machine: { cpu: 'A processor' },
@@ -10,6 +12,7 @@ const nothing: Report = {
   results: [],
   latencies: [],
   growths: [],
+  failures: [],
   comparison: { figures: [], skipped: [] },
 };
 
@@ -31,26 +34,15 @@ describe('charts of a benchmark', () => {
       expect(chart?.svg, text).toContain(`>${text}<`);
   });
 
-  it('of latency have a line for each who and load', () => {
+  it('of latency have a line for each system and rate', () => {
     const latencies = ['get', 'getMany'].flatMap((how) =>
-      [0.25, 0.75].map((share) => ({
-        scenario: 'lookups',
-        system: 'Ringfold',
-        how,
-        share,
-        calls: 10,
-        ratePerSecond: 4000 * share,
-        answeredPerSecond: 4000 * share,
-        p50Ms: 0.3,
-        p90Ms: 0.6,
-        p99Ms: 1.5,
-        p999Ms: 4,
-        maxMs: 12,
-      })),
+      [1000, 3000].map((rate) =>
+        latencyFigure({ scenario: 'lookups', system: 'Ringfold', how }, [aRound(rate)]),
+      ),
     );
     const [chart] = drawCharts({ ...nothing, latencies });
     expect(chart?.fileName).toBe('latency-lookups.svg');
-    for (const text of ['Ringfold: get, 25 % (1,000/s)', 'Ringfold: getMany, 75 % (3,000/s)', 'p99.9'])
+    for (const text of ['Ringfold: get, 1,000/s', 'Ringfold: getMany, 3,000/s', 'p99.9'])
       expect(chart?.svg, text).toContain(`>${text}<`);
   });
 

@@ -26,6 +26,20 @@ describe('an open loop', () => {
     expect(latencies.maxMs).toBeGreaterThanOrEqual(stallMs);
     // One call in 200 took long; half of them had to wait, a tenth for most of the stall.
     expect(latencies.p90Ms).toBeGreaterThan(stallMs / 2);
+    expect(latencies.latenessP99Ms).toBeGreaterThan(stallMs / 2);
+  });
+
+  it('does not count the wait for an answer as its own lateness', async () => {
+    const load = { ratePerSecond: 1000, warmUpMs: 0, durationMs: 1 };
+    const { maxMs, latenessP99Ms } = await openLoop(async () => block(20), load);
+    expect(maxMs - latenessP99Ms).toBeGreaterThan(19);
+  });
+
+  it('sleeps between arrivals', async () => {
+    const before = performance.eventLoopUtilization();
+    await openLoop(async () => undefined, { ratePerSecond: 2000, warmUpMs: 0, durationMs: 200 });
+    // A loop that spins is never idle.
+    expect(performance.eventLoopUtilization(before).idle).toBeGreaterThan(10);
   });
 
   it('has no more calls under way than allowed, and counts the waiting of the others', async () => {
@@ -64,6 +78,13 @@ describe('a load that goes on', () => {
     await load.stop();
     expect(first.calls).toBeGreaterThanOrEqual(19);
     expect(first.calls + load.take().calls).toBe(calls);
+  });
+
+  it('still makes the calls that are overdue when it is stopped', async () => {
+    const load = new Load(async () => undefined, 1000);
+    block(30);
+    await load.stop();
+    expect(load.take().calls).toBeGreaterThan(30);
   });
 
   it('throws at its end what a call has thrown', async () => {

@@ -1,13 +1,20 @@
-import { readFileSync } from 'node:fs';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { drawCharts } from '../../bench/charts.js';
 import { figuresOf } from '../../bench/compare.js';
 import { checkState, customerNames, foldHistory, historyOf, writerNames } from '../../bench/customers.js';
 import { FULL, spreadOf } from '../../bench/harness.js';
 import { APPENDS, LOOKUPS } from '../../bench/headlines.js';
-import { type Report, renderResults, renderTables } from '../../bench/report.js';
+import { besideTitle } from '../../bench/latency/bulk-work.js';
+import { latencyFigure } from '../../bench/latency/latency-figure.js';
+import { type Report, renderResults } from '../../bench/report.js';
+import { publishReport } from '../../bench/report-files.js';
 import { DAYS } from '../../bench/shop-day/days.js';
-import { callsPerSecond, warmUp } from '../../bench/timed-loop.js';
+import { renderTables } from '../../bench/terminal-report.js';
+import { callsPerSecond } from '../../bench/timed-loop.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { aRound } from './latency-round.js';
 
 const report: Report = {
   machine: { cpu: 'A processor', cores: 2, memoryGib: 8, node: 'v20.19.0', commit: 'abc1234' },
@@ -25,21 +32,12 @@ const report: Report = {
     },
   },
   results: [],
-  latencies: [0.5, 0.75].map((share) => ({
-    scenario: 'lookups',
-    system: 'Ringfold',
-    how: 'get',
-    share,
-    ratePerSecond: 1000 * share,
-    answeredPerSecond: 990 * share,
-    calls: 5000,
-    serversCpuUs: 45,
-    p50Ms: 0.3,
-    p90Ms: 0.6,
-    p99Ms: 1.5,
-    p999Ms: 4,
-    maxMs: 12,
-  })),
+  failures: [],
+  latencies: [
+    latencyFigure({ scenario: 'lookups', system: 'Ringfold', how: 'get' }, [
+      aRound(750, { serversCpuUs: 45 }),
+    ]),
+  ],
   growths: [
     {
       scenario: 'cost of a lookup',
@@ -98,7 +96,9 @@ describe('the report of a benchmark', () => {
 
   it('has latencies, how cost grows, charts, and under which conditions all was measured', () => {
     const text = renderResults(report, [], drawCharts(report));
-    expect(text).toContain('| lookups | Ringfold: get | 75 % | 750 | 743 | 45 | 0.3 | 0.6 | 1.5 | 4 | 12 |');
+    expect(text).toContain(
+      '| lookups | 750 | Ringfold: get | 0.3 | 0.6 | 1.5 | 4 | 12 | 0.1 | 0.2 | 5,000 | 743 | 45 |  |',
+    );
     expect(text).toContain(
       '### Cost of a lookup, by customers (µs)\n\n| customers | in the cache | from disk |\n| --- | --- | --- |\n' +
         '| 1 | 5 |  |\n| 10 | 5 | 40 |\n',
@@ -150,9 +150,9 @@ describe('the report of a benchmark', () => {
         {
           system: 'Ringfold',
           how: 'tracking',
-          samples: [{ perSecond: 900, serversCpuUs: 700.4, clientCpuUs: 60 }],
+          samples: [{ calls: 1, perSecond: 900, serversCpuUs: 700.4, clientCpuUs: 60 }],
         },
-        { system: 'PostgreSQL 15', how: 'tables', samples: [{ perSecond: 600, clientCpuUs: 80 }] },
+        { system: 'PostgreSQL 15', how: 'tables', samples: [{ calls: 1, perSecond: 600, clientCpuUs: 80 }] },
       ]),
     );
     const cells = '900/s, CPU 700 + 60 µs | PostgreSQL: 600/s (1.5 ×)';
@@ -163,6 +163,68 @@ describe('the report of a benchmark', () => {
       `| A shop's day, both behind HTTP, batches of 20, 400 callers | ${cells} |`,
       `| A shop's day behind HTTP, three nodes, 64 callers | ${cells} |`,
     ]);
+  });
+
+  it('has headlines of latency: the median round at the highest rate, and beside bulk work', () => {
+    const row = (scenario: string, system: string, rate: number, p99sMs: number[]) =>
+      latencyFigure(
+        { scenario, system, how: 'GET' },
+        p99sMs.map((p99Ms) => aRound(rate, { p99Ms })),
+      );
+    const latencies = [
+      row('lookups, one node', 'Ringfold', 1000, [1]),
+      row('lookups, one node', 'Ringfold', 7000, [120, 3, 4]),
+      row('lookups, one node', 'Redis 7', 7000, [2]),
+      row(besideTitle('a bulk read'), 'Ringfold', 500, [900]),
+      row(besideTitle('a bulk read'), 'PostgreSQL 15', 500, [9]),
+    ];
+    const text = renderResults({ ...report, latencies }, [], []);
+    expect(text.split('\n').slice(4, 6)).toEqual([
+      '| Latency of a lookup, p50 / p99 | 0.3 / 4 ms at 7,000/s | Redis, stored state: 0.3 / 2 ms at 7,000/s |',
+      '| Latency of a lookup beside a bulk read, p50 / p99 | 0.3 / 900 ms at 500/s | PostgreSQL: 0.3 / 9 ms at 500/s |',
+    ]);
+    expect(text).toContain('| 4 (3 to 120) |');
+  });
+
+  it('marks only the system that did not get level', () => {
+    const series = (system: string, isLevel: boolean) => ({
+      system,
+      how: 'GET',
+      samples: [{ calls: 1, perSecond: 900 }],
+      warmUps: [{ isLevel, calls: 1, durationMs: 1, costsUs: [] }],
+    });
+    const figures = figuresOf(LOOKUPS.scenario, 256, [series('Ringfold', false), series('Redis 7', true)]);
+    const marked = { ...report, comparison: { figures, skipped: [] } };
+    for (const text of [renderTables(marked), renderResults(marked, [], [])]) {
+      expect(text).toContain('Ringfold: GET [not level]');
+      expect(text).not.toContain('Redis 7: GET [not level]');
+      expect(text).toContain('[not level] marks a row');
+    }
+    expect(renderResults(marked, [], [])).toContain('256 callers | 900/s [not level] |');
+  });
+
+  it.each([
+    [undefined, 80],
+    [0, 80],
+    [50, 50],
+  ])('fits a terminal of width %s in %i columns', (width, expected) => {
+    const failures = [{ name: 'bulk', message: 'a long message '.repeat(20) }];
+    const lines = renderTables({ ...report, failures }, width).split('\n');
+    expect(Math.max(...lines.map(({ length }) => length))).toBe(expected);
+  });
+
+  it('is published only if nothing failed', async () => {
+    const directory = await temporaryDirectory();
+    const published = () => [
+      readFileSync(join(directory, 'RESULTS.md'), 'utf8'),
+      ...readdirSync(join(directory, 'charts')),
+    ];
+    expect(publishReport(report, directory, [])).toBe(true);
+    const before = published();
+    expect(before).toContain('latency-lookups.svg');
+    const partial = { ...report, latencies: [], failures: [{ name: 'open-loop', message: 'wrong' }] };
+    expect(publishReport(partial, directory, [])).toBe(false);
+    expect(published()).toEqual(before);
   });
 
   it('is published with fourteen headline figures', () => {
@@ -201,23 +263,6 @@ describe('a closed loop', () => {
     await expect(callsPerSecond(operation, 2, { warmUpMs: 5, durationMs: 5 })).rejects.toThrow(
       'a wrong answer',
     );
-  });
-});
-
-describe('a warm-up', () => {
-  afterEach(() => void vi.useRealTimers());
-
-  it.each([
-    ['a fast system for the least time', 1, 1001],
-    ['a slower one for the least number of calls', 50, 100],
-    ['a very slow one for the longest time', 500, 21],
-  ])('calls %s', async (_, callMs, expected) => {
-    vi.useFakeTimers({ toFake: ['performance'] });
-    let calls = 0;
-    // The first call waits for an index, and takes none of the warm-up's time.
-    const call = async () => void vi.advanceTimersByTime(calls++ === 0 ? 60_000 : callMs);
-    await warmUp({ how: 'nothing', call }, 1, { callsMin: 100, durationMsMin: 1000, durationMsMax: 10_000 });
-    expect(calls).toBe(expected);
   });
 });
 

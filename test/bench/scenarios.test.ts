@@ -9,7 +9,7 @@ describe('the scenarios of the benchmark', () => {
   it('have names of their own and a line that says what they are', () => {
     expect(new Set(SCENARIOS.map(({ name }) => name)).size).toBe(SCENARIOS.length);
     for (const { name, about } of SCENARIOS) {
-      expect(name).toMatch(/^[a-z-]+$/);
+      expect(name).toMatch(/^[a-z0-9-]+$/);
       expect(about, name).toMatch(/^\S[^\n]{20,120}$/);
     }
   });
@@ -45,6 +45,17 @@ describe('a run of scenarios', () => {
       ['full', 0],
       ['full', 0],
     ]);
+  });
+
+  it('reports one that fails, and keeps the results before and after it', async () => {
+    const failing = { ...made('two', []), run: () => Promise.reject(new Error('a wrong answer')) };
+    const report = await runScenarios(
+      [made('one', []), failing, made('three', [])],
+      { small: true, peers: false },
+      noProgress,
+    );
+    expect(report.results.map(({ scenario }) => scenario)).toEqual(['of one', 'of three']);
+    expect(report.failures).toMatchObject([{ name: 'two', message: 'a wrong answer' }]);
   });
 
   it('tells how far it is', async () => {
