@@ -2,6 +2,7 @@ import type { Scenario } from '../scenario.js';
 import { accessScenario } from './access.js';
 import { appendsScenario } from './appends.js';
 import { backupsScenario } from './backups.js';
+import { besideWorkScenario } from './beside-work.js';
 import { bulkScenario } from './bulk.js';
 import { consumersScenario } from './consumers.js';
 import { costScenario } from './cost.js';
@@ -42,6 +43,7 @@ export const SCENARIOS: readonly Scenario[] = [
   derivedScenario,
   accessScenario,
   openLoopScenario,
+  besideWorkScenario,
   lookupPatternsScenario,
   manyCustomersScenario,
   largerThanCacheScenario,

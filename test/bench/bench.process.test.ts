@@ -7,6 +7,7 @@ import { SMALL } from '../../bench/harness.js';
 import { type Contender, type Peer, whyNotHere } from '../../bench/peers/peer.js';
 import type { Report } from '../../bench/report.js';
 import type { Findings, Scenario } from '../../bench/scenario.js';
+import { besideWorkScenario } from '../../bench/scenarios/beside-work.js';
 import { SCENARIOS } from '../../bench/scenarios/index.js';
 import { oneNodeScenario } from '../../bench/scenarios/one-node.js';
 import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
@@ -23,6 +24,7 @@ const BESIDE_PEERS = [
   threeNodesScenario,
   shopDayScenario,
   openLoopScenario,
+  besideWorkScenario,
 ];
 const ALONE = SCENARIOS.filter((scenario) => !BESIDE_PEERS.includes(scenario));
 
