@@ -93,10 +93,11 @@ export class ServerProcess {
     return new Error(`${this.command} ${what}: ${String(why)}\n${this.output}`);
   }
 
-  /** Resolves when it has ended by itself. @throws Error with what it said when it failed */
-  async finished(): Promise<void> {
+  /** Waits until it ends by itself, and returns the end of its output. @throws Error with what it said when it failed */
+  async finished(): Promise<string> {
     await this.closed;
     if (this.child.exitCode !== 0) throw this.failure('failed', `exit code ${this.child.exitCode}`);
+    return this.output;
   }
 
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {

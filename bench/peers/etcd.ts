@@ -1,12 +1,20 @@
 import { join } from 'node:path';
-import { type Client, credentials, loadPackageDefinition, type ServiceError } from '@grpc/grpc-js';
+import {
+  type Client,
+  credentials,
+  loadPackageDefinition,
+  type MethodDefinition,
+  type ServiceDefinition,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { checkState, customerNames, foldHistory, historyOf, orderEvent, writerNames } from '../customers.js';
 import { freePorts } from '../free-ports.js';
 import { checkThat, packageRoot } from '../harness.js';
 import { pidsOf, ServerProcess } from '../server-process.js';
-import { eachOf, type Peer, programOf, type RunningPeer } from './peer.js';
+import { eachOf, type Peer, type PeerOptions, programOf, type RunningPeer } from './peer.js';
 
+const PROTO_FILE = join(packageRoot(), 'bench', 'peers', 'etcd.proto');
 const NODES = 3;
 const CALL_DEADLINE_MS = 30_000;
 const STATUS_DEADLINE_MS = 2000;
@@ -28,33 +36,53 @@ export const etcd: Peer = {
   name: 'etcd',
   programs: ['etcd'],
   debianPackage: 'etcd-server',
-
-  async start({ directory, customers }) {
-    const ports = await freePorts(2 * NODES);
-    const servers = startServers(directory, ports);
-    const endpoints = ports.slice(0, NODES).map((port) => new Endpoint(`127.0.0.1:${port}`));
-    const stop = async () => {
-      for (const endpoint of endpoints) endpoint.close();
-      // A clean stop of all three takes seven seconds, and their data is discarded anyway.
-      await Promise.all(servers.map((server) => server.stop('SIGKILL')));
-    };
-    try {
-      const { leader, version } = await servers[0]!.answers(() => leaderAmong(endpoints));
-      await fill(leader, customers);
-      return { ...running(leader, version, customers, stop), pids: pidsOf(servers) };
-    } catch (error) {
-      await stop();
-      throw error;
-    }
-  },
+  start: (options) => startEtcd(NODES, options),
 };
 
-function startServers(directory: string, ports: readonly number[]): ServerProcess[] {
+export interface RunningEtcd extends RunningPeer {
+  readonly leaderAddress: string;
+}
+
+export async function startEtcd(
+  nodeCount: number,
+  { directory, customers }: PeerOptions,
+): Promise<RunningEtcd> {
+  const ports = await freePorts(2 * nodeCount);
+  const servers = startServers(directory, nodeCount, ports);
+  const endpoints = ports.slice(0, nodeCount).map((port) => new Endpoint(`127.0.0.1:${port}`));
+  const stop = async () => {
+    for (const endpoint of endpoints) endpoint.close();
+    // A clean stop of three nodes takes seven seconds, and their data is discarded anyway.
+    await Promise.all(servers.map((server) => server.stop('SIGKILL')));
+  };
+  try {
+    const { leader, version } = await servers[0]!.answers(() => leaderAmong(endpoints));
+    await fill(leader, customers);
+    return {
+      ...running(leader, version, customers, stop),
+      pids: pidsOf(servers),
+      leaderAddress: leader.address,
+    };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+/** Returns the path and the codecs of etcd's lookup. */
+export function rangeMethod(): MethodDefinition<object, RangeAnswer> {
+  const keys = loadSync(PROTO_FILE, { keepCase: true, defaults: true })[
+    'etcdserverpb.KV'
+  ] as ServiceDefinition;
+  return keys.Range!;
+}
+
+function startServers(directory: string, nodeCount: number, ports: readonly number[]): ServerProcess[] {
   const url = (port: number | undefined) => `http://127.0.0.1:${port}`;
-  const nodes = Array.from({ length: NODES }, (_, at) => ({
+  const nodes = Array.from({ length: nodeCount }, (_, at) => ({
     name: `node-${at}`,
     client: url(ports[at]),
-    peer: url(ports[NODES + at]),
+    peer: url(ports[nodeCount + at]),
   }));
   const cluster = nodes.map(({ name, peer }) => `${name}=${peer}`).join();
   return nodes.map(
@@ -136,14 +164,15 @@ type Methods = Client & Record<'Range' | 'Put' | 'Status', Method>;
 
 /** A node of etcd, over gRPC as its own clients do it. */
 class Endpoint {
+  readonly address: string;
   private readonly keys: Methods;
   private readonly maintenance: Methods;
 
   constructor(address: string) {
-    const file = join(packageRoot(), 'bench', 'peers', 'etcd.proto');
-    const definition = loadSync(file, { keepCase: true, longs: Number, defaults: true });
+    this.address = address;
+    const definition = loadSync(PROTO_FILE, { keepCase: true, longs: Number, defaults: true });
     // Ids use all 64 bits.
-    const exact = loadSync(file, { keepCase: true, longs: String, defaults: true });
+    const exact = loadSync(PROTO_FILE, { keepCase: true, longs: String, defaults: true });
     this.keys = service(definition, 'KV', address);
     this.maintenance = service(exact, 'Maintenance', address);
   }

@@ -13,6 +13,7 @@ import { growthByCustomers } from './growth-customers.js';
 import { growthByEventSize } from './growth-event-size.js';
 import { growthByEvents } from './growth-events.js';
 import { growthByNodes } from './growth-nodes.js';
+import { h2loadScenario } from './h2load.js';
 import { httpScenario } from './http.js';
 import { indexBuildScenario } from './index-build.js';
 import { lookupPatternsScenario } from './lookup-patterns.js';
@@ -49,6 +50,7 @@ export const SCENARIOS: readonly Scenario[] = [
   largerThanCacheScenario,
   manyWritersScenario,
   httpScenario,
+  h2loadScenario,
   trackingScenario,
   shopDayScenario,
   findScenario,

@@ -8,6 +8,7 @@ import { type Contender, type Peer, whyNotHere } from '../../bench/peers/peer.js
 import type { Report } from '../../bench/report.js';
 import type { Findings, Scenario } from '../../bench/scenario.js';
 import { besideWorkScenario } from '../../bench/scenarios/beside-work.js';
+import { h2loadScenario } from '../../bench/scenarios/h2load.js';
 import { SCENARIOS } from '../../bench/scenarios/index.js';
 import { oneNodeScenario } from '../../bench/scenarios/one-node.js';
 import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
@@ -25,6 +26,7 @@ const BESIDE_PEERS = [
   shopDayScenario,
   openLoopScenario,
   besideWorkScenario,
+  h2loadScenario,
 ];
 const ALONE = SCENARIOS.filter((scenario) => !BESIDE_PEERS.includes(scenario));
 
