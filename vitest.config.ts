@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { mutantsNamed } from './test/mutants/mutants.js';
 import { applyMutants } from './test/mutants/vite-plugin.js';
+import { loadCompiledSource } from './test/runner/compiled-source.js';
 import { HeavyFirst } from './test/runner/heavy-first.js';
 import { isThorough } from './test/support/thorough.js';
 import { WAIT_MS_MAX } from './test/support/wait-until.js';
@@ -34,8 +35,15 @@ const { NODE_OPTIONS = '' } = process.env;
 if (!isThorough && !NODE_OPTIONS.includes(optimizeLate))
   process.env.NODE_OPTIONS = `${NODE_OPTIONS} ${optimizeLate}`.trim();
 
+const mutants = mutantsNamed(process.env.RINGFOLD_MUTANTS);
+/** Mutants, coverage and the watch mode need Vite to see the modules of `src`. */
+const needsVite =
+  mutants.length > 0 ||
+  process.argv.some((word) => word.startsWith('--coverage')) ||
+  !process.argv.includes('run');
+
 export default defineConfig({
-  plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],
+  plugins: [needsVite ? applyMutants(process.cwd(), mutants) : loadCompiledSource(process.cwd())],
   test: {
     projects: [
       // In-process files share a worker's modules, because most would take longer to load than to run.
@@ -58,7 +66,7 @@ export default defineConfig({
     maxWorkers: 2,
     sequence: { sequencer: HeavyFirst },
     // Test runs share transformed modules. The cache's key does not cover mutants.
-    experimental: { fsModuleCache: process.env.RINGFOLD_MUTANTS === undefined },
+    experimental: { fsModuleCache: mutants.length === 0 },
     // `npm run coverage`: what stands for the promises (docs/internals/correctness.md).
     coverage: {
       provider: 'v8',

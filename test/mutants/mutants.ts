@@ -1,3 +1,4 @@
+import { FEW_TRACKED_STREAMS } from './few-tracked-streams.js';
 import type { Mutant, RevertedFix } from './mutant.js';
 import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
@@ -43,12 +44,14 @@ export const MUTANTS: readonly Mutant[] = [
   ...REVERTED_FIXES,
   ...TIMING_CHANGES,
   ORDERED_NODE,
+  FEW_TRACKED_STREAMS,
 ];
 
 /** Returns the command that shows whether the mutant still has its effect. */
 export function commandThatChecks(mutant: Mutant): string {
   const run = 'npm run test:all --';
   if (mutant === ORDERED_NODE) return `${run} test/engines/raft/faults`;
+  if (mutant === FEW_TRACKED_STREAMS) return `${run} failure-limit`;
   if (TIMING_CHANGES.includes(mutant)) return `${run} reverted-fixes -t 'passes with other timing'`;
   // The option takes a regular expression, and stands in a shell's quotes.
   return `${run} planted-bugs reverted-fixes -t '${mutant.name.replace(/[^\w ,-]/g, '.')}'`;

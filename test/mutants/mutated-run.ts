@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { expect } from 'vitest';
 import type { JsonTestResults } from 'vitest/reporters';
 import { WAIT_MS_MAX } from '../support/wait-until.js';
@@ -11,8 +11,9 @@ import { buildMutated } from './mutated-build.js';
 const VITEST = resolve('node_modules/vitest/vitest.mjs');
 
 /** Node.js loads the bundles itself. Vite would take longer to transform them than the scenarios take to run. */
-const CONFIG = `export default {
+const configFor = (files: readonly string[]) => `export default {
   test: {
+    include: ${JSON.stringify(files.map((file) => `${basename(file, '.ts')}.js`))},
     isolate: false,
     maxWorkers: 1,
     testTimeout: ${WAIT_MS_MAX},
@@ -32,7 +33,7 @@ export async function errorsOf(
   testName = '.',
 ): Promise<string[]> {
   const cwd = await buildMutated([...files, 'test/runner/seed-each-test.ts'], mutants);
-  await writeFile(join(cwd, 'vitest.config.js'), CONFIG);
+  await writeFile(join(cwd, 'vitest.config.js'), configFor(files));
   const args = [VITEST, 'run', '--reporter=json', '--outputFile=report.json', '--testNamePattern', testName];
   await once(spawn(process.execPath, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
   const { testResults }: JsonTestResults = JSON.parse(await readFile(join(cwd, 'report.json'), 'utf8'));

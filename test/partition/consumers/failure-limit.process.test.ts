@@ -1,39 +1,13 @@
-import { expect, it, vi } from 'vitest';
-import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
-import { TRACKED_STREAMS_MAX } from '../../../src/partition/consumers/stream-schedule.js';
-import { ConsumedNode, done, failure, HOUR_MS, nameOf } from '../../support/consumed-node.js';
+import { expect, it } from 'vitest';
+import { FEW_TRACKED_STREAMS } from '../../mutants/few-tracked-streams.js';
+import { errorsOf } from '../../mutants/mutated-run.js';
+import { isThorough } from '../../support/thorough.js';
 
 // The real limit takes minutes to reach, so only a thorough run keeps it.
-vi.mock('../../../src/partition/consumers/stream-schedule.js', async (importOriginal) => {
-  const original = await importOriginal<{ TRACKED_STREAMS_MAX: number }>();
-  const { times } = await import('../../support/thorough.js');
-  return { ...original, TRACKED_STREAMS_MAX: times(1500, original.TRACKED_STREAMS_MAX) };
-});
-
-const PARK = failure({ isParked: true });
-const REMIND = done({ later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });
-const parkedCount = TRACKED_STREAMS_MAX;
-const numbered = (prefix: string, count: number) =>
-  Array.from({ length: count }, (_, at) => `${prefix}-${at}`);
-
-it(`failures hold up the position beyond ${parkedCount} parked events, in sight, and lose none`, async () => {
-  const mail = await ConsumedNode.open();
-  for (const prefix of numbered('customer', parkedCount / 500)) {
-    await Promise.all(numbered(prefix, 500).map((id) => mail.append(id)));
-    await mail.finish(await mail.take(500), PARK);
-  }
-  await mail.append('ana');
-  const taken = await mail.take(1);
-  expect(await mail.finish(taken, REMIND)).toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
-  await mail.finish(taken, PARK);
-  const view = await mail.view();
-  expect(view).toMatchObject({ parkedCount, waitingCount: 1 });
-  expect(view!.events[0]!.message).toMatch(/^no such address \(it holds up other customers/);
-  expect(await mail.change('retry')).toBe(parkedCount + 1);
-  for (const seen = new Set<string>(); seen.size <= parkedCount; ) {
-    const again = await mail.take(1);
-    for (const delivery of again) seen.add(nameOf(delivery));
-    await mail.finish(again, done());
-  }
-  expect(await mail.view()).toMatchObject({ parkedCount: 0, waitingCount: 0 });
-});
+if (isThorough) await import('./at-failure-limit.js');
+else {
+  it('failures beyond a lowered limit hold up the position, and lose no event', async () => {
+    const errors = await errorsOf(['test/partition/consumers/at-failure-limit.ts'], [FEW_TRACKED_STREAMS]);
+    expect(errors).toEqual([]);
+  });
+}
