@@ -1,3 +1,4 @@
+import { strictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
@@ -22,8 +23,9 @@ describe('a queue', () => {
       fc.property(fc.array(step, { size: 'max', maxLength: 3000 }), (steps) => {
         const queue = new Queue<number>();
         let oracle: number[] = [];
+        // For these many steps, `expect` would take far longer than the queue.
         for (const one of steps) {
-          if (one === 'shift') expect(queue.shift()).toBe(oracle.shift());
+          if (one === 'shift') strictEqual(queue.shift(), oracle.shift());
           else if (one === 'keep even') {
             oracle = oracle.filter((item) => item % 2 === 0);
             queue.replace(queue.slice().filter((item) => item % 2 === 0));
@@ -34,9 +36,10 @@ describe('a queue', () => {
             oracle = oracle.slice(0, one.truncate);
             queue.truncate(one.truncate);
           }
-          expect([queue.size, queue.first]).toEqual([oracle.length, oracle[0]]);
+          strictEqual(queue.size, oracle.length);
+          strictEqual(queue.first, oracle[0]);
           const middle = oracle.length >> 1;
-          expect(queue.at(middle)).toBe(oracle[middle]);
+          strictEqual(queue.at(middle), oracle[middle]);
         }
         expect(queue.slice()).toEqual(oracle);
         expect(queue.slice(1, 3)).toEqual(oracle.slice(1, 3));

@@ -21,6 +21,7 @@ export class Cluster {
   readonly gossip = new MemoryGossip();
   readonly nodes: StoryNode[] = [];
   private readonly options: StoryNodeOptions;
+  private isFounded = false;
 
   /** One partition with three replicas, unless the settings say otherwise. */
   constructor(options: StoryNodeOptions = {}) {
@@ -92,10 +93,9 @@ export class Cluster {
 
   /** Waits until all running nodes are members, and see each partition placed and led as it should be. */
   async settle(): Promise<void> {
-    await this.eventually('the cluster has settled', async () => {
-      for (const node of this.running) if (!(await this.isSettledOn(node))) return false;
-      return true;
-    });
+    if (!this.isFounded) await this.handOverToPlacedLeaders();
+    this.isFounded = true;
+    await this.untilSettled({ isLedAsPlaced: true });
   }
 
   /** Returns a partition as a node sees it. */
@@ -113,7 +113,27 @@ export class Cluster {
     return this.nodes.filter(({ isRunning }) => isRunning);
   }
 
-  private async isSettledOn(asked: StoryNode): Promise<boolean> {
+  /** The founder would first wait for `LEADERSHIP_SETTLE_MS`, and those heartbeats cost more than most stories. */
+  private async handOverToPlacedLeaders(): Promise<void> {
+    await this.untilSettled({ isLedAsPlaced: false });
+    const { admin } = this.running[0]!.node;
+    const { partitions } = await this.run(admin.describeCluster());
+    for (const { partition, placement } of partitions)
+      await this.run(admin.transferLeader(partition, this.firstRunning(placement)!, anyCall));
+  }
+
+  private firstRunning(ids: readonly string[]): string | undefined {
+    return ids.find((id) => this.node(id).isRunning);
+  }
+
+  private async untilSettled({ isLedAsPlaced }: { isLedAsPlaced: boolean }): Promise<void> {
+    await this.eventually('the cluster has settled', async () => {
+      for (const node of this.running) if (!(await this.isSettledOn(node, isLedAsPlaced))) return false;
+      return true;
+    });
+  }
+
+  private async isSettledOn(asked: StoryNode, isLedAsPlaced: boolean): Promise<boolean> {
     if (!asked.node.readiness.isReady) return false;
     const { members, partitions } = await asked.node.admin.describeCluster();
     if (!this.running.every(({ id }) => members.some(({ nodeId }) => nodeId === id))) return false;
@@ -122,7 +142,7 @@ export class Cluster {
       const isPlaced = ({ nodeId, role }: PartitionView['replicas'][number]) =>
         placement.includes(nodeId) && (role === 'voter') === voters.includes(nodeId);
       if (replicas.length !== placement.length || !replicas.every(isPlaced)) return false;
-      if (leaderNodeId !== placement.find((id) => this.node(id).isRunning)) return false;
+      if (!leaderNodeId || (isLedAsPlaced && leaderNodeId !== this.firstRunning(placement))) return false;
       const own = await replicaOn(asked, partition);
       if (own?.replicaId !== replicas.find(({ nodeId }) => nodeId === asked.id)?.replicaId) return false;
       if (own !== undefined && (own.role === 'quarantined' || own.appliedIndex === 0)) return false;
