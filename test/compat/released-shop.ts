@@ -250,7 +250,10 @@ function registerTests(release: Release): void {
     const list = join(await temporaryDirectory(), 'removals.jsonl');
     const listing = ['removals', '--control', released.node.controlAddress];
     writeFileSync(list, await succeed(listing, release.wrapper));
-    expect((await finished(spawnRingfold(listing))).stderr).toContain('this list lacks suppressions');
+    const { stderr } = await finished(spawnRingfold(listing));
+    if (release.featureLevel < FEATURE_LEVELS.removedSales)
+      expect(stderr).toContain('this list lacks suppressions');
+    else expect(stderr).toBe('');
     await released.node.kill('SIGTERM');
     const expectRestored = async (...words: string[]) => {
       const target = await startRingfold(await temporaryDirectory(), { args: ['--partitions', '2'] });

@@ -16,9 +16,10 @@ const COMMITS = {
   second: '4faa682dc4cec4bd56be6f6b18f17e64e62d73a3',
   third: '55a4617bfc11ab32fa1e5ce05779ee7f06b0f29e',
   fourth: '03cb2bc3a6afae4e2bc32a2f41fc69123739b575',
+  fifth: '5e721a1b71559a9e1e1f984e825e2ea12c32a0f0',
 };
 /** The feature level of a cluster that a release has founded. */
-const LEVELS = { first: 1, second: 6, third: 7, fourth: 8 };
+const LEVELS = { first: 1, second: 6, third: 7, fourth: 8, fifth: 9 };
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
 /** Each release is built once, and kept for later tests and runs. */
 const BUILDS = join(REPOSITORY, 'dist-releases');

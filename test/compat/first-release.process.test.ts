@@ -1,0 +1,3 @@
+import { testRaftRollingUpgrade } from './raft-rolling-upgrade.js';
+
+testRaftRollingUpgrade('first');
