@@ -1,7 +1,7 @@
 /**
  * The tests in this directory hold for every engine. They use public calls only, and get their nodes here.
  * A test on the same subject that needs more than public calls goes into an `onEmbeddedEngine` block.
- * RINGFOLD_TEST_ENGINE chooses the engine, and test/engines/postgres/contract.process.test.ts runs them on PostgreSQL.
+ * RINGFOLD_TEST_ENGINE chooses the engine, and test/engines/postgres/contract.gate.process.test.ts runs them on PostgreSQL.
  */
 import { beforeAll, describe } from 'vitest';
 import { type Aggregate, customer, customerModel } from '../../src/core/model/index.js';

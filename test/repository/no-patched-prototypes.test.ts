@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { tokensOf } from './source-tokens.js';
 
 const TEST_DIRECTORY = join(import.meta.dirname, '..');
+const ADVICE = 'use a port, a public call or a patch in test/mutants instead';
 const WORDS = ['prototype', 'getPrototypeOf', 'setPrototypeOf'];
 
 /** It makes the errors of an old release's client instances of today's error class, and changes no class of ours. */
@@ -19,15 +20,25 @@ function linesWithPrototypes(source: string): number[] {
     .map(({ line }) => line);
 }
 
-it('no test patches a prototype', () => {
-  const places = readdirSync(TEST_DIRECTORY, { recursive: true, encoding: 'utf8' })
+function placesOf(linesIn: (source: string) => number[]): string[] {
+  return readdirSync(TEST_DIRECTORY, { recursive: true, encoding: 'utf8' })
     .map((path) => path.split(sep).join('/'))
     .filter((path) => /\.(ts|m?js)$/.test(path) && path !== EXEMPT)
     .flatMap((path) => {
       const source = readFileSync(join(TEST_DIRECTORY, path), 'utf8');
-      return linesWithPrototypes(source).map((line) => `test/${path}:${line}`);
+      return linesIn(source).map((line) => `test/${path}:${line}`);
     });
-  expect(places, 'use a port, a public call or a patch in test/mutants instead').toEqual([]);
+}
+
+it('no test patches a prototype', () => {
+  expect(placesOf(linesWithPrototypes), ADVICE).toEqual([]);
+});
+
+// Node.js loads the compiled `src` itself, so only the test would see the replacement.
+it('no test replaces a module', () => {
+  const linesWithMocks = (source: string) =>
+    source.split('\n').flatMap((line, at) => (/\bvi\.(mock|doMock)\(/.test(line) ? [at + 1] : []));
+  expect(placesOf(linesWithMocks), ADVICE).toEqual([]);
 });
 
 it.each([

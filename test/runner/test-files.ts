@@ -8,3 +8,8 @@ export function testFiles(): string[] {
     .map((path) => `test/${path.split(sep).join('/')}`)
     .sort();
 }
+
+/** Returns the test files whose names put them into the gate, which includes `npm test`. */
+export function gateFiles(): string[] {
+  return testFiles().filter((file) => /\/[^./]+(\.gate|\.gate\.process)?\.test\.ts$/.test(file));
+}

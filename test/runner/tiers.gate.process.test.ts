@@ -2,14 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { expect, it } from 'vitest';
-import { REVERTED_FIXES } from '../mutants/mutants.js';
-import { testFiles } from './test-files.js';
+import { ciFunction } from './ci-script.js';
+import { gateFiles, testFiles } from './test-files.js';
 
 const LIST = ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', '--json'];
 const listed: { file: string; projectName: string }[] = JSON.parse(
   execFileSync(process.execPath, LIST, { encoding: 'utf8' }).replace(/^[^[]*/, ''),
 );
 const filesOf = (some: typeof listed) => some.map(({ file }) => relative('.', file)).sort();
+const projectsIn = (commands: string) => [...commands.matchAll(/--project (\S+)/g)].map(([, name]) => name);
 
 it('each test file is in exactly one project', () => {
   expect(filesOf(listed)).toEqual(testFiles());
@@ -25,11 +26,15 @@ it('each test file has one of the known endings', () => {
 it('the parts of .ci/run have every project', () => {
   const script = readFileSync('.ci/run', 'utf8');
   const parts = script.slice(script.indexOf('part_gate() {'), script.indexOf('run_part() {'));
-  const named = [...parts.matchAll(/--project (\S+)/g)].map(([, name]) => name);
-  expect(new Set(named)).toEqual(new Set(listed.map(({ projectName }) => projectName)));
+  expect(new Set(projectsIn(parts))).toEqual(new Set(listed.map(({ projectName }) => projectName)));
 });
 
-it('the gate has the scenario of each reverted fix', () => {
-  const gate = filesOf(listed.filter(({ projectName }) => /^(quick|gate)/.test(projectName)));
-  expect(REVERTED_FIXES.map(({ scenario }) => scenario).filter((file) => !gate.includes(file))).toEqual([]);
+it('the gate runs each file that is named for it', () => {
+  const gate = ciFunction('part_gate');
+  expect(gate).toContain('follow_readme');
+  const npmTest: string = JSON.parse(readFileSync('package.json', 'utf8')).scripts.test;
+  const projects = projectsIn(`${npmTest} ${gate}`);
+  const files = filesOf(listed.filter(({ projectName }) => projects.includes(projectName)));
+  expect(files).toEqual(gateFiles());
+  expect(files).toContain('test/runner/guards.test.ts');
 });

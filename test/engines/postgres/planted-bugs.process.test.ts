@@ -16,7 +16,7 @@ describe.skipIf(!hasTestDatabase())('a bug that is planted in the PostgreSQL eng
   for (const bug of POSTGRES_BUGS) {
     it(bug.name, async () => {
       expectFailedAssertions(
-        await errorsOf(['test/engines/postgres/tenures.process.test.ts'], [bug], bug.caughtBy),
+        await errorsOf(['test/engines/postgres/tenures.gate.process.test.ts'], [bug], bug.caughtBy),
       );
     });
   }

@@ -2,7 +2,7 @@ import { insertAfter, type Mutant, replace } from '../mutant.js';
 
 /** A bug in the PostgreSQL engine, which the simulator does not run. */
 export interface PostgresBug extends Mutant {
-  /** A part of the name of the test in test/engines/postgres/tenures.process.test.ts that must fail. */
+  /** A part of the name of the test in test/engines/postgres/tenures.gate.process.test.ts that must fail. */
   readonly caughtBy: string;
 }
 

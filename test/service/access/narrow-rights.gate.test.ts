@@ -1,4 +1,4 @@
-/** test/server/grpc/access-table.slow.test.ts tries each call under each role. These are the indirect ways to append. */
+/** test/server/grpc/access-table.gate.test.ts tries each call under each role. These are the indirect ways to append. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { changeAccess } from '../../../src/client/admin/change-access.js';
 import type { Client, Rights } from '../../../src/client/index.js';

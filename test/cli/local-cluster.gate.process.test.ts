@@ -3,8 +3,13 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../src/client/index.js';
-import { finished, ringfoldJson, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
+import {
+  finished,
+  ringfoldJson,
+  runRingfold,
+  spawnRingfold,
+  startRingfold,
+} from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -13,6 +18,7 @@ interface Change {
   node: number;
   pid: number;
   address: string;
+  controlAddress: string;
   ready: boolean;
   clusterId: string;
   signal: string | null;
@@ -59,17 +65,18 @@ describe('ringfold cluster', () => {
     const { clusterId } = await cluster.ready();
     const started = cluster.changes.filter(({ change }) => change === 'node_started');
     expect(started.map(({ node }) => node).toSorted()).toEqual([1, 2, 3]);
-    const first = connect({ address: started[0]!.address });
-    await first.append('alice', { type: 'tagged', data: { tag: 'vip' } });
-    await first.close();
-    const second = connect({ address: started[2]!.address });
-    expect(await second.get('alice')).toMatchObject({ status: 'found', state: { tags: ['vip'] } });
-    await second.close();
+    const [asked, killed] = started as [Change, Change];
+    await ringfoldJson('append', 'alice', 'tagged', '{"tag":"vip"}', '--address', killed.address);
 
-    process.kill(started[1]!.pid, 'SIGKILL');
+    process.kill(killed.pid, 'SIGKILL');
     const death = await cluster.told(({ change }) => change === 'node_ended');
-    expect(death).toMatchObject({ node: started[1]!.node, signal: 'SIGKILL', exitCode: null });
+    expect(death).toMatchObject({ node: killed.node, signal: 'SIGKILL', exitCode: null });
     await cluster.told(({ findings }) => findings?.some(({ kind }) => kind === 'no_tolerance'));
+    expect(await ringfoldJson('get', 'alice', '--address', asked.address)).toMatchObject([
+      { status: 'found', state: { tags: ['vip'] } },
+    ]);
+    const status = await runRingfold('status', '--control', asked.controlAddress);
+    expect(status).toMatchObject({ exitCode: 7, stdout: expect.stringContaining('only 2 of 3 nodes left') });
 
     kill(cluster.child, 'SIGTERM');
     expect((await cluster.ended).exitCode).toBe(0);

@@ -5,7 +5,9 @@ import { times } from '../../../support/thorough.js';
 
 const KILLS = times(3, 50);
 const PARTITIONS = 64;
-/** Far more than it should take: how fast it is, the figures say. */
+/** The README's promise. A busy machine only adds time, so it applies to the fastest takeover. */
+const PROMISED_MS = 2000;
+/** The limit for every takeover. test/sim/failover checks each of its own closely, on a simulated clock. */
 const WRITABLE_WITHIN_MS = 15_000;
 const POLL_INTERVAL_MS = 20;
 
@@ -24,6 +26,7 @@ it(`every partition is writable again soon after each of ${KILLS} kills of a lea
   await load.stop();
   expect(load.failures).toEqual([]);
   for (const { client } of cluster.nodes) expect(await load.history.violations(client)).toEqual([]);
+  expect(Math.min(...unavailableMs), `takeovers of ${unavailableMs} ms`).toBeLessThan(PROMISED_MS);
   const [p50, p99] = [0.5, 0.99].map((share) => percentile(unavailableMs, share).toFixed(0));
   console.log(
     `${KILLS} kills of a leader's node under load: all ${PARTITIONS} partitions writable again after ` +

@@ -47,6 +47,7 @@ describe('ringfold demo', () => {
     const [person, why, tail] = await Promise.all(commandsIn(output).map((words) => run(words, REAL)));
     expect(person?.stdout).toMatch(/3 customers[\s\S]*Segments: lapsed, tea-club[\s\S]*net sales EUR 126.60/);
     const [shown] = exchangesOf(codeBlocks('README.md').find(({ text }) => text.includes('why lapsed'))!);
+    expect(output).toContain(shown!.command.replace('npx ', ''));
     expect(matchesShown(shown!.shown, why!.stdout), why!.stdout).toBe(true);
     expect(tail?.stdout.match(/entered.*left-a-cart/g)?.length).toBeGreaterThan(0);
 

@@ -1,0 +1,102 @@
+/**
+ * What Ringfold promises, and the tests in the gate that guard each promise. guards.test.ts fails if a guard leaves
+ * the gate, or if the README gains a guarantee or a command without one. Make a slow guard faster; do not move it.
+ */
+
+/** A file in `test/` without its tier's ending, and a text that it contains, usually the name of a test. */
+export type Guard = readonly [file: string, text: string];
+type Guards = Readonly<Record<string, readonly [Guard, ...Guard[]]>>;
+
+const SIMULATION: Guard = ['sim/ringfold', 'keeps its promises in every seed'];
+const DEMO: Guard = ['cli/demo', 'suggests commands that work'];
+const CLUSTER: Guard = ['cli/local-cluster', 'makes one cluster of real processes'];
+const COMPOSE: Guard = ['deploy/compose', 'starts a cluster that has all that was appended'];
+
+/** By the bold words under "Guarantees" in the README. */
+export const GUARANTEES: Guards = {
+  'Acknowledged writes are durable': [
+    ['adapters/storage/syncs', 'syncs the log before it answers an append'],
+    ['adapters/storage/syncs', 'syncs LevelDB before it overwrites'],
+    ['adapters/storage/write-ahead-log', 'serves the appends that only its log has'],
+    ['engines/raft/commit/power-loss', 'lose nothing that was acknowledged'],
+    ['engines/postgres/tenures', 'is not acknowledged unless it is stored'],
+    SIMULATION,
+  ],
+  'Lookups are never stale': [
+    ['scenarios/read-leases', 'ends before the promises by the margin for drift'],
+    ['engines/postgres/tenures', 'serves no stale read after a pause'],
+    ['client/cache/staleness', 'shows nothing older than it may'],
+    SIMULATION,
+  ],
+  'A person is read at one moment': [
+    ['features/reading/one-moment', 'give one set of heads'],
+    ['sim/readings/readings', 'each answer about a person is of one moment'],
+  ],
+  'Retries are safe': [
+    ['contract/append', 'gets the first answer again and writes nothing'],
+    ['contract/reused-append-ids', 'answers its retry'],
+    ['engines/postgres/tenures', 'is stored once if its commit has landed'],
+    SIMULATION,
+  ],
+  'An order counts once': [
+    ['features/reports/law', 'every reader gives the sums'],
+    ['features/reports/entrances', 'counts orders once that are tracked while they are imported'],
+  ],
+};
+
+/** The README's commands, except for the ones that `follow_readme` in `.ci/run` runs itself. */
+export const COMMANDS: Guards = {
+  'npm run demo': [DEMO],
+  'ringfold segments why lapsed ana': [DEMO],
+  'ringfold cluster --nodes 3': [CLUSTER],
+  'ringfold append carol tagged \'{"tag":"vip"}\' --address 127.0.0.1:7410': [CLUSTER],
+  'kill -9 PID': [CLUSTER],
+  'ringfold get carol': [CLUSTER],
+  'ringfold status': [CLUSTER],
+  'export RINGFOLD_GOSSIP_KEY=$(openssl rand -base64 32)': [COMPOSE],
+  'docker compose up --build --wait': [COMPOSE],
+  'docker compose exec ringfold-1 ringfold status': [COMPOSE],
+};
+
+/** From the README's other sections, and from the upgrade guide. */
+export const OTHER_PROMISES: Guards = {
+  'Two nodes take over from a third within two seconds': [
+    ['engines/raft/cluster/failover', 'every partition is writable again'],
+    ['sim/failover', 'have another leader after one and a half election timeouts'],
+  ],
+  'Nodes can keep the data in PostgreSQL': [
+    ['engines/postgres/contract', 'through pgbouncer'],
+    ['engines/postgres/tenures', 'cannot write'],
+    ['engines/postgres/tenures', 'appends nothing behind the gap'],
+    ['engines/postgres/lost-commits', 'refuse positions from the lost part'],
+  ],
+  'An account can do only what it was granted': [
+    ['server/grpc/access-table', 'it.each(Object.keys({ ...DATA_CALLS, ...DATA }))'],
+    ['server/grpc/access-table', 'has a row for every operation of the HTTP API'],
+    ['server/http/sign-in', 'has the rights and masks of its account'],
+  ],
+  'A removed person leaves the disks and the backups, and stays out': [
+    ['features/identity/person-erasure', 'leaves nothing in any file'],
+    ['adapters/storage/write-ahead-log', 'a removed customer leaves all files'],
+    ['partition/erasure/erasure-receipt', 'confirm only when no file has the text'],
+    ['tools/backup/removals', 'gives the same answers with the removal log and after a scrub'],
+    ['sim/people', 'erasure and segments keep their laws'],
+  ],
+  "A segment's entries and all removals reach your URL": [
+    ['tools/forward/forward', 'sends who has entered'],
+    ['tools/forward/forward', 'keeps a removal through downtime and refusals'],
+  ],
+  'The stores, backups and programs of earlier releases keep working': [
+    ['compat/first-release-stores', 'is served as it was'],
+    ['compat/import-after-upgrade', 'files that commit 4faa682 has imported'],
+    ['compat/fourth-release', "testReleasedShop('fourth')"],
+    ['compat/fifth-release', "testReleasedShop('fifth')"],
+  ],
+  'A cluster serves requests during an upgrade': [
+    ['compat/fourth-release', "testRaftRollingUpgrade('fourth')"],
+    ['compat/fourth-release', "testPostgresRollingUpgrade('fourth')"],
+    ['compat/fifth-release', "testRaftRollingUpgrade('fifth')"],
+    ['compat/fifth-release', "testPostgresRollingUpgrade('fifth')"],
+  ],
+  'The gate runs these guards': [['runner/tiers', 'the gate runs each file that is named for it']],
+};
