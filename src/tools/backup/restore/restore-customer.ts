@@ -63,12 +63,20 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
     if (count > 0) throw wouldComeAfter(customerId, aggregateType, count);
   }
   const totals = noTotals();
+  /** Counted here, because a node answers the retry of a stored write with "already there". */
+  const known = { repeatedEvents: 0, repeatedValues: 0, movedEvents: 0 };
+  const isMoved = new Map<string, boolean>();
   const writer = new HistoryWriter(client, callOptions, totals);
   for await (const history of historiesOf(options)) {
     const events = history.events
       .filter(({ aggregateType, revision }) => revision > (knownRevisions.get(aggregateType) ?? -1))
       .map((event) => ({ ...redactedEvent(event, event, redactions), appendId: present.idOf(event) }));
-    totals.repeatedEvents += history.events.length - events.length;
+    known.repeatedEvents += history.events.length - events.length;
+    for (const event of events) {
+      // If a stream's first restored event moves, all later ones do.
+      if (!isMoved.has(event.aggregateType)) isMoved.set(event.aggregateType, !present.hasPlaceFor(event));
+      if (isMoved.get(event.aggregateType)) known.movedEvents++;
+    }
     if (events.length > 0) await writer.add({ ...history, events });
   }
   await writer.flush();
@@ -78,6 +86,7 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   const version = Date.now();
   for await (const { values = [], ...history } of historiesOf(options)) {
     if (values.length === 0) continue;
+    known.repeatedValues += values.filter(({ name }) => present.valueNames.has(name)).length;
     const revived = keepsVersions ? values : values.map((value) => ({ ...value, version }));
     await writer.add({ ...history, values: revived, revivesValues: true });
   }
@@ -85,7 +94,23 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   for await (const history of rowsOf(options)?.appendIds() ?? [])
     await writer.add(withoutDigests(history, redactions));
   await writer.flush();
-  return totals;
+  return withOwnRetries(totals, known);
+}
+
+/** Counts as restored what the node has reported as repeated, although the cluster lacked it before the restore. */
+function withOwnRetries(
+  answered: RestoredTotals,
+  known: Pick<RestoredTotals, 'repeatedEvents' | 'repeatedValues' | 'movedEvents'>,
+): RestoredTotals {
+  const repeatedValues = Math.min(answered.repeatedValues, known.repeatedValues);
+  return {
+    ...answered,
+    events: answered.events + answered.repeatedEvents,
+    repeatedEvents: known.repeatedEvents,
+    movedEvents: answered.repeatedEvents > 0 ? known.movedEvents : answered.movedEvents,
+    values: answered.values + answered.repeatedValues - repeatedValues,
+    repeatedValues,
+  };
 }
 
 function withoutDigests(history: CustomerHistory, redactions: readonly Redaction[]): CustomerHistory {
@@ -121,6 +146,9 @@ async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<Cus
 interface PresentAppends {
   /** The number of the customer's events in the cluster, by aggregate. */
   counts: ReadonlyMap<string, number>;
+  valueNames: ReadonlySet<string>;
+  /** Whether an event would keep its revision as the next one of its stream. */
+  hasPlaceFor(event: RecordedEvent): boolean;
   /**
    * Looks for a backup's event in the cluster. `cut`: retention has dropped the event, but the state of its stream
    * includes it.
@@ -141,11 +169,15 @@ async function presentAppends(
   /** The first revision of each append whose events are gone, by append id. */
   const goneAppends = new Map<string, number>();
   const removals = new Map<string, number>();
+  const lastRevisions = new Map<string, number>();
+  const valueNames = new Set<string>();
   for await (const history of client.histories({ ...callOptions, customerId })) {
+    for (const { name } of history.values ?? []) valueNames.add(name);
     for (const { appendId, firstRevision } of history.removedAppends)
       goneAppends.set(latin1Text(appendId), firstRevision);
     for (const { aggregateType, lastRevision } of history.removals) removals.set(aggregateType, lastRevision);
-    for (const { aggregateType, appendId, stateBefore } of history.events) {
+    for (const { aggregateType, appendId, revision, stateBefore } of history.events) {
+      lastRevisions.set(aggregateType, revision);
       if (stateBefore !== undefined) truncatedStreams.add(aggregateType);
       const ids = streams.get(aggregateType) ?? new Set();
       streams.set(aggregateType, ids.add(latin1Text(appendId)));
@@ -167,7 +199,11 @@ async function presentAppends(
     if (streams.get(event.aggregateType)?.has(latin1Text(id))) return 'there';
     return isTruncated(id, event.aggregateType) ? 'cut' : 'missing';
   };
-  return { counts, find, idOf };
+  const hasPlaceFor = ({ aggregateType, revision }: RecordedEvent) => {
+    const last = lastRevisions.get(aggregateType);
+    return last === undefined ? revision > (removals.get(aggregateType) ?? -1) : revision === last + 1;
+  };
+  return { counts, valueNames, hasPlaceFor, find, idOf };
 }
 
 function wouldComeAfter(customerId: string, aggregateType: string, newer: number): RingfoldError {
