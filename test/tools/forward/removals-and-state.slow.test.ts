@@ -169,3 +169,18 @@ it('is no customer or person, unlike other ids that have only values', async () 
   }
   expect(await client.person(STATE_ID)).toBeUndefined();
 });
+
+it('posts the rest of a removal after a stop between its messages', async () => {
+  const receiver = await new TestReceiver().listen();
+  const { client, forward, removals } = await start(receiver);
+  await client.identify({ customerId: 'ana', email: 'ana@example.com' });
+  await client.append('ana', TAG);
+  const stop = await forward();
+  receiver.answer = () => (receiver.accepted.length === 0 ? 204 : 500);
+  await client.remove('ana');
+  await expect.poll(() => receiver.requests.length).toBeGreaterThan(1);
+  await stop();
+  receiver.answer = () => 204;
+  await forward();
+  expect(await removals()).toEqual(removalsOf(['ana', 'customer'], ['ana', '$identity']));
+});
