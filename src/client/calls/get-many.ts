@@ -2,13 +2,15 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { OrError } from '../../codec/method.js';
 import type { GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { checkedArguments } from '../check-arguments.js';
 import { type BatchItem, batchesOf, sendBatch, transientItems } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { groupByOwner } from '../transport/group-by-owner.js';
-import type { GetOptions, LookupOutcome } from '../types.js';
+import type { LookupOutcome } from '../types.js';
+import { type HeadLookupOptions, PAST_THE_END } from './head-lookup.js';
 import { getRequest } from './lookup-request.js';
 import { lookup } from './results.js';
 
@@ -19,9 +21,10 @@ const REQUESTS_AT_ONCE_MAX = 4;
 export async function getMany<State>(
   nodes: ClusterConnections,
   customerIds: readonly string[],
-  options: GetOptions,
+  options: HeadLookupOptions,
   bounds: CallBounds,
 ): Promise<LookupOutcome<State>[]> {
+  const asked = options[PAST_THE_END] ? { ...options, atRevision: IMPOSSIBLE_REVISION } : options;
   const outcomes = new Array<LookupOutcome<State>>(customerIds.length);
   const settle = ({ at }: BatchItem, result: OrError<GetResult>) => {
     outcomes[at] = outcomeOf(result);
@@ -31,7 +34,7 @@ export async function getMany<State>(
       const customerId = customerIds[at]!;
       try {
         const encoded = checkedArguments(() =>
-          CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
+          CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, asked)),
         );
         yield { at, customerId, encoded };
       } catch (thrown) {

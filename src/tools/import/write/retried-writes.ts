@@ -6,6 +6,7 @@
  * The rule: learn each stream's head, its last revision, before a write. If the write was retried, its events above that
  * head count as written by it. Without a retry the node's answer stands, so concurrent imports count an event once.
  */
+import { type HeadLookupOptions, PAST_THE_END } from '../../../client/calls/head-lookup.js';
 import type { ImportedProfileReport, Report, ReportResult } from '../../../client/report-types.js';
 import { watchRetries } from '../../../client/transport/watch-retries.js';
 import type {
@@ -14,7 +15,6 @@ import type {
   CallOptions,
   Client,
   CustomerHistory,
-  GetOptions,
   LookupOutcome,
   RecordedEvent,
   RestoreOutcome,
@@ -139,13 +139,14 @@ export class RetriedWrites {
 
   async #getMany<State>(
     customerIds: readonly string[],
-    options?: GetOptions,
+    options?: HeadLookupOptions,
   ): Promise<LookupOutcome<State>[]> {
     const lookups = await this.#client.getMany<State>(customerIds, options);
     for (const [at, lookup] of lookups.entries()) {
-      if (lookup.status === 'failed') continue;
+      const head = headIn(lookup);
+      if (head === undefined) continue;
       const stream = streamOf({ customerId: customerIds[at]!, aggregate: options?.aggregate });
-      this.#raiseHead(stream, lookup.status === 'not_found' ? EMPTY_HEAD : lookup.revision);
+      this.#raiseHead(stream, head);
     }
     return lookups;
   }
@@ -161,7 +162,7 @@ export class RetriedWrites {
     for (const [aggregate, some] of groupBy(unknown, (name) => name.aggregate)) {
       if (this.#unreadableAggregates.has(aggregate)) continue;
       const customerIds = some.map(({ customerId }) => customerId);
-      const errors = await this.#getMany(customerIds, { ...options, aggregate }).then(
+      const errors = await this.#getMany(customerIds, { ...options, aggregate, [PAST_THE_END]: true }).then(
         (lookups) => lookups.flatMap((lookup) => (lookup.status === 'failed' ? lookup.error : [])),
         (thrown) => [RingfoldError.from(thrown)],
       );
@@ -203,6 +204,13 @@ export class RetriedWrites {
     );
     return events.flatMap((some) => some ?? []);
   }
+}
+
+function headIn(lookup: LookupOutcome<unknown>): bigint | undefined {
+  if (lookup.status === 'not_found') return EMPTY_HEAD;
+  if (lookup.status !== 'failed') return lookup.revision;
+  const { code, details } = lookup.error;
+  return code === 'REVISION_NOT_REACHED' ? BigInt(String(details.actualRevision)) : undefined;
 }
 
 function nameOf({
