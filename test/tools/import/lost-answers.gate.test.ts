@@ -86,6 +86,16 @@ it('reports a removed customer who comes back, and counts restored events', asyn
   expect(await importBoth(lines('gone', 'a', 'b'), ['--on-removed', 'restore'])).toMatchObject({ events: 1 });
 });
 
+it.each([
+  ['default', [], 1],
+  ['restore', ['--on-removed', 'restore'], 2],
+])('recognises removed events without the right to read: %s', async (id, words, events) => {
+  await importBoth(lines(id, 'a'));
+  for (const { root } of [reliable, lossy]) await root.remove(id);
+  expect(await importBoth(lines(id, 'a', 'b'), words, { append: ['customer'] })).toMatchObject({ events });
+  expect(await lossy.root.get(id)).toMatchObject({ state: { tags: { length: events } } });
+});
+
 it('counts orders, refunds and corrections', async () => {
   const order = (total: number, more = {}) => table([shopifyOrder('ana@example.com', 1, total, more)]);
   expect(await importBoth(order(90), asOf(1))).toMatchObject({ repeatedEvents: 0 });

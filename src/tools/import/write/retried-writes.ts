@@ -97,19 +97,34 @@ export class RetriedWrites {
     const { result, wasRetried } = await watchRetries(options, (watched) =>
       this.#client.appendMany(items, watched),
     );
+    const repeats = wasRetried ? items.filter((_, at) => result[at]!.ok && result[at]!.repeated) : [];
+    const removed = await this.#hiddenRemovalsAmong(repeats, options);
     const counted = new Set<string>();
     return result.map((outcome, at) => {
       const stream = streamOf(items[at]!);
       const head = heads.get(stream);
       if (!outcome.ok || head === undefined || outcome.lastRevision < outcome.firstRevision) return outcome;
       this.#raiseHead(stream, outcome.lastRevision > head ? outcome.lastRevision : head);
-      if (!wasRetried || outcome.firstRevision <= head) return outcome;
+      if (!wasRetried || outcome.firstRevision <= head || removed.has(items[at]!)) return outcome;
       // If a batch has the same append twice, the second one remains a repeat.
       const key = `${stream}${outcome.firstRevision}`;
       const repeated = counted.has(key);
       counted.add(key);
       return { ...outcome, repeated };
     });
+  }
+
+  /**
+   * Finds the removed appends that a head does not reveal. To an account that may not read it, a removed stream looks
+   * new, so its old events seem to lie above the head.
+   */
+  async #hiddenRemovalsAmong(
+    repeats: readonly AppendItem[],
+    options?: CallOptions,
+  ): Promise<Set<AppendItem>> {
+    const items = repeats.filter((item) => this.#unreadableAggregates.has(nameOf(item).aggregate));
+    const checks = await this.store.checkAppends(items, options);
+    return new Set(items.filter((_, at) => checks[at]!.status === 'removed'));
   }
 
   /** Corrects only the counts of events, because an import does not count values. */
