@@ -114,7 +114,7 @@ async function buildInto(directory: string, commit: string): Promise<void> {
     await mkdir(root);
     execFileSync('tar', ['-x', '-C', root], { input: git('archive', commit) });
     await symlink(relative(root, join(REPOSITORY, 'node_modules')), join(root, 'node_modules'));
-    await turnOffTypeCheck(join(root, 'tsconfig.build.json'));
+    await leaveOutTypes(root);
     execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'pipe' });
     // Other tools would take the release's configuration and tests for this project's.
     for (const name of ['biome.json', 'test']) await rm(join(root, name), { recursive: true, force: true });
@@ -127,8 +127,16 @@ async function buildInto(directory: string, commit: string): Promise<void> {
   }
 }
 
-/** The check takes most of a build's time, and does not change its output. */
-async function turnOffTypeCheck(file: string): Promise<void> {
+/** Checking and declaring types takes most of a build's time, and does not change its code. */
+async function leaveOutTypes(root: string): Promise<void> {
+  const scripts = ['generate-codec.mjs', 'bundle.mjs'].map((name) => join(root, 'scripts', name));
+  for (const script of scripts.filter(existsSync))
+    await writeFile(
+      script,
+      (await readFile(script, 'utf8')).replace(/^ *runTool\('(pbts|tsc)',.*\);$/gm, ''),
+    );
+  // The first two releases have other scripts.
+  const file = join(root, 'tsconfig.build.json');
   const project = JSON.parse(await readFile(file, 'utf8'));
   project.compilerOptions.noCheck = true;
   await writeFile(file, JSON.stringify(project));
