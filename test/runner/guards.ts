@@ -36,6 +36,7 @@ export const GUARANTEES: Guards = {
     ['contract/append', 'gets the first answer again and writes nothing'],
     ['contract/reused-append-ids', 'answers its retry'],
     ['engines/postgres/tenures', 'is stored once if its commit has landed'],
+    ['tools/import/lost-answers', 'counts orders, refunds and corrections'],
     SIMULATION,
   ],
   'An order counts once': [
@@ -85,6 +86,7 @@ export const OTHER_PROMISES: Guards = {
   "A segment's entries and all removals reach your URL": [
     ['tools/forward/forward', 'sends who has entered'],
     ['tools/forward/forward', 'keeps a removal through downtime and refusals'],
+    ['tools/forward/identity-removal', 'posts the removal of each stream'],
   ],
   'The stores, backups and programs of earlier releases keep working': [
     ['compat/first-release-stores', 'is served as it was'],
