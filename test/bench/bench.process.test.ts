@@ -112,6 +112,23 @@ it('`npm run bench` keeps the other parts of the summary if one fails, and exits
   );
 });
 
+it('an error that nothing awaits fails its scenario, and not the process', async () => {
+  const program = `
+    import { runScenarios } from './dist-bench/bench/run-scenarios.js';
+    async function run() {
+      Promise.reject(new Error('connection lost'));
+      await new Promise(setImmediate);
+      return {};
+    }
+    const report = await runScenarios([{ name: 'one', conditions() {}, run }], {}, { update() {} });
+    console.log(JSON.stringify(report.failures));`;
+  const { exitCode, stdout, stderr } = await finished(
+    spawn(process.execPath, ['--input-type=module', '-e', program]),
+  );
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject([{ name: 'one', message: 'connection lost' }]);
+});
+
 function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {
   return scenario.run({ scale: SMALL, peers, note: () => undefined });
 }
