@@ -86,8 +86,8 @@ async function rollNodes(release: Release): Promise<void> {
     await roll('new', others);
     expect(JSON.parse((await upgrade('--check')).stdout)).toMatchObject({ featureLevel, inTheWay: [] });
     expect(await upgrade()).toMatchObject({ exitCode: 0, stderr: '' });
-    await roll('new');
   }
+  await roll('new');
 
   await load.stop();
   await reader.stop();

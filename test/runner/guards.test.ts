@@ -9,13 +9,14 @@ import { gateFiles } from './test-files.js';
 
 const ADVICE = 'test/runner/guards.ts must name a guard for each';
 const gate = gateFiles();
+/** A test that is commented out guards nothing. */
+const codeOf = (file: string) => readFileSync(file, 'utf8').replace(/^ *(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '');
 
 it.for(Object.entries({ ...GUARANTEES, ...COMMANDS, ...OTHER_PROMISES }))(
   'the gate guards: %s',
   ([, guards]) => {
     const missing = guards.filter(
-      ([name, text]) =>
-        !gate.some((file) => file.startsWith(`test/${name}.`) && readFileSync(file, 'utf8').includes(text)),
+      ([name, text]) => !gate.some((file) => file.startsWith(`test/${name}.`) && codeOf(file).includes(text)),
     );
     expect(missing, 'return these tests to the gate, or give test/runner/guards.ts their new names').toEqual(
       [],

@@ -33,6 +33,9 @@ it('the gate runs each file that is named for it', () => {
   const gate = ciFunction('part_gate');
   expect(gate).toContain('follow_readme');
   const npmTest: string = JSON.parse(readFileSync('package.json', 'utf8')).scripts.test;
+  expect(`${npmTest} ${readFileSync('.ci/run', 'utf8')}`).not.toMatch(
+    /--(exclude|shard|testNamePattern)[ =]/,
+  );
   const projects = projectsIn(`${npmTest} ${gate}`);
   const files = filesOf(listed.filter(({ projectName }) => projects.includes(projectName)));
   expect(files).toEqual(gateFiles());
