@@ -95,9 +95,8 @@ export const OTHER_PROMISES: Guards = {
     ['compat/fifth-release', "testReleasedShop('fifth')"],
   ],
   'A cluster serves requests during an upgrade': [
-    ['compat/fourth-release', "testRaftRollingUpgrade('fourth')"],
+    ['compat/rolling-upgrade', 'testRaftRollingUpgrade(RELEASE_OF_PREVIOUS_LEVEL)'],
     ['compat/fourth-release', "testPostgresRollingUpgrade('fourth')"],
-    ['compat/fifth-release', "testRaftRollingUpgrade('fifth')"],
     ['compat/fifth-release', "testPostgresRollingUpgrade('fifth')"],
   ],
   'The gate runs these guards': [['runner/tiers', 'the gate runs each file that is named for it']],

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
 import type * as library from '../../src/client/index.js';
 import { RingfoldError } from '../../src/client/index.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
 import { type NodeHosts, ON_LOOPBACK } from './node-hosts.js';
 import { reportNotTested } from './not-tested.js';
@@ -28,6 +29,11 @@ const ROOT_NAME = 'earlier-release';
 const STARTER = fileURLToPath(new URL('./start-build.mjs', import.meta.url));
 
 export type ReleaseName = keyof typeof COMMITS;
+
+/** The newest release whose upgrade has both steps: the restarts, and raising the feature level. */
+export const RELEASE_OF_PREVIOUS_LEVEL = (Object.keys(LEVELS) as ReleaseName[]).findLast(
+  (name) => LEVELS[name] < FEATURE_LEVEL,
+)!;
 
 /** A release, built from the history of this repository. */
 export class Release {

@@ -43,7 +43,13 @@ export async function passContract(
     ['node_modules/vitest/vitest.mjs', 'run', ...options, ...files.map((name) => `test/contract/${name}`)],
     {
       cwd: ROOT,
-      env: { ...process.env, RINGFOLD_TEST_ENGINE: 'postgres', RINGFOLD_TEST_POSTGRES: url, ...variables },
+      env: {
+        ...process.env,
+        VITEST_MAX_WORKERS: undefined,
+        RINGFOLD_TEST_ENGINE: 'postgres',
+        RINGFOLD_TEST_POSTGRES: url,
+        ...variables,
+      },
     },
   );
   onTestFinished(() => void vitest.kill());

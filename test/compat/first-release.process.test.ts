@@ -1,3 +1,0 @@
-import { testRaftRollingUpgrade } from './raft-rolling-upgrade.js';
-
-testRaftRollingUpgrade('first');
