@@ -4,7 +4,8 @@ import { LocalCluster } from '../../../support/local-cluster.js';
 import { times } from '../../../support/thorough.js';
 
 const KILLS = times(3, 50);
-const PARTITIONS = 64;
+/** Each partition has its own writer. With 64, the load alone fills two cores, and decides the time of a takeover. */
+const PARTITIONS = times(16, 64);
 /** The README's promise. A busy machine only adds time, so it applies to the fastest takeover. */
 const PROMISED_MS = 2000;
 /** The limit for every takeover. test/sim/failover checks each of its own closely, on a simulated clock. */
