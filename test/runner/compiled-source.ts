@@ -1,6 +1,6 @@
 /**
  * Lets Node.js load `src` itself, compiled beforehand. Vite would transform each module again for its own loader, and
- * turn each use of an import into a call of a getter. Source maps keep the stack traces of failed tests in `src`.
+ * turn each use of an import into a call of a getter. Vitest maps an error's stack back to `src`, but not its cause's.
  */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

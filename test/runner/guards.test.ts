@@ -7,7 +7,7 @@ import { ciFunction } from './ci-script.js';
 import { COMMANDS, GUARANTEES, OTHER_PROMISES } from './guards.js';
 import { gateFiles } from './test-files.js';
 
-const ADVICE = 'test/runner/guards.ts must name a guard for each';
+const ADVICE = "test/runner/guards.ts must name a guard for each, in the README's order";
 const gate = gateFiles();
 /** A test that is commented out guards nothing. */
 const codeOf = (file: string) => readFileSync(file, 'utf8').replace(/^ *(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '');
