@@ -88,6 +88,15 @@ export interface CallContext extends Budgeted {
   room?: AnswerRoom;
   /** Collects times for the log of slow requests. It may be created on demand, so a cached lookup does not read it. */
   trace?: RequestTrace;
+  /** Present in the steps of a report, webhook or tracking request, on the node that has admitted it. */
+  place?: AdmissionPlace;
+}
+
+/** Reports to a call's admission queue whether the call makes progress. Neither method waits. */
+export interface AdmissionPlace {
+  recordStep(): void;
+  /** Gives up the place until the next step, because the call is behind another one for the same customer. */
+  waitForCustomer(): void;
 }
 
 /**

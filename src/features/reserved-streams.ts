@@ -263,12 +263,14 @@ export class InnerContext implements CallContext {
   readonly principal: string;
   readonly deadlineMs: number;
   readonly attempts: AttemptBudget;
+  readonly place: CallContext['place'];
   private readonly outer: CallContext;
 
-  constructor(outer: CallContext) {
+  constructor(outer: CallContext, place = outer.place) {
     this.principal = outer.principal;
     this.deadlineMs = outer.deadlineMs;
     this.attempts = outer.attempts ?? new AttemptBudget();
+    this.place = place;
     this.outer = outer;
   }
 

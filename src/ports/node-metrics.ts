@@ -17,6 +17,7 @@ const WRITE_SECONDS = [
 const BATCH_BYTES = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216];
 
 const CERTIFICATE = { option: '`--tls-cert`, or `--tls-ca` for its authority that expires last' };
+const ADMISSION_QUEUE = { queue: '`reports`, `webhooks` or `tracking`' };
 const ERROR_CODE = 'an error code';
 const REPLICA = {
   partition: 'number, or `cluster`',
@@ -105,6 +106,23 @@ export const NODE_METRICS = {
   trackingRequests: counter('ringfold_tracking_requests_total', 'Requests to the tracking port, by status.', {
     status: 'HTTP status',
   }),
+  admissionCalls: gauge('ringfold_admission_calls', 'Reports, webhooks and tracking requests in progress.', {
+    ...ADMISSION_QUEUE,
+    state: '`running`, or `waiting` for admission',
+  }),
+  admissionWaitingBytes: gauge(
+    'ringfold_admission_waiting_bytes',
+    'Size of the calls that wait for admission.',
+    ADMISSION_QUEUE,
+  ),
+  admissionRefusals: counter(
+    'ringfold_admission_refusals_total',
+    'Calls that were not admitted, and so did nothing.',
+    {
+      ...ADMISSION_QUEUE,
+      reason: '`deadline` (too little time was left), `full`, `cancelled` or `stopping`',
+    },
+  ),
   trackedMessages: counter(
     'ringfold_tracked_messages_total',
     'Messages in answered tracking requests, by result.',

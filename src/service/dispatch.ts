@@ -135,6 +135,7 @@ function withNeeds({ needs }: AnyCall, catalog: Levels | undefined, next: Submit
 
 function handlerOf(submit: Submit): Handler {
   return (request, context) => {
+    context.place?.recordStep();
     const reply = new ReturnedReply();
     submit(request, context, reply);
     return reply.take();

@@ -17,6 +17,7 @@ import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { unprotectedText } from '../core/port-protection.js';
 import { AccessReports } from '../features/access-report/access-reports.js';
+import { AdmissionQueues } from '../features/admission/admission-queues.js';
 import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
@@ -135,6 +136,7 @@ export class RingfoldNode {
   readonly consumers: Consumers;
   readonly people: NodePeople;
   readonly sales: SaleWriter;
+  readonly admission: AdmissionQueues;
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
@@ -312,9 +314,11 @@ export class RingfoldNode {
       clock,
       digest,
     });
-    const reporter = new Reporter(salesParts, this.sales);
+    const admission = new AdmissionQueues(clock);
+    this.admission = admission;
+    const reporter = new Reporter({ ...salesParts, admission }, this.sales);
     const deletions = new DeletionRequests(salesParts);
-    this.deliveryParts = { ...salesParts, reporter, deletions };
+    this.deliveryParts = { ...salesParts, admission, reporter, deletions };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.modelReport = new ModelReport(given.model, failures, segments, this.writeKeys.faults);
     this.admin = new NodeAdmin({
@@ -466,6 +470,7 @@ export class RingfoldNode {
   /** Counts from now on, and reports the node's state at each scrape. */
   meter(metrics: Metrics): void {
     metrics.onScrape((report) => reportNode(report, this.numbers()));
+    metrics.onScrape((report) => this.admission.scrape(report));
     this.engine.meter(metrics);
   }
 
@@ -519,6 +524,7 @@ export class RingfoldNode {
   async close(): Promise<void> {
     if (this.stopping.signal.aborted) return;
     this.stopping.abort();
+    this.admission.close();
     this.localStore.close();
     this.consumers.close();
     this.directory.close();

@@ -279,6 +279,7 @@ async function startServers(
         store: trusted.calls,
         people,
         sales,
+        admission: node.admission,
         keys,
         catalog: engine.catalog,
         digest: sha256Digest,
@@ -360,6 +361,7 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
 /** Closes the ports first, so that accepted calls finish before the store closes. */
 async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
   const { data, control, metrics, http, tracking } = servers;
+  node.admission.close();
   try {
     await Promise.all(
       [data, control, http.data, http.control, tracking].map((server) => server?.close(STOP_GRACE_MS)),

@@ -184,12 +184,13 @@ export class RingfoldSimNode implements SimNode {
   }
 
   async track({ key, body }: SimTracking): Promise<SimTracked> {
-    const { store, people, sales, engine, writeKeys: keys } = this.opened();
+    const { store, people, sales, admission, engine, writeKeys: keys } = this.opened();
     const { clock } = this.ports;
     this.tracker ??= new Tracker({
       store,
       people,
       sales,
+      admission,
       catalog: engine.catalog,
       keys,
       clock,

@@ -15,6 +15,7 @@ export function trackerOn(node: RingfoldNode, parts: Partial<TrackerParts> = {})
     people,
     keys,
     metrics,
+    admission: node.admission,
     catalog: engine.catalog,
     clock: people.services.clock,
     digest: sha256Digest,

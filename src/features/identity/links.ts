@@ -4,9 +4,9 @@ import type { CallContext, ExpectedRevision, StreamGuard } from '../../core/cust
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import type { RefusalReason } from '../../core/people.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
+import { CustomerLocks } from '../admission/customer-locks.js';
 import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../reserved-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
 import {
@@ -54,13 +54,14 @@ export class Links {
   private readonly clock: Clock;
   private readonly random: Random;
   /** Runs the joins of one customer in turn, because concurrent ones would only conflict. */
-  readonly #joins = new KeyedQueue();
+  readonly #joins: CustomerLocks;
 
   constructor(streams: ReservedStreams, identities: CustomerIdentities, clock: Clock, random: Random) {
     this.streams = streams;
     this.identities = identities;
     this.clock = clock;
     this.random = random;
+    this.#joins = new CustomerLocks(clock);
   }
 
   /**
@@ -69,7 +70,7 @@ export class Links {
    * @throws CUSTOMER_REMOVED
    */
   join(firstId: string, secondId: string, grounds: Grounds, context: CallContext): Promise<JoinOutcome> {
-    return this.#joins.run(firstId, () => this.joinNow(firstId, secondId, grounds, context));
+    return this.#joins.run(firstId, context, () => this.joinNow(firstId, secondId, grounds, context));
   }
 
   /**
@@ -87,7 +88,7 @@ export class Links {
       return undefined;
     // Another call may be about to complete this half, and its link must not be withdrawn below.
     if (halfOf(customer, device.customerId) !== undefined) return undefined;
-    return await this.#joins.run(customer.customerId, async () => {
+    return await this.#joins.run(customer.customerId, context, async () => {
       if (obstacleTo(await this.identities.walkKnown(customer, context), [device], grounds) !== undefined)
         return undefined;
       const record = { isImported: grounds.isImported, ...this.recordOf(grounds, context) };

@@ -29,7 +29,8 @@ import {
 import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-versions.js';
 import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
-import { KeyedQueue } from '../../lib/async/keyed-queue.js';
+import type { Clock } from '../../ports/clock.js';
+import { CustomerLocks } from '../admission/customer-locks.js';
 import { identity } from '../identity/aggregates.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
@@ -87,6 +88,7 @@ export interface ProfiledPerson {
 }
 
 export interface WriterParts extends ProfileParts {
+  readonly clock: Clock;
   personOf(customerId: string, context: CallContext): Promise<ProfiledPerson>;
   /**
    * Stores the links that are so far only inferred when the person is read. The counts and events of segments follow
@@ -100,17 +102,18 @@ export class ProfileWriter {
   readonly streams: ProfileStreams;
   readonly #parts: WriterParts;
   /** Runs one write at a time for each customer, because concurrent ones would conflict and retry. */
-  readonly #writes = new KeyedQueue();
+  readonly #writes: CustomerLocks;
 
   constructor(parts: WriterParts) {
     this.#parts = parts;
+    this.#writes = new CustomerLocks(parts.clock);
     this.streams = new ProfileStreams(parts);
   }
 
   /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, isDryRun, isImported } = request;
-    const outcome = await this.#writes.run(customerId, () => this.#store(request, context));
+    const outcome = await this.#writes.run(customerId, context, () => this.#store(request, context));
     // Do this for a repeated statement too, because its first attempt may have failed at this point.
     if (!isDryRun) await this.restate(customerId, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))

@@ -23,6 +23,7 @@ import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { reportOf } from '../../core/shop/sales/report-request.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
+import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { buyerAddressOf } from '../identity/node-people.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { forCustomer } from '../identity/write-for-sender.js';
@@ -50,20 +51,36 @@ export interface SaleResult extends NodeReportResult {
   readonly ofProfile?: NodeReportResult;
 }
 
+export interface ReporterParts extends SalesParts {
+  readonly admission: AdmissionQueues;
+}
+
 /** Answers the call `report`: it checks the report, identifies its customer, and hands it to the writer. */
 export class Reporter {
-  readonly #parts: SalesParts;
+  readonly #parts: ReporterParts;
   readonly #writer: SaleWriter;
 
-  constructor(parts: SalesParts, writer: SaleWriter) {
+  constructor(parts: ReporterParts, writer: SaleWriter) {
     this.#parts = parts;
     this.#writer = writer;
   }
 
-  async report(request: ReportRequest, caller: CallContext): Promise<NodeReportResult> {
+  report({ report }: ReportRequest, caller: CallContext): Promise<NodeReportResult> {
+    // An undated report is dated at its arrival, so that it does not outrank what happens while it waits.
+    const receivedAtMs = this.#parts.clock.nowMs();
+    return this.#parts.admission.reports.run(
+      {
+        deadlineMs: caller.deadlineMs,
+        sizeBytes: () => JSON.stringify(report ?? null).length,
+        isCancelled: () => caller.isCancelled ?? caller.signal?.aborted ?? false,
+      },
+      (place) => this.#store(report, receivedAtMs, new InnerContext(caller, place)),
+    );
+  }
+
+  async #store(report: unknown, receivedAtMs: number, context: CallContext): Promise<NodeReportResult> {
     // All checks come first, because `identify` creates and links customers.
-    const checked = checkReport(request.report, this.#parts.clock.nowMs());
-    const context = new InnerContext(caller);
+    const checked = checkReport(report, receivedAtMs);
     const result =
       'sale' in checked
         ? await this.reportSale(

@@ -21,8 +21,8 @@ import {
 import { type Buyer, hasOrderOf, hasSaleOf, isFormerBuyer } from '../../core/shop/sales/order-holders.js';
 import { nextStep, planSale, type SalePlan } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
-import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { CustomerLocks } from '../admission/customer-locks.js';
 import { type HolderSearch, NO_SEARCH, searchHolders } from '../find-customers-by-index.js';
 import { unchanged } from '../reserved-streams.js';
 import { saleEventOf } from '../sale-event.js';
@@ -66,7 +66,7 @@ interface WriteParts extends SalesParts {
   /**
    * Runs one write at a time for each customer. This only avoids conflicts; the expected revision keeps the sums right.
    */
-  readonly writes: KeyedQueue;
+  readonly writes: CustomerLocks;
 }
 
 type Stored = Omit<SaleOutcome, 'customerId'> & { readonly decision: Decision };
@@ -90,7 +90,7 @@ export class SaleWriter {
   readonly #shared: WriteParts;
 
   constructor(parts: SalesParts) {
-    this.#shared = { ...parts, ledgers: new StreamLedgers(parts), writes: new KeyedQueue() };
+    this.#shared = { ...parts, ledgers: new StreamLedgers(parts), writes: new CustomerLocks(parts.clock) };
   }
 
   /**
@@ -197,7 +197,7 @@ class SaleWrite {
   #untilStored<Result>(attempt: (guards: RemovalGuards) => Promise<Result | undefined>): Promise<Result> {
     const { catalog, writes } = this.#parts;
     return writeGuarded(hasGuards(catalog), this.#context, (guards) =>
-      writes.run(this.#holderId, () => attempt(guards)),
+      writes.run(this.#holderId, this.#context, () => attempt(guards)),
     );
   }
 

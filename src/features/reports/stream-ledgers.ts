@@ -2,10 +2,10 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Ledger } from '../../core/shop/sales/ledger.js';
-import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { CustomerLocks } from '../admission/customer-locks.js';
 import { identity } from '../identity/aggregates.js';
 import { storedPerson } from '../identity/person-reading.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
@@ -30,17 +30,18 @@ interface Loaded extends StreamLedger {
 /** Reads the ledgers that reports are compared with. A long one is cached, and extended in place. */
 export class StreamLedgers {
   readonly #parts: SalesParts;
-  readonly #reads = new KeyedQueue();
+  readonly #reads: CustomerLocks;
   readonly #longRead = new Semaphore(1);
 
   constructor(parts: SalesParts) {
     this.#parts = parts;
+    this.#reads = new CustomerLocks(parts.clock);
   }
 
   /** @throws REQUEST_TOO_LARGE if the ledger does not fit into memory */
   read(customerId: string, context: CallContext): Promise<StreamLedger> {
     const { readings } = this.#parts.people.services;
-    return this.#reads.run(customerId, () =>
+    return this.#reads.run(customerId, context, () =>
       readings.run(context, (reading) => this.#read(customerId, reading.part())),
     );
   }

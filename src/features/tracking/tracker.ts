@@ -16,6 +16,8 @@ import type { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Clock } from '../../ports/clock.js';
 import { Deadlines } from '../../ports/deadlines.js';
 import type { Metrics } from '../../ports/metrics.js';
+import type { AdmissionRequest } from '../admission/admission-queue.js';
+import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { KeyRates } from './key-rate-limits.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { mentionedNames } from './mentioned-identifiers.js';
@@ -36,9 +38,15 @@ const MESSAGES_AT_ONCE_MAX = 200;
 
 export interface TrackerParts extends WriterParts {
   readonly keys: WriteKeys;
+  readonly admission: AdmissionQueues;
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
+
+/** What the port knows about a request. */
+export type Upload = Pick<AdmissionRequest, 'sizeBytes' | 'isCancelled'>;
+
+const NO_UPLOAD: Upload = { sizeBytes: () => 0, isCancelled: () => false };
 
 /** Turns the requests of Segment's HTTP API into identifiers, links and events. */
 export class Tracker {
@@ -71,23 +79,30 @@ export class Tracker {
     type: MessageType | undefined,
     body: Fields,
     trace?: RequestTrace,
+    { sizeBytes, isCancelled } = NO_UPLOAD,
   ): Promise<Map<number, Rejection>> {
-    const { clock, keys } = this.#parts;
+    const { clock, keys, admission } = this.#parts;
     const messages = type === undefined ? messagesOf(body, key) : [body];
-    this.#rates.take(key, Math.max(1, messages.length));
+    const items = Math.max(1, messages.length);
+    this.#rates.take(key, items);
     const receivedAtMs = clock.nowMs();
     const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
     const shared = type === undefined ? sharedContextOf(body, messages.length) : undefined;
     const envelope = { type, shared, isBrowser: key.isBrowser, receivedAtMs, skewMs };
     const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
-    const context = { principal: `write-key:${key.name}`, deadlineMs, trace };
-    const storing = this.#storeAll(key, messages, envelope, context);
-    // Enforce the deadline with a timer. The store checks it only between its steps, and a step can wait for an
-    // election.
-    const result = await this.#deadlines.race(deadlineMs, storing, tooSlow);
-    this.#recordFaults(key, messages, result);
-    const { failure } = result;
-    if (failure !== undefined) throw isModelFault(failure) ? postponedBy(key, failure) : failure;
+    const rounds = Math.ceil(items / MESSAGES_AT_ONCE_MAX);
+    const request = { deadlineMs, items, rounds, sizeBytes, isCancelled };
+    const result = await admission.tracking.run(request, async (place) => {
+      const context = { principal: `write-key:${key.name}`, deadlineMs, trace, place };
+      const storing = this.#storeAll(key, messages, envelope, context);
+      // Enforce the deadline with a timer. The store checks it only between its steps, and a step can wait for an
+      // election.
+      const stored = await this.#deadlines.race(deadlineMs, storing, tooSlow);
+      this.#recordFaults(key, messages, stored);
+      const { failure } = stored;
+      if (failure !== undefined) throw isModelFault(failure) ? postponedBy(key, failure) : failure;
+      return stored;
+    });
     const rejections = new Map<number, Rejection>();
     for (const [index, outcome] of result.outcomes.entries()) {
       this.meters.countMessage(outcome);

@@ -20,7 +20,7 @@ export function listNotices(
   keys: WriteKeys,
   { digest }: StoredKey,
   { delivery, reading: { topic, reference } }: { delivery: Delivery; reading: Reading },
-  { rejections, warnings, names: read }: DeliveryWriter,
+  { rejections, warnings, names: read }: Pick<DeliveryWriter, 'rejections' | 'warnings' | 'names'>,
 ): void {
   if (rejections.length + warnings.length === 0) return;
   const names = usableNames(read.length > 0 ? read : addressesIn(delivery)).slice(0, NAMES_MAX);

@@ -10,6 +10,7 @@ import type { Report } from '../../core/shop/sales/report.js';
 import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid/uuid.js';
+import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { searchPayers } from '../find-customers-by-index.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { holdersOfOrder, suppressSale } from '../identity/sales-for-removal.js';
@@ -37,6 +38,7 @@ const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], Rejectio
 };
 
 export interface DeliveryParts extends SalesParts {
+  readonly admission: AdmissionQueues;
   readonly reporter: Reporter;
   readonly deletions: DeletionRequests;
 }

@@ -18,6 +18,11 @@ export const WEBHOOK_LIMITS = {
    */
   retryingMsMax: 20_000,
   /**
+   * Together with the retries, this stays within WooCommerce's minute.
+   * @limit tracking Time for which a webhook of WooCommerce waits for admission. Status 503, and only an import makes up for it.
+   */
+  queuedMsMax: 30_000,
+  /**
    * The payment of a removed person never comes, and vendors disable a webhook that keeps failing.
    * @limit tracking Age up to which a webhook whose payment is unknown gets status 503. It gets 200, and is rejected as `unknown-order`.
    */

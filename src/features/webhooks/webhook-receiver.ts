@@ -8,6 +8,7 @@
  */
 
 import { LRUCache } from 'lru-cache';
+import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { VENDORS } from '../../core/shop/vendors.js';
@@ -36,6 +37,16 @@ export interface ReceiverParts extends DeliveryParts {
   readonly keys: WriteKeys;
   readonly logger: Logger;
   readonly secrets: { of(keyName: string): Promise<string[]> };
+}
+
+/** A webhook whose turn has come. */
+interface Started {
+  readonly key: StoredKey;
+  readonly delivery: Delivery;
+  readonly reading: Reading;
+  /** Whether the vendor sends it again after a failure. */
+  readonly isRepeated: boolean;
+  readonly connection: { readonly destroyed: boolean };
 }
 
 /** Checks vendors' webhooks, and stores them. docs/reference/webhooks.md has the rules. */
@@ -86,30 +97,62 @@ export class WebhookReceiver {
   ): Promise<DeliveryResult> {
     const { keys, clock } = this.#parts;
     const source = this.#sourceOf(key);
-    const reading = readDelivery(source, delivery, clock.nowMs());
+    const receivedAtMs = clock.nowMs();
     const isRepeated = VENDORS[source.vendor].webhooks.repeats;
+    const deadlineMs =
+      clock.monotonicMs() + (isRepeated ? WEBHOOK_LIMITS.storingMsMax : WEBHOOK_LIMITS.queuedMsMax);
+    const request = {
+      deadlineMs,
+      isRefusedLast: !isRepeated,
+      sizeBytes: () => delivery.body.length,
+      isCancelled: () => isRepeated && connection.destroyed,
+    };
+    let hasStarted = false;
+    try {
+      return await this.#parts.admission.webhooks.run(request, (place) => {
+        hasStarted = true;
+        const reading = readDelivery(source, delivery, receivedAtMs);
+        const context = { principal: `write-key:${key.name}`, deadlineMs, trace, place };
+        return this.#write({ key, delivery, reading, isRepeated, connection }, context);
+      });
+    } catch (thrown) {
+      // A refused webhook is read only if it is lost, so that the operator can see which record is missing.
+      if (!hasStarted && !isRepeated) {
+        const reading = readDelivery(source, delivery, receivedAtMs);
+        listNotices(
+          keys,
+          key,
+          { delivery, reading },
+          { rejections: [], warnings: [postponed(thrown)], names: [] },
+        );
+      }
+      throw thrown;
+    }
+  }
+
+  async #write(
+    { key, delivery, reading, isRepeated, connection }: Started,
+    context: CallContext,
+  ): Promise<DeliveryResult> {
+    const { keys, clock } = this.#parts;
     const retryUntilMs = clock.monotonicMs() + (isRepeated ? 0 : WEBHOOK_LIMITS.retryingMsMax);
     const name = `${reading.topic} ${reading.reference}`;
     for (;;) {
-      const deadlineMs = clock.monotonicMs() + WEBHOOK_LIMITS.storingMsMax;
-      const writer = new DeliveryWriter(this.#parts, key.name, {
-        principal: `write-key:${key.name}`,
-        deadlineMs,
-        trace,
-      });
+      const deadlineMs = isRepeated ? context.deadlineMs : clock.monotonicMs() + WEBHOOK_LIMITS.storingMsMax;
+      const writer = new DeliveryWriter(this.#parts, key.name, { ...context, deadlineMs });
       try {
-        const result = await this.#inTime(writer.write(reading));
+        const result = await this.#inTime(writer.write(reading), deadlineMs);
         if (writer.faults.length > 0) throw writer.faults[0];
         keys.faults.recordAnswered(key, name);
         if (result !== 'suppressed') listNotices(keys, key, { delivery, reading }, writer);
         return result;
       } catch (thrown) {
-        const { retryable, message } = RingfoldError.from(thrown);
+        const { retryable } = RingfoldError.from(thrown);
         if (!retryable || connection.destroyed || clock.monotonicMs() >= retryUntilMs) {
           // A 503 would not bring the webhook back, and WooCommerce disables a webhook that keeps failing.
           const isLost = !isRepeated && isModelFault(thrown);
           if (isLost) this.#recordLoss(key, reading, writer);
-          else writer.warnings.push({ code: 'postponed', message: `it was answered with 503: ${message}` });
+          else writer.warnings.push(postponed(thrown));
           listNotices(keys, key, { delivery, reading }, writer);
           if (isLost) return 'rejected';
           if (!isModelFault(thrown)) throw thrown;
@@ -139,8 +182,9 @@ export class WebhookReceiver {
    * Fails the write at the time limit. The store checks a deadline only between its steps, and a step can wait for an
    * election.
    */
-  async #inTime(writing: Promise<DeliveryResult>): Promise<DeliveryResult> {
-    const result = await within(this.#parts.clock, WEBHOOK_LIMITS.storingMsMax, writing);
+  async #inTime(writing: Promise<DeliveryResult>, deadlineMs: number): Promise<DeliveryResult> {
+    const { clock } = this.#parts;
+    const result = await within(clock, Math.max(0, Math.ceil(deadlineMs - clock.monotonicMs())), writing);
     if (result === undefined)
       throw new RingfoldError('DEADLINE_EXCEEDED', 'the webhook was not stored in time');
     return result;
@@ -151,6 +195,10 @@ export class WebhookReceiver {
     this.#sources.set(digest, source);
     return source;
   }
+}
+
+function postponed(thrown: unknown) {
+  return { code: 'postponed', message: `it was answered with 503: ${RingfoldError.from(thrown).message}` };
 }
 
 /** Returns when the record has changed at the vendor. That can be long before its delivery. */

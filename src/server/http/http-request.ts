@@ -27,6 +27,8 @@ export class HttpRequest {
   readonly connection: HttpConnection;
   /** Every answer carries it in `REQUEST_ID_HEADER`. */
   readonly id: string;
+  /** What `hold` has counted last, which is the parsed body once it has been read. */
+  lastHeldBytes = 0;
   #memory: CallMemory | undefined;
 
   constructor(incoming: IncomingMessage, response: ServerResponse, connection: HttpConnection) {
@@ -64,6 +66,7 @@ export class HttpRequest {
     const { memory } = this;
     if (!memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
     memory.addWorking(sizeBytes);
+    this.lastHeldBytes = sizeBytes;
   }
 
   /**

@@ -193,7 +193,13 @@ class TrackingRoutes {
       ? this.#authenticate(call, body.writeKey)
       : this.#accept(call, keys.findAgain(early)));
     const type = route === 'batch' ? undefined : route;
-    const rejections = await this.#traced(call, route, (trace) => tracker.track(key, type, body, trace));
+    const upload = {
+      sizeBytes: () => request.lastHeldBytes,
+      isCancelled: () => request.incoming.socket.destroyed,
+    };
+    const rejections = await this.#traced(call, route, (trace) =>
+      tracker.track(key, type, body, trace, upload),
+    );
     if (rejections.size === 0) return ALL_STORED;
     const rejected = [...rejections].map(([index, { reason, detail }]) => ({
       index,

@@ -1,0 +1,312 @@
+/**
+ * Reports, webhooks and tracking requests take many steps. If all calls of a burst started at once, they would advance
+ * together and all miss their deadlines. So each kind has a queue (docs/internals/decisions/0069-admission.md).
+ *
+ * The oldest call starts if one of a few places is free, or if the work in progress exceeds those places by less than
+ * what has finished in the last second. The second rule keeps a slow disk or a cluster busy.
+ *
+ * Invariants:
+ * - A call waits once, on the node that received it. Its steps never wait here, so nodes cannot deadlock.
+ * - A refused call has done nothing.
+ * - A call that makes no progress gives up its place. Its next step takes the place back, even if none is free.
+ * - A call that finds a free place and no queue always starts, so a wrong estimate corrects itself.
+ * - No timer runs unless a call waits.
+ */
+import type { AdmissionPlace } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { Queue } from '../../lib/collections/queue.js';
+import { nodeIsStopping } from '../../ports/call-checks.js';
+import type { Cancel, Clock } from '../../ports/clock.js';
+import { ADMISSION_LIMITS } from './limits.js';
+import { RecentPace } from './recent-pace.js';
+
+const REVIEW_INTERVAL_MS = 50;
+/** A stall is counted in reviews, so that a pause of the event loop does not look like one. */
+const STALLED_REVIEWS = ADMISSION_LIMITS.stalledMsMax / REVIEW_INTERVAL_MS;
+const RETRY_AFTER_MS = 1000;
+/** Roughly the memory of a waiting call, without its request. */
+const CALL_OVERHEAD_BYTES = 1024;
+/** One batch takes at most this share of the places, so that it never runs alone. */
+const BATCH_SHARE_MAX = 1 / 3;
+
+export interface AdmissionRequest {
+  /** On the monotonic clock. */
+  readonly deadlineMs: number;
+  /** The messages of a batch. Default: 1. */
+  readonly items?: number;
+  /** The parts of a batch that are stored one after the other. Default: 1. */
+  readonly rounds?: number;
+  /**
+   * The sender never retries. The call displaces others from a full queue, stays while the node stops, and only has to
+   * start by its deadline.
+   */
+  readonly isRefusedLast?: boolean;
+  /** Is called only if the call has to wait. */
+  sizeBytes(): number;
+  isCancelled(): boolean;
+}
+
+type Refusal = 'deadline' | 'full' | 'cancelled' | 'stopping';
+
+export interface AdmissionNumbers {
+  readonly runningCalls: number;
+  readonly waitingCalls: number;
+  readonly waitingBytes: number;
+  readonly refusals: Readonly<Record<Refusal, number>>;
+}
+
+interface Waiting {
+  readonly request: AdmissionRequest;
+  readonly sizeBytes: number;
+  start(call: Running): void;
+  reject(error: RingfoldError): void;
+}
+
+interface Running {
+  readonly request: AdmissionRequest;
+  readonly items: number;
+  readonly places: number;
+  readonly startedAtMs: number;
+  state: 'placed' | 'stalled' | 'ended';
+  reviewsSinceStep: number;
+  hasWaitedForCustomer: boolean;
+}
+
+/** Starts the calls of one kind, oldest first. */
+export class AdmissionQueue {
+  readonly #clock: Clock;
+  readonly #places: number;
+  readonly #itemsMax: number;
+  /** The errors are made once, because a burst may need thousands. */
+  readonly #errors: Record<Refusal, RingfoldError>;
+  readonly #refusals = { deadline: 0, full: 0, cancelled: 0, stopping: 0 };
+  readonly #pace = new RecentPace();
+  readonly #waiting = new Queue<Waiting>();
+  readonly #running = new Set<Running>();
+  #waitingBytes = 0;
+  #runningItems = 0;
+  #takenPlaces = 0;
+  #cancelReview: Cancel | undefined;
+  #isStartDue = false;
+  #isClosed = false;
+
+  /** @param what names the calls in errors */
+  constructor(clock: Clock, what: string, places: number, itemsMax: number) {
+    this.#clock = clock;
+    this.#places = places;
+    this.#itemsMax = itemsMax;
+    const overloaded = (cause: string) =>
+      new RingfoldError('RESOURCE_EXHAUSTED', `${cause}; try again later, or send fewer at a time`, {
+        retryAfterMs: RETRY_AFTER_MS,
+      });
+    this.#errors = {
+      deadline: overloaded(`the node has too many ${what} to store this one before its deadline`),
+      full: overloaded(`the node's queue of ${what} is full`),
+      cancelled: new RingfoldError('CANCELLED', 'the caller cancelled'),
+      stopping: nodeIsStopping(),
+    };
+  }
+
+  get numbers(): AdmissionNumbers {
+    return {
+      runningCalls: this.#running.size,
+      waitingCalls: this.#waiting.size,
+      waitingBytes: this.#waitingBytes,
+      refusals: this.#refusals,
+    };
+  }
+
+  /**
+   * Runs `work` when its turn comes. It must put the place into the context of its steps.
+   * @throws RESOURCE_EXHAUSTED, CANCELLED or UNAVAILABLE without calling `work`; or as `work`
+   */
+  async run<Result>(
+    request: AdmissionRequest,
+    work: (place: AdmissionPlace) => Promise<Result>,
+  ): Promise<Result> {
+    const call = this.#startsAtOnce(request) ? this.#start(request) : await this.#wait(request);
+    let hasSucceeded = false;
+    try {
+      const result = await work({
+        recordStep: () => this.#recordStep(call),
+        waitForCustomer: () => this.#waitForCustomer(call),
+      });
+      hasSucceeded = true;
+      return result;
+    } finally {
+      this.#end(call, hasSucceeded);
+    }
+  }
+
+  /** Refuses the calls that wait, now and later, so that their senders turn to another node. Idempotent. */
+  close(): void {
+    this.#isClosed = true;
+    this.#refuseHopeless();
+    this.#adjustTimer();
+  }
+
+  #startsAtOnce(request: AdmissionRequest): boolean {
+    if (this.#waiting.size > 0) return false;
+    if (this.#takenPlaces < this.#places) return true;
+    const nowMs = this.#clock.monotonicMs();
+    return this.#hasRoom(request, nowMs) && this.#refusalOf(request, nowMs) === undefined;
+  }
+
+  #hasRoom({ items = 1 }: AdmissionRequest, nowMs: number): boolean {
+    const itemsMax = Math.min(this.#itemsMax, this.#places + this.#pace.finishedItems(nowMs));
+    return this.#takenPlaces < this.#places || this.#runningItems + items <= itemsMax;
+  }
+
+  #refusalOf(request: AdmissionRequest, nowMs: number): Refusal | undefined {
+    const { deadlineMs, rounds = 1, isRefusedLast } = request;
+    if (request.isCancelled()) return 'cancelled';
+    if (this.#isClosed && !isRefusedLast) return 'stopping';
+    const neededMs = isRefusedLast ? 0 : this.#pace.neededMs(rounds);
+    // Look ahead to the next review, so that the refusal comes before the deadline.
+    return nowMs + REVIEW_INTERVAL_MS + neededMs >= deadlineMs ? 'deadline' : undefined;
+  }
+
+  #refuse(refusal: Refusal): RingfoldError {
+    this.#refusals[refusal]++;
+    return this.#errors[refusal];
+  }
+
+  // ---- calls that wait
+
+  #wait(request: AdmissionRequest): Promise<Running> {
+    const refusal = this.#refusalOf(request, this.#clock.monotonicMs());
+    if (refusal !== undefined) throw this.#refuse(refusal);
+    const sizeBytes = CALL_OVERHEAD_BYTES + request.sizeBytes();
+    if (request.isRefusedLast && !this.#fits(sizeBytes))
+      this.#refuseWaiting((other) => (other.isRefusedLast || this.#fits(sizeBytes) ? undefined : 'full'));
+    if (!this.#fits(sizeBytes)) throw this.#refuse('full');
+    return new Promise((start, reject) => {
+      this.#waiting.push({ request, sizeBytes, start, reject });
+      this.#waitingBytes += sizeBytes;
+      this.#adjustTimer();
+    });
+  }
+
+  /** An empty queue takes any request that its port has accepted. */
+  #fits(sizeBytes: number): boolean {
+    return this.#waitingBytes === 0 || this.#waitingBytes + sizeBytes <= ADMISSION_LIMITS.waitingBytesMax;
+  }
+
+  #refuseHopeless(): void {
+    const nowMs = this.#clock.monotonicMs();
+    this.#refuseWaiting((request) => this.#refusalOf(request, nowMs));
+  }
+
+  /** Goes from the newest call to the oldest. */
+  #refuseWaiting(refusalOf: (request: AdmissionRequest) => Refusal | undefined): void {
+    const kept: Waiting[] = [];
+    for (const waiting of this.#waiting.slice().reverse()) {
+      const refusal = refusalOf(waiting.request);
+      if (refusal === undefined) kept.push(waiting);
+      else this.#endWait(waiting, refusal);
+    }
+    this.#waiting.replace(kept.reverse());
+  }
+
+  #endWait({ request, sizeBytes, start, reject }: Waiting, refusal: Refusal | undefined): void {
+    this.#waitingBytes -= sizeBytes;
+    if (refusal === undefined) start(this.#start(request));
+    else reject(this.#refuse(refusal));
+  }
+
+  /** Defers the starts. Otherwise calls that need no disk would start each other, all in one turn of the event loop. */
+  #requestStarts(): void {
+    if (this.#isStartDue || this.#waiting.size === 0) return;
+    this.#isStartDue = true;
+    this.#clock.defer(() => {
+      this.#isStartDue = false;
+      this.#startOldest();
+      this.#adjustTimer();
+    });
+  }
+
+  #startOldest(): void {
+    const nowMs = this.#clock.monotonicMs();
+    const itemsBefore = this.#runningItems;
+    while (this.#runningItems - itemsBefore < this.#places) {
+      const oldest = this.#waiting.first;
+      if (oldest === undefined || !this.#hasRoom(oldest.request, nowMs)) return;
+      this.#waiting.shift();
+      this.#endWait(oldest, this.#refusalOf(oldest.request, nowMs));
+    }
+    this.#requestStarts();
+  }
+
+  #adjustTimer(): void {
+    if (this.#waiting.size > 0) {
+      this.#cancelReview ??= this.#clock.schedule(REVIEW_INTERVAL_MS, () => this.#review());
+      return;
+    }
+    this.#cancelReview?.();
+    this.#cancelReview = undefined;
+  }
+
+  #review(): void {
+    this.#cancelReview = undefined;
+    for (const call of this.#running) if (++call.reviewsSinceStep >= STALLED_REVIEWS) this.#giveUpPlace(call);
+    this.#refuseHopeless();
+    this.#requestStarts();
+    this.#adjustTimer();
+  }
+
+  // ---- calls that run
+
+  #start(request: AdmissionRequest): Running {
+    const { items = 1 } = request;
+    const call: Running = {
+      request,
+      items,
+      places: Math.min(items, Math.ceil(this.#places * BATCH_SHARE_MAX)),
+      startedAtMs: this.#clock.monotonicMs(),
+      state: 'placed',
+      reviewsSinceStep: 0,
+      hasWaitedForCustomer: false,
+    };
+    this.#running.add(call);
+    this.#runningItems += items;
+    this.#takenPlaces += call.places;
+    return call;
+  }
+
+  #recordStep(call: Running): void {
+    call.reviewsSinceStep = 0;
+    if (call.state !== 'stalled') return;
+    call.state = 'placed';
+    this.#takenPlaces += call.places;
+  }
+
+  #waitForCustomer(call: Running): void {
+    // A batch keeps its place while its other messages make progress.
+    if (call.items > 1) return;
+    call.hasWaitedForCustomer = true;
+    this.#giveUpPlace(call);
+    this.#requestStarts();
+  }
+
+  #giveUpPlace(call: Running): void {
+    if (call.state !== 'placed') return;
+    call.state = 'stalled';
+    this.#takenPlaces -= call.places;
+  }
+
+  #end(call: Running, hasSucceeded: boolean): void {
+    const { deadlineMs, rounds = 1 } = call.request;
+    const nowMs = this.#clock.monotonicMs();
+    const durationMs = nowMs - call.startedAtMs;
+    // A call that ran out of time while it made progress counts too, or an estimate that is too low would stay so.
+    const wasTooSlow = call.state === 'placed' && nowMs + REVIEW_INTERVAL_MS >= deadlineMs;
+    if ((hasSucceeded || wasTooSlow) && !call.hasWaitedForCustomer)
+      this.#pace.recordRound(durationMs / rounds);
+    if (hasSucceeded) this.#pace.recordFinished(call.items, durationMs, nowMs);
+    this.#giveUpPlace(call);
+    call.state = 'ended';
+    this.#running.delete(call);
+    this.#runningItems -= call.items;
+    this.#requestStarts();
+  }
+}
