@@ -4,6 +4,7 @@ import type { KeyRange } from '../core/key-range.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
 import type { CustomerRecord } from '../core/stream/records.js';
 import { assert } from '../lib/assert.js';
+import type { ChunkPool } from '../lib/packed-cache/chunk-pool.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
@@ -14,7 +15,7 @@ import { Journal } from './feed/change-journal.js';
 import { Tail } from './feed/commit-tail.js';
 import { beingRestored, RestoreStatus } from './restore/restore-status.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';
-import { type CustomerRecordCache, CustomerRows } from './rows/customer-rows.js';
+import { CustomerRows } from './rows/customer-rows.js';
 import { type CustomerAddress, SlotKeys } from './rows/keys.js';
 import type { RowReader } from './rows/row-reader.js';
 import { movedOn } from './split/moved-customer-error.js';
@@ -26,6 +27,11 @@ export interface ServedCounts {
   writes: number;
 }
 
+interface CopyCache {
+  clear(): void;
+  close(): void;
+}
+
 /** What the copies of all partitions on a node share. */
 export interface CopyEnvironment {
   storage: PartitionStorage;
@@ -33,7 +39,7 @@ export interface CopyEnvironment {
   logErasure: LogErasure;
   clock: Clock;
   digest: Digest;
-  customerCache: CustomerRecordCache;
+  customerCache: ChunkPool;
   served: ServedCounts;
   tailSizeBytesMax: number;
   feedStepEventsMax?: number;
@@ -72,6 +78,7 @@ export class PartitionCopy implements RowReader {
   private readonly environment: CopyEnvironment;
   private readonly entryListeners = new Set<() => void>();
   private readonly stateListeners = new Set<() => void>();
+  private readonly caches: CopyCache[] = [];
   private lifetime = newLifetime();
   private attachedLog: PartitionLog<LogEntry, Outcome> | undefined;
   private stopFollowingLog: Cancel | undefined;
@@ -91,6 +98,7 @@ export class PartitionCopy implements RowReader {
     this.clock = clock;
     this.feedStepEventsMax = environment.feedStepEventsMax ?? Number.POSITIVE_INFINITY;
     this.customers = new CustomerRows(storage, this.keys, digest, customerCache);
+    this.addCache(this.customers.cache);
     this.checkpoints = new CheckpointRows(storage, this.keys);
     this.restoration = new RestoreStatus({ storage, keys: this.keys, finishedRestoreId });
     this.tail = new Tail(tailSizeBytesMax, 0, clock.nowMs());
@@ -154,9 +162,15 @@ export class PartitionCopy implements RowReader {
     notify(this.stateListeners);
   }
 
+  /** Has the cache emptied when customers leave this copy, because their removals no longer reach it. */
+  addCache(cache: CopyCache): void {
+    this.caches.push(cache);
+  }
+
   /** Gives up the hashes outside `range`, after a split. */
   narrow(range: KeyRange): void {
     this.keys.range = range;
+    for (const cache of this.caches) cache.clear();
     this.endScopes(movedOn());
   }
 
@@ -253,6 +267,7 @@ export class PartitionCopy implements RowReader {
   }
 
   private end(reason: RingfoldError): void {
+    for (const cache of this.caches) cache.close();
     this.lifetime.abort(reason);
     notify(this.stateListeners);
   }

@@ -28,7 +28,7 @@ import type { Job, JobRunner } from './jobs.js';
 import { type CopyEnvironment, PartitionCopy } from './partition-copy.js';
 import { PartitionScope } from './partition-scope.js';
 import { CustomerReads } from './read/customer-reads.js';
-import type { FoldCache } from './read/fold-cache.js';
+import { CopyFoldCache, type FoldCache } from './read/fold-cache.js';
 import { FoldedStatesJob } from './read/folded-states-job.js';
 import { Lookups } from './read/lookup.js';
 import { type EncodeSessionToken, Positions } from './read/session-positions.js';
@@ -120,7 +120,8 @@ export class Partition {
     this.keys = copy.keys;
     this.restoration = copy.restoration;
 
-    const foldCache = environment.foldCache.of(slot);
+    const foldCache = new CopyFoldCache(environment.foldCache);
+    copy.addCache(foldCache);
     const foldedStates = new FoldedStatesJob();
     const lookups = new Lookups(copy, foldCache, foldedStates);
     const positions = new Positions(copy, environment.sessionToken);

@@ -31,12 +31,12 @@ import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
 import { Semaphore } from '../lib/async/semaphore.js';
 import { expiryText, isExpired, type TlsStatus } from '../lib/network/certificate-status.js';
+import { ChunkPool } from '../lib/packed-cache/chunk-pool.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
 import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
-import { ByteBoundedCache } from '../partition/rows/byte-bounded-cache.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
 import { SharedTimeSlice } from '../partition/views/shared-time-slice.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
@@ -106,6 +106,8 @@ export interface NodeParts {
   model: Model;
   clock: Clock;
   random: Random;
+  /** A secret 32-bit integer for the hash tables of the caches. Default: a fixed one, for tests. */
+  cacheSeed?: number;
   digest: Digest;
   logger: Logger;
   softwareVersion: string;
@@ -199,7 +201,8 @@ export class RingfoldNode {
       });
     });
 
-    this.foldCache = new FoldCache(settings.foldCacheBytes);
+    const { cacheSeed = 0 } = parts;
+    this.foldCache = new FoldCache(settings.foldCacheBytes, cacheSeed);
     this.jobs = new JobRunner(clock, logger, parts.jobObserver);
     const viewProblems = new ViewProblems(logger);
     const local = new LocalPartitions(
@@ -214,7 +217,7 @@ export class RingfoldNode {
         erasureRounds: new ErasureRounds(clock, settings.eraseWithinMs),
         truncationIntervalMs: settings.truncationIntervalMs,
         foldCache: this.foldCache,
-        customerCache: new ByteBoundedCache(settings.customerCacheBytes),
+        customerCache: new ChunkPool(settings.customerCacheBytes, cacheSeed),
         served: this.#served,
         tailSizeBytesMax: settings.tailBytesPerPartition,
         feedStepEventsMax: settings.feedStepEventsMax,

@@ -144,6 +144,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   const parts: NodeParts = {
     clock: systemClock,
     random: systemRandom,
+    cacheSeed: Buffer.from(systemRandom.uuid()).readInt32LE(),
     digest: sha256Digest,
     logger,
     model,

@@ -5,7 +5,7 @@ import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metrics.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
-import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
+import { CopyFoldCache, FoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { ConnectionBudget } from '../../src/server/connection-budget.js';
@@ -215,12 +215,13 @@ describe('the numbers of a node', () => {
   });
 
   it('come from the fold cache as it is', async () => {
-    const cache = new FoldCache(100_000);
+    const cache = new FoldCache(100_000, 1);
+    const states = new CopyFoldCache(cache);
     const state = { revision: 1, stateVersion: 1, recordedAtMs: 1, state: new Uint8Array(10) };
-    cache.of(1).get('ada', 'customer');
-    cache.of(1).set('ada', 'customer', { ...state, current: true } as Parameters<SlotFoldCache['set']>[2]);
-    cache.of(1).get('ada', 'customer');
-    cache.of(1).get('ada', 'customer');
+    states.get('ada', 'customer');
+    states.set('ada', 'customer', { ...state, current: true });
+    states.get('ada', 'customer');
+    states.get('ada', 'customer');
     const text = await scraped({ foldCache: cache });
     expect(sampleOf(text, 'ringfold_fold_cache_hits_total')).toBe(2);
     expect(sampleOf(text, 'ringfold_fold_cache_misses_total')).toBe(1);

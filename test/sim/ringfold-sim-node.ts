@@ -235,6 +235,10 @@ export class RingfoldSimNode implements SimNode {
     });
   }
 
+  cacheBuffers(): readonly Uint8Array[] {
+    return this.node?.foldCache.buffers() ?? [];
+  }
+
   async streams(keys: readonly string[], groups: ReadonlySet<number>): Promise<FinalStreams> {
     const node = this.opened();
     // A node refuses to read its own copies until its disk has been well for a while.

@@ -150,6 +150,8 @@ export interface SimNode {
   status(): readonly GroupStatus[];
   /** Those of these streams that belong into its replicas of these groups, fresh or not. */
   streams(keys: readonly string[], groups: ReadonlySet<number>): Promise<FinalStreams>;
+  /** The memory of its cached states. */
+  cacheBuffers?(): readonly Uint8Array[];
   /** What operators are offered; undefined while it is starting. */
   readonly admin?: ClusterAdmin | undefined;
   /**

@@ -9,7 +9,7 @@ import { checkConsumed, checkTimerOrder } from './checkers/consumed.js';
 import { checkFitsTogether, checkKeptRows, type KeptRows, keptRowsOf } from './checkers/kept-rows.js';
 import { checkQuestions } from './checkers/questions.js';
 import { checkReadsFresh } from './checkers/reads-fresh.js';
-import { findRemovedOnDisk, removedAppends } from './checkers/removed-from-disk.js';
+import { findRemovedInCache, findRemovedOnDisk, removedAppends } from './checkers/removed-from-disk.js';
 import { checkRemovedStaysRemoved } from './checkers/removed-stays-removed.js';
 import { checkSubscriptions } from './checkers/subscriptions.js';
 import { checkToldRemovals } from './checkers/told-removals.js';
@@ -551,15 +551,18 @@ class Simulation {
     return final;
   }
 
-  /** What was removed leaves the disks within a while. */
+  /** What was removed leaves the disks and the caches within a while. */
   private async judgeDisks(removed: ReadonlySet<string>): Promise<void> {
     if (removed.size === 0) return;
     const untilMs = this.time.nowMs + ERASED_MS;
     for (;;) {
       const statuses = this.statuses();
-      const left = this.machines.flatMap(({ nodeId, store }) => {
+      const left = this.machines.flatMap(({ nodeId, store, node }) => {
         const isThere = groupsAt(nodeId, statuses).size > 0;
-        const found = isThere ? findRemovedOnDisk(store.image(), removed) : undefined;
+        const found = isThere
+          ? (findRemovedOnDisk(store.image(), removed) ??
+            findRemovedInCache(node?.cacheBuffers?.() ?? [], removed))
+          : undefined;
         return found === undefined ? [] : [`${nodeId} has ${found}`];
       });
       if (left.length === 0) return;

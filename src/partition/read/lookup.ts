@@ -12,7 +12,7 @@ import { inNewestVersion, notRetained, stateBefore } from '../retention/truncate
 import type { CacheUse } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { CachedState, type FoldStarts, type SlotFoldCache } from './fold-cache.js';
+import type { CopyFoldCache, FoldStarts } from './fold-cache.js';
 import type { FoldedStatesJob } from './folded-states-job.js';
 import type { PlacedCommit } from './recorded-event.js';
 import { type FoldProgress, type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
@@ -36,7 +36,7 @@ const TO_THE_END: FoldTarget = {
  * Finds a state that the cache does not have: reads the stored state, folds the later commits, and caches the result.
  */
 export class Lookups {
-  readonly cache: SlotFoldCache;
+  readonly cache: CopyFoldCache;
   private readonly copy: PartitionCopy;
   private readonly starts: FoldStarts;
   /** The job that stores folded states. Undefined if these lookups must not store any. */
@@ -44,7 +44,7 @@ export class Lookups {
 
   constructor(
     copy: PartitionCopy,
-    cache: SlotFoldCache,
+    cache: CopyFoldCache,
     foldedStates: FoldedStatesJob | undefined,
     starts: FoldStarts = cache,
   ) {
@@ -342,8 +342,10 @@ export class Lookups {
   ): void {
     // Appends and removals may have been published while a long fold gave others their turn.
     if (head === undefined || head.firstRevision > folded.revision) return;
-    const isCurrent = head.lastRevision === folded.revision;
-    this.starts.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
+    // After a split, the customer's removal would not reach this copy's cache.
+    if (!this.copy.keys.has(address.hash)) return;
+    const current = head.lastRevision === folded.revision;
+    this.starts.set(address.customerId, aggregate.type, { ...folded, current });
     if (events >= aggregate.snapshotEvery)
       this.foldedStates?.offer({
         address,

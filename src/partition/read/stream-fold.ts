@@ -5,7 +5,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
-import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { PartitionStorage } from '../../ports/storage.js';
 import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
 
@@ -153,8 +153,6 @@ export class StreamFold {
   }
 }
 
-const ENCODER = new TextEncoder();
-
 /** @throws FOLD_FAILED if the state is too large */
 export function encodeState(state: unknown, aggregateType: string, customerId: string): Uint8Array {
   let text: string;
@@ -164,8 +162,7 @@ export function encodeState(state: unknown, aggregateType: string, customerId: s
     // The state is known to be valid JSON, so only its depth or length can make encoding fail.
     throw tooLarge(aggregateType, customerId, `is too large (${(thrown as Error).message})`, thrown);
   }
-  // The state gets its own buffer. It may be cached for long, and a slice of Node's buffer pool would keep the whole pool.
-  const bytes = ENCODER.encode(text);
+  const bytes = utf8Bytes(text);
   if (bytes.length <= LIMITS.stateBytesMax) return bytes;
   throw tooLarge(aggregateType, customerId, `has ${bytes.length} bytes, more than ${LIMITS.stateBytesMax}`);
 }

@@ -30,16 +30,4 @@ export class ByteBoundedCache<Value extends object | string | null> {
   delete(key: string): void {
     this.entries.delete(key);
   }
-
-  clear(): void {
-    this.entries.clear();
-  }
-
-  get sizeBytes(): number {
-    return this.entries.calculatedSize;
-  }
-
-  get count(): number {
-    return this.entries.size;
-  }
 }

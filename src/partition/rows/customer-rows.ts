@@ -14,14 +14,15 @@ import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../c
 import { assert } from '../../lib/assert.js';
 import { asBuffer, latin1Text, NO_BYTES } from '../../lib/binary/bytes.js';
 import { Scratch } from '../../lib/binary/scratch-buffer.js';
+import type { ChunkPool } from '../../lib/packed-cache/chunk-pool.js';
+import { PackedCache } from '../../lib/packed-cache/packed-cache.js';
 import type { Digest } from '../../ports/digest.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { TailCommit } from '../feed/packed-entries.js';
 import { ValueVersions } from '../values/value-versions.js';
 import { NewAppendIdFilter } from '../write/new-append-id-filter.js';
-import type { ByteBoundedCache } from './byte-bounded-cache.js';
-import { CachedCustomer } from './cached-customer.js';
+import { type CachedCustomer, CustomerPacking } from './cached-customer.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
 
@@ -36,8 +37,8 @@ interface StagedCustomer {
   readonly record: CustomerRecord | null;
 }
 
-/** Decoded customer rows, by customer id. */
-export type CustomerRecordCache = ByteBoundedCache<CachedCustomer>;
+/** The cache has only one kind of entry. */
+const ROW = 0;
 
 /** A pass over many customers only peeks into a cache. Filling it would displace the customers that callers ask for. */
 export type CacheUse = 'fill' | 'peek';
@@ -98,19 +99,20 @@ class StagedRows {
  */
 export class CustomerRows {
   readonly versions: ValueVersions;
+  /** Published rows, by customer id. */
+  readonly cache: PackedCache<CachedCustomer>;
   private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private readonly digest: Digest;
-  private readonly cache: CustomerRecordCache;
   private staged = new StagedRows();
   private sealed = new StagedRows();
   private appendIds = new NewAppendIdFilter(undefined);
 
-  constructor(storage: PartitionStorage, keys: SlotKeys, digest: Digest, cache: CustomerRecordCache) {
+  constructor(storage: PartitionStorage, keys: SlotKeys, digest: Digest, cachePool: ChunkPool) {
     this.storage = storage;
     this.keys = keys;
     this.digest = digest;
-    this.cache = cache;
+    this.cache = new PackedCache(cachePool, new CustomerPacking());
     this.versions = new ValueVersions(storage, keys);
   }
 
@@ -126,8 +128,8 @@ export class CustomerRows {
 
   /** Returns the customer's durable row, which is the one that readers may see. */
   published(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
-    const cached = this.cache.get(address.customerId);
-    if (cached?.slot === this.keys.slot) {
+    const cached = this.cache.get(ROW, address.customerId);
+    if (cached !== undefined) {
       address.digest ??= cached.digest;
       return cached.record;
     }
@@ -185,7 +187,7 @@ export class CustomerRows {
 
   private isCached({ customerId }: CustomerAddress): boolean {
     if (this.staged.hasRestored || this.sealed.hasRestored) return false;
-    return this.cache.peek(customerId)?.slot === this.keys.slot;
+    return this.cache.has(ROW, customerId);
   }
 
   expectTombstone(address: CustomerAddress, hold: RowHold): void {
@@ -332,13 +334,6 @@ export class CustomerRows {
   }
 
   private keep({ customerId, digest }: CustomerAddress, record: CustomerRecord | null): void {
-    const found = this.cache.peek(customerId);
-    const cached = found?.slot === this.keys.slot ? found : new CachedCustomer(this.keys.slot);
-    const sizeBefore = cached.sizeBytes;
-    cached.update(customerId, record, digest);
-    if (cached.sizeBytes === sizeBefore) return;
-    // Delete the entry before setting it again. The cache keeps the old size of a value that it already holds.
-    if (cached === found) this.cache.delete(customerId);
-    this.cache.set(customerId, cached, cached.sizeBytes);
+    this.cache.set(ROW, customerId, { record: record ?? undefined, digest });
   }
 }

@@ -25,7 +25,7 @@ import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
 import { redactionNotice } from '../feed/removal-scan.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { PartitionCopy } from '../partition-copy.js';
-import type { SlotFoldCache } from '../read/fold-cache.js';
+import type { CopyFoldCache } from '../read/fold-cache.js';
 import type { StateWatchers } from '../read/state-watchers.js';
 import { applyRedaction } from '../redaction/apply-redaction.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
@@ -46,7 +46,7 @@ import { EVERY_CUSTOMER, UnpublishedEntries } from './unpublished-entries.js';
 
 export interface StateMachineOptions {
   copy: PartitionCopy;
-  foldCache: SlotFoldCache;
+  foldCache: CopyFoldCache;
   watchers: StateWatchers;
   splitting: Splitting;
   /** The jobs learn of new work as soon as its rows are durable. */

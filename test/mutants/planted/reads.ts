@@ -53,9 +53,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a cached state outlives the events that come after it',
-    patches: [
-      replace('src/partition/read/fold-cache.ts', 'if (state !== undefined) state.current = false;', ''),
-    ],
+    patches: [replace('src/partition/read/fold-cache.ts', 'bytes[start + CURRENT] = 0;', '')],
     caughtBy: ['reads-fresh'],
   },
   {

@@ -12,13 +12,13 @@ import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../../src/core/model/ordered-key.js';
 import type { LogEntry, SetEntry } from '../../../src/core/stream/log-entry.js';
 import { headOf } from '../../../src/core/stream/records.js';
+import { ChunkPool } from '../../../src/lib/packed-cache/chunk-pool.js';
 import { timedUuid } from '../../../src/lib/uuid/uuid.js';
 import { Eraser } from '../../../src/partition/erasure/eraser.js';
 import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.js';
 import { PartitionCopy } from '../../../src/partition/partition-copy.js';
-import { FoldCache } from '../../../src/partition/read/fold-cache.js';
+import { CopyFoldCache, FoldCache } from '../../../src/partition/read/fold-cache.js';
 import { StateWatchers } from '../../../src/partition/read/state-watchers.js';
-import { ByteBoundedCache } from '../../../src/partition/rows/byte-bounded-cache.js';
 import {
   customerDigest,
   kindAndSlotOf,
@@ -38,7 +38,7 @@ import { appendIdOf } from '../../support/store-requests.js';
 
 /** What entries write, and all replicas must agree on. */
 const KINDS = kindsWhere('snapshot', 'sent').filter((kind) => cellOf(kind, 'recover') !== 'layout');
-const SMALL_CACHE_BYTES = 200;
+const SMALL_CACHE_BYTES = 1000;
 
 const customerId = fc.constantFrom('ada', 'bob');
 const aggregateType = fc.constantFrom('customer', 'cart');
@@ -324,7 +324,7 @@ async function replicaOf(
     digest: sha256Digest,
     tailSizeBytesMax: 1000,
     featureLevel: () => FEATURE_LEVEL,
-    customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
+    customerCache: new ChunkPool(SMALL_CACHE_BYTES, 1),
     served: { reads: 0, writes: 0 },
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
@@ -338,7 +338,7 @@ async function replicaOf(
     copy,
     splitting,
     watchers,
-    foldCache: new FoldCache(1000).of(1),
+    foldCache: new CopyFoldCache(new FoldCache(1000, 1)),
     expiry: new ExpiryJob(),
     retention: { hasLimit: () => false, isTooLong: () => false, queue: () => undefined },
     erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new SplitLeftovers() },

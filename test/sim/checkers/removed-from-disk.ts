@@ -37,6 +37,15 @@ export function findRemovedOnDisk(
   return findRemoved(rows, removed);
 }
 
+/** Searches the memory of a node's cached states. */
+export function findRemovedInCache(
+  buffers: readonly Uint8Array[],
+  removed: ReadonlySet<string>,
+): string | undefined {
+  const text = removedIn(Buffer.concat(buffers), removed);
+  return text === undefined ? undefined : `${text} in its cache of states`;
+}
+
 /** Returns every quoted text in the rows and in the write-ahead log. */
 export function textsOnDisk({ rows, log }: DiskImage): ReadonlySet<string> {
   const all = [...log, ...rows.map(([, value]) => value)];
