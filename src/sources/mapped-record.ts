@@ -65,6 +65,8 @@ export class MappedRecord {
   /** The whole record, if this is one of its rows or a changed copy. */
   readonly #whole: MappedRecord | undefined;
   #rows: MappedRecord[] | undefined;
+  /** Caches the currency by its columns, because every row may ask for it. */
+  #currencies: Map<string, string | undefined> | undefined;
   /** Caches the last parsed date, because most events of a record take their time from the same column. */
   #lastDate: { readonly names: Names; readonly date: Date | undefined } | undefined;
 
@@ -168,9 +170,10 @@ export class MappedRecord {
 
   /** Like `date`, with the time of day in a column of its own. */
   dateAt(days: Names, timesOfDay: Names): Date | undefined {
+    const sharedTime = this.text(timesOfDay);
     const [first, ...others] = this.rows
       .filter((row) => row.text(days) !== '')
-      .map((row) => dayAt(row.text(days), row.text(timesOfDay) || this.text(timesOfDay)));
+      .map((row) => dayAt(row.text(days), row.text(timesOfDay) || sharedTime));
     if (first === undefined) return undefined;
     const column = [days, timesOfDay].flatMap((names) => this.cells(names)?.column ?? []).join('" with "');
     return this.#earliestDate({ column, texts: [first, ...others] });
@@ -217,8 +220,7 @@ export class MappedRecord {
 
   /** The currency of an amount, taken from a column, the code beside the amount, or the file. */
   currency(amounts: Names, currencies: Names = []): string | undefined {
-    const named = (record: MappedRecord) => record.agreed(currencies, (text) => text.toUpperCase());
-    const stated = named(this) ?? (this.#whole && named(this.#whole));
+    const stated = this.#currencyIn(currencies) ?? this.#currencyOfWhole(currencies);
     return this.first(amounts, (text) => {
       const currency =
         stated ?? currencyIn(text) ?? this.spelling.currency?.trim().toUpperCase() ?? bySign(text);
@@ -228,6 +230,19 @@ export class MappedRecord {
         throw new CellError(`has the currency ${currency}, which there is not`);
       return currency;
     });
+  }
+
+  #currencyIn(names: Names): string | undefined {
+    return this.agreed(names, (text) => text.toUpperCase());
+  }
+
+  #currencyOfWhole(names: Names): string | undefined {
+    const whole = this.#whole;
+    if (whole === undefined) return undefined;
+    const key = JSON.stringify(names);
+    whole.#currencies ??= new Map();
+    if (!whole.#currencies.has(key)) whole.#currencies.set(key, whole.#currencyIn(names));
+    return whole.#currencies.get(key);
   }
 
   /** Parses an exact amount in the currency's major unit. Use it within the `parse` argument of other methods. */

@@ -156,13 +156,13 @@ function remainingItems(
   isEmptied: boolean,
 ): ShopItem[] | undefined {
   const hasIds = removed.length > 0 && removed.every((line) => line.line_item_id !== undefined);
-  const removedById = groupBy(removed, (line) => String(line.line_item_id));
+  const goneById = new Map<string, Big>();
+  for (const [id, lines] of groupBy(removed, (line) => String(line.line_item_id)))
+    goneById.set(id, sumOf(lines.map((line) => numberIn(line.quantity))));
   const items = record.rows.flatMap((row) =>
     itemsOfRows(row, 'quantity', currency).flatMap((item) => {
       const { quantity: ordered = new Big(1), price, total } = item;
-      const gone = sumOf(
-        (removedById.get(row.text('line_items.id')) ?? []).map((line) => numberIn(line.quantity)),
-      );
+      const gone = goneById.get(row.text('line_items.id')) ?? 0;
       const quantity =
         hasIds || isEmptied ? ordered.minus(gone) : (quantityIn(row, 'currentQuantity') ?? ordered);
       if (quantity.eq(ordered)) return item;

@@ -245,22 +245,27 @@ function transactionsOf(
       ['refund', ''].includes(row.text('transactionKind')) &&
       (row.text('transactionStatus') || 'success') === status,
   );
-  const sum = transactions.reduce(
-    (before, row) => before.plus(inShopCurrency(row, record, total)),
-    new Big(0),
-  );
+  const inShopCurrency = converterOf(record, total);
+  const sum = transactions.reduce((before, row) => before.plus(inShopCurrency(row)), new Big(0));
   return refundOf([roundedMoneyOf(sum, total.currency)]);
 }
 
-function inShopCurrency(transaction: MappedRecord, order: MappedRecord, { currency }: Money): Big {
-  const amount = transaction.sum('transactionAmount') ?? new Big(0);
-  const paidIn = transaction.text('transactionCurrency').toUpperCase();
-  if (paidIn === '' || paidIn === currency) return amount;
-  const presented = order.sum('presentedTotal');
-  if (presented === undefined || presented.eq(0))
-    throw new BadLine(
-      `it is in ${currency} and has a refund in ${paidIn}: fetch it with the field total_price_set`,
-    );
-  order.remark(REFUND_CONVERTED);
-  return amount.times(order.sum('total')!).div(presented);
+/** Returns a function that gives a transaction's amount in the shop's currency. */
+function converterOf(order: MappedRecord, { currency }: Money): (transaction: MappedRecord) => Big {
+  // Read the totals at most once, because that visits all rows.
+  let presented: Big | undefined;
+  let total: Big | undefined;
+  return (transaction) => {
+    const amount = transaction.sum('transactionAmount') ?? new Big(0);
+    const paidIn = transaction.text('transactionCurrency').toUpperCase();
+    if (paidIn === '' || paidIn === currency) return amount;
+    presented ??= order.sum('presentedTotal');
+    if (presented === undefined || presented.eq(0))
+      throw new BadLine(
+        `it is in ${currency} and has a refund in ${paidIn}: fetch it with the field total_price_set`,
+      );
+    order.remark(REFUND_CONVERTED);
+    total ??= order.sum('total')!;
+    return amount.times(total).div(presented);
+  };
 }

@@ -236,7 +236,7 @@ const REFUND_WITHOUT_ORDER: Remark = {
 function eventsOf(record: MappedRecord): KeyedEvent[] {
   const refundRows = record.rows.filter(isRefundRow);
   if (refundRows.length === 0) return orderEvents(record, orderOf(record), ['reference']);
-  const orderRow = record.rows.find((row) => !refundRows.includes(row));
+  const orderRow = record.rows.find((row) => !isRefundRow(row));
   const order = orderOf(orderRow ?? refundRows[0]!);
   const [at] = refundRows.flatMap((row) => row.date('date') ?? []).sort((a, b) => a.getTime() - b.getTime());
   const events = orderEvents(record, { ...order, refund: order.refund && { ...order.refund, at } }, [
