@@ -46,6 +46,12 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
     ...FOR_OPERATORS,
     // A joining node describes itself without credentials, because it knows no accounts yet and holds no data.
     isExempt: ({ nodeId }, { isJoining }) => isJoining && nodeId === undefined,
+    filter:
+      (next, { logRead }) =>
+      (request, context) => {
+        if (request.withBusiest) logRead(context.principal, ['busiest', {}]);
+        return next(request, context);
+      },
   }),
   watchTopology: call({ kind: 'stream', codec: watchTopologyCodec, ...FOR_OPERATORS }),
   watchMembers: call({ kind: 'stream', codec: watchMembersCodec, ...FOR_OPERATORS }),

@@ -28,6 +28,8 @@ import type { WriteKeyControl } from './write-key-types.js';
 
 export interface DescribeNodeOptions extends CallOptions {
   nodeId?: string;
+  /** Also lists the busiest customers of the partitions that the node leads. Default false. */
+  withBusiest?: boolean;
 }
 
 export interface UpgradeOptions extends CallOptions {

@@ -125,6 +125,8 @@ export interface NodeView {
   readonly sicknesses?: readonly Sickness[];
   /** Other nodes that this node has seen fail several times in a row. Absent if there are none. */
   readonly unsteadyNodeIds?: readonly string[];
+  /** The busiest customers of the partitions that the node leads. Absent unless it was asked for, or if the node is too old. */
+  readonly busiest?: { readonly customers: readonly BusyCustomer[] };
 }
 
 /** Background work on one partition that keeps failing. The node goes on trying. */
@@ -309,7 +311,7 @@ export interface ClusterAdmin {
   readonly backups: BackupAdmin;
   describeCluster(context: CallContext): Promise<ClusterView>;
   /** Describes this node, or asks the node with `nodeId`. */
-  describeNode(context: CallContext, nodeId?: string): Promise<NodeView>;
+  describeNode(context: CallContext, nodeId?: string, withBusiest?: boolean): Promise<NodeView>;
   watchTopology(context: CallContext): AsyncIterable<TopologyUpdate>;
   /** Yields every member as `joined` first, then the changes. */
   watchMembers(context: CallContext): AsyncIterable<MemberEvent>;
@@ -347,4 +349,11 @@ export interface ClusterAdmin {
    * @throws INVALID_ARGUMENT (another cluster, or one below feature level 7), UNAVAILABLE
    */
   recordBackup(request: RecordBackupRequest, context: CallContext): Promise<void>;
+}
+
+export interface BusyCustomer {
+  readonly customerId: string;
+  readonly partition: number;
+  /** Appends in the last 5 to 10 minutes. The count may be too low by 3 % of the partition's appends. */
+  readonly appends: number;
 }

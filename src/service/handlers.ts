@@ -173,7 +173,7 @@ export function adminHandlers(admin: ClusterAdmin) {
     // One view serves both calls. Each codec sends only its part.
     listMembers: (_, context) => admin.describeCluster(context),
     listPartitions: (_, context) => admin.describeCluster(context),
-    describeNode: ({ nodeId }, context) => admin.describeNode(context, nodeId),
+    describeNode: ({ nodeId, withBusiest }, context) => admin.describeNode(context, nodeId, withBusiest),
     watchTopology: (_, context) => admin.watchTopology(context),
     watchMembers: (_, context) => admin.watchMembers(context),
     transferLeader: ({ partition, toNodeId }, context) =>

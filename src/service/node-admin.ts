@@ -1,5 +1,6 @@
 import { CONTROL_CALLS } from '../api/control-calls.js';
 import type { BackupAdmin } from '../core/backup-admin.js';
+import { busiestOf } from '../core/busiest-customers.js';
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type {
   ClusterAdmin,
@@ -77,9 +78,12 @@ export class NodeAdmin implements ClusterAdmin {
     ownership.follow(changed);
     peers.follow(changed);
     catalog.follow(changed);
-    peers.handle(DESCRIBE_METHOD, async () =>
-      CONTROL_CALLS.describeNode.responseSerialize(await this.describeAfresh()),
-    );
+    peers.handle(DESCRIBE_METHOD, async (request) => {
+      const { requestDeserialize, responseSerialize } = CONTROL_CALLS.describeNode;
+      const asked = requestDeserialize(request);
+      if (asked instanceof RingfoldError) throw asked;
+      return responseSerialize(await this.describeAfresh(asked.withBusiest));
+    });
     peers.handleStream(SNAPSHOT_METHOD, (request, _, context) => this.serveSnapshot(request, context));
   }
 
@@ -120,19 +124,31 @@ export class NodeAdmin implements ClusterAdmin {
     await catalog.propose({ kind: 'record_backup', backup: { ...known, takenAtMs } });
   }
 
-  async describeNode(context: CallContext, otherNodeId?: string): Promise<NodeView> {
+  async describeNode(context: CallContext, otherNodeId?: string, withBusiest?: boolean): Promise<NodeView> {
     const { nodeId: ownNodeId, peers } = this.engine;
-    if (otherNodeId === undefined || otherNodeId === ownNodeId) return await this.describeAfresh();
+    if (otherNodeId === undefined || otherNodeId === ownNodeId) return await this.describeAfresh(withBusiest);
     const { clusterId, members } = this.record();
     if (!members.some(({ nodeId }) => nodeId === otherNodeId))
       throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${otherNodeId}`);
     const { requestSerialize, responseDeserialize } = CONTROL_CALLS.describeNode;
-    return responseDeserialize(await peers.call(otherNodeId, DESCRIBE_METHOD, requestSerialize({}), context));
+    return responseDeserialize(
+      await peers.call(otherNodeId, DESCRIBE_METHOD, requestSerialize({ withBusiest }), context),
+    );
   }
 
-  private async describeAfresh(): Promise<NodeView> {
+  private async describeAfresh(withBusiest = false): Promise<NodeView> {
     await this.options.views.refresh();
-    return this.describeThisNode();
+    return { ...this.describeThisNode(), ...(withBusiest && { busiest: this.#busiest() }) };
+  }
+
+  /** Asks only the partitions that this node leads, because another copy may not have applied a removal yet. */
+  #busiest(): NodeView['busiest'] {
+    const { partitions, clock } = this.options;
+    const led = partitions.all().filter(({ number }) => this.engine.ownership.owns(number));
+    const customers = led.flatMap(({ number: partition, machine }) =>
+      machine.busyCustomers.list(clock.monotonicMs()).map((customer) => ({ ...customer, partition })),
+    );
+    return { customers: busiestOf(customers) };
   }
 
   describeThisNode(): NodeView {

@@ -16,6 +16,7 @@ import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.js';
 import { findMember } from '../status/find-member.js';
+import { listBusiestCustomers } from '../status/list-busiest-customers.js';
 import { shortIds } from '../status/short-ids.js';
 
 /** The deadline for each node. */
@@ -28,9 +29,15 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
   const list = program
     .command('partitions')
     .description('List the partitions, split one, or move one to another node.');
-  addControlOption(list).addHelpText('after', EXAMPLES);
-  setAction<ControlOptions>(list, parts, (session, options) =>
-    withAdmin(session, parts, options, (admin) => listPartitions(session, parts, admin)),
+  addControlOption(list)
+    .option('--busiest', 'list the customers with the most appends lately')
+    .addHelpText('after', EXAMPLES);
+  setAction<ListOptions>(list, parts, (session, options) =>
+    withAdmin(session, parts, options, (admin) =>
+      options.busiest
+        ? listBusiestCustomers(session, admin, quickCall(session, DEADLINE_MS_DEFAULT))
+        : listPartitions(session, parts, admin),
+    ),
   );
 
   // Commander gives `--control` to `partitions`, also when it follows a subcommand.
@@ -58,6 +65,10 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
   );
 }
 
+interface ListOptions extends ControlOptions {
+  busiest?: boolean;
+}
+
 interface SplitOptions extends ControlOptions {
   at?: number;
 }
@@ -70,6 +81,7 @@ interface MoveOptions extends ControlOptions {
 const EXAMPLES = `
 Examples:
   $ ringfold partitions
+  $ ringfold partitions --busiest
   $ ringfold partitions --json | jq -s 'max_by(.sizeBytes).partition'
   $ ringfold partitions split 3
   $ ringfold partitions move 3 --from 3f2a91c0 --to 10.0.0.7:7400

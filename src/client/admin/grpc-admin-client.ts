@@ -45,7 +45,7 @@ import { changeAccess } from './change-access.js';
 import { writeKeyControl } from './write-key-control.js';
 
 const NOTHING = {};
-const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId'];
+const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId', 'withBusiest'];
 const UPGRADE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'checkOnly'];
 const SPLIT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'atHash'];
 const SNAPSHOT_OPTIONS: readonly string[] = [
@@ -97,7 +97,10 @@ export class GrpcAdminClient implements AdminClient {
   }
 
   async describeNode(options: DescribeNodeOptions = {}): Promise<NodeView> {
-    const request = () => (options.nodeId === undefined ? NOTHING : nodeRequest(options.nodeId));
+    const request = () => ({
+      ...(options.nodeId === undefined ? NOTHING : nodeRequest(options.nodeId)),
+      withBusiest: options.withBusiest === true,
+    });
     return this.call(CONTROL_CALLS.describeNode, options, request, DESCRIBE_OPTIONS);
   }
 

@@ -4,7 +4,7 @@ import type { SplitRequest, SplitView } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
-import { callCodec, checked, EMPTY, plain, v1 } from '../plain.js';
+import { ABSENT_IF_EMPTY, callCodec, checked, EMPTY, plain, v1 } from '../plain.js';
 
 /** Checks only the range. The node checks that the partition exists. @throws INVALID_ARGUMENT */
 export function checkPartition(partition: number): void {
@@ -30,6 +30,7 @@ const checkedNodeId = checked(checkNodeId);
 
 /** Without an id, the node describes itself. */
 export const DESCRIBE_NODE_REQUEST = plain(v1.DescribeNodeRequest, {
+  withBusiest: ABSENT_IF_EMPTY,
   nodeId: (nodeId) => (nodeId === '' ? undefined : checkedNodeId(nodeId)),
 });
 

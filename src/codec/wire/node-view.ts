@@ -18,7 +18,7 @@ const REPLICA = plain(v1.ReplicaStatus, { role: roles, isBeingRestored: (isSet) 
 
 const DERIVED = plain(v1.DerivedStatus, { kind: (kind) => (kind === 'index' ? 'index' : 'projection') });
 
-export const describeNodeCodec = callCodec<{ nodeId?: string }, NodeView>(
+export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: boolean }, NodeView>(
   DESCRIBE_NODE_REQUEST,
   plain(v1.DescribeNodeResponse, {
     replicas: each(REPLICA),

@@ -3,6 +3,7 @@ import { encodeCommit, encodeErasure } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
+import { isReserved } from '../../core/reserved-names.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type {
   LogEntry,
@@ -40,6 +41,7 @@ import type { Splitting } from '../split/splitting.js';
 import type { ExpiryJob } from '../values/expiry-job.js';
 import { type AppendDecision, applyAppend, ERASED_FROM_LOG, type Erasure } from './apply-append.js';
 import { applySet, keptOf } from './apply-checkpoint-changes.js';
+import { BusyCustomers } from './busy-customers.js';
 import type { Outcome } from './outcome.js';
 import { expectRowsOfCustomer, expectRowsOfSet } from './rows-to-prefetch.js';
 import { EVERY_CUSTOMER, UnpublishedEntries } from './unpublished-entries.js';
@@ -86,6 +88,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private applied: Applied[] = [];
   private sealed: Applied[] = [];
   readonly #unpublished = new UnpublishedEntries();
+  /** Changes as entries are applied, because a removal can be answered before it is published. */
+  readonly busyCustomers = new BusyCustomers();
   /** The last entry that was applied, durably or not. */
   lastIndex = 0;
 
@@ -107,6 +111,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   /** Starts from the rows on disk, which reach to `appliedIndex`. */
   startAt(appliedIndex: number, appendIdsUntilMs: number | undefined): void {
     this.discard();
+    // The skipped entries may have removed customers.
+    this.busyCustomers.clear();
     this.copy.customers.startFrom(appendIdsUntilMs);
     this.copy.journal.startAt(appliedIndex);
     this.lastIndex = appliedIndex;
@@ -118,6 +124,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { splitting } = this.options;
     const { restoration } = this.copy;
     this.lastIndex = index;
+    if (this.applied.length === 0) this.busyCustomers.advanceTo(this.copy.clock.monotonicMs());
     // A `set` changes only views and checkpoints, which lookups do not read.
     if (entry.kind === 'restoration' || entry.kind === 'split') this.#unpublished.add(EVERY_CUSTOMER, index);
     const batch = splitting.mirrored(own);
@@ -248,8 +255,10 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   private applySplit(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
     const outcome = this.options.splitting.apply(entry, index, batch);
-    if (outcome.kind === 'split' && outcome.isApplied)
+    if (outcome.kind === 'split' && outcome.isApplied) {
       this.applied.push({ kind: 'split', child: entry.child, index });
+      this.busyCustomers.clear();
+    }
     return outcome;
   }
 
@@ -290,6 +299,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       } as const;
       this.target.rows.putCommit(batch, address, applied);
       this.applied.push(applied);
+      if (!isHistory && !isReserved(aggregateType)) this.busyCustomers.count(customerId);
       if (!retention.hasLimit(aggregateType)) continue;
       if (retention.isTooLong(headOf(this.target.rows.latest(address), aggregateType)!))
         this.applied.push({ kind: 'growth', address, aggregateType });
@@ -355,6 +365,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     index: number,
   ): void {
     if (removed.length === 0) return;
+    this.busyCustomers.forget(address.customerId);
     const digest = this.copy.customers.digestOf(address);
     const removals = removed.map((stream) => streamRemoval(stream, address, digest));
     removals.sort((a, b) => (a.aggregateType < b.aggregateType ? -1 : 1));
