@@ -23,7 +23,7 @@ import { trackerOn } from '../../support/tracker.js';
 import { signed } from '../../support/vendor-deliveries.js';
 import { SHOPIFY_ORDER, WOO_ORDER } from '../webhooks/payloads.js';
 
-const { callsMin, messagesMin } = ADMISSION_LIMITS;
+const { callsMin, messagesMin, waitingBytesMax } = ADMISSION_LIMITS;
 const model = createModel([customer, activity]);
 const range = (length: number) => Array.from({ length }, (_, at) => at);
 const order = (node: RingfoldNode, customerId: string, id = customerId, context = anyCall) =>
@@ -137,6 +137,19 @@ it("the tracking port answers a refusal with 503, and keeps WooCommerce's webhoo
   expect(await tracked).toEqual([503, '1']);
   expect(await shopify).toEqual([503, '1']);
   expect(await sample('refusals_total', { queue: 'tracking', reason: 'stopping' })).toBe(1);
+
+  const restBytes = waitingBytesMax - admission.webhooks.numbers.waitingBytes - 1100;
+  const filler = {
+    deadlineMs: anyCall.deadlineMs,
+    isRefusedLast: true,
+    sizeBytes: () => restBytes,
+    isCancelled: () => false,
+  };
+  void admission.webhooks.run(filler, async () => {});
+  expect(await deliver('woocommerce', 'order.updated', WOO_ORDER)).toEqual([503, '1']);
+  expect(await store.listMessageWarnings({ name: 'woocommerce' }, anyCall)).toMatchObject([
+    { reason: 'postponed' },
+  ]);
   release();
   expect(await woo).toEqual([200, null]);
 });
