@@ -8,6 +8,7 @@
  */
 
 import { assert } from '../lib/assert.js';
+import type { Clock } from '../ports/clock.js';
 import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
 import type { LogFiles } from '../ports/log-files.js';
 import type {
@@ -43,6 +44,8 @@ export interface LoggedStorageOptions {
   newLogId: () => number;
   /** Default: SEGMENT_SIZE_BYTES. */
   segmentSizeBytes?: number;
+  /** Lets a flush yield to other work. */
+  clock?: Clock;
 }
 
 export interface OpenedLoggedStorage {
@@ -68,7 +71,12 @@ export class LoggedStorage implements Storage, EntryLog {
 
   private constructor(store: Storage, files: LogFiles, options: LoggedStorageOptions, found?: ReplayedLog) {
     this.#store = store;
-    this.#logOptions = { store, files, segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES };
+    this.#logOptions = {
+      store,
+      files,
+      clock: options.clock,
+      segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES,
+    };
     this.#newLogId = options.newLogId;
     this.#log = found && new WriteAheadLog(this.#logOptions, found);
   }

@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '../ports/clock.js';
+import { Scheduler } from '../ports/scheduler.js';
 
 /** The longest delay a timer of Node takes; it runs anything longer at once. */
 const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;
@@ -12,9 +13,19 @@ export const systemClock: Clock = {
     return (user + system) / 1000;
   },
   schedule,
-  // The task runs after the I/O callbacks that are ready now.
-  defer: (task) => void setImmediate(task),
+  defer,
+  scheduler: new Scheduler({ workMs: () => performance.now(), defer, afterPromises }),
 };
+
+/** The task runs after the I/O callbacks that are ready now. */
+function defer(task: () => void): void {
+  setImmediate(task);
+}
+
+/** Node.js runs a tick that a promise callback has queued only when no such callback is left. */
+export function afterPromises(task: () => void): void {
+  void Promise.resolve(task).then(process.nextTick);
+}
 
 function schedule(delayMs: number, task: () => void): Cancel {
   let timer: NodeJS.Timeout | undefined;

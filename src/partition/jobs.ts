@@ -215,6 +215,7 @@ class Supervisor implements JobHandle {
     setMaxListeners(0, ending.signal);
     this.current = { ending, copySignal: copy.signal, tenure: copy.log.tenure };
     return new PartitionScope(copy, {
+      name: job.name,
       signal: ending.signal,
       ignoresRestore: job.on === 'replica',
       nextRound: (intervalMs) => rounds.next(intervalMs),

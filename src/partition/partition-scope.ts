@@ -15,6 +15,7 @@ import { PackedRows } from '../lib/binary/packed-rows.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { RemoteRows, RowHold } from '../ports/remote-rows.js';
 import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
+import { TimeSlice } from '../ports/time-slice.js';
 import type { Tail } from './feed/commit-tail.js';
 import type { Attempts } from './job-failures.js';
 import type { PartitionCopy } from './partition-copy.js';
@@ -39,6 +40,7 @@ export type ScopeOperation = 'read' | 'scan' | 'write' | 'propose' | 'compact' |
 
 /** The run of a job that a scope belongs to. */
 export interface JobRun {
+  readonly name: string;
   /** Aborted with the copy's signal, and also when the run ends for a reason of its own. */
   readonly signal: AbortSignal;
   /** Whether the job goes on while a restore keeps the partition closed. */
@@ -51,6 +53,8 @@ export interface JobRun {
 }
 
 const UNWATCHED: Attempts = { fail: () => undefined, end: () => undefined };
+/** Work on a page of this many rows waits for the scheduler. Smaller pages are those of short calls. */
+const BULK_ROWS_MIN = 32;
 const SAME_HASH_PAGE_ROWS = 16;
 const STREAM_ROW_CODES = new Set<number>(kindsWhere('removal', 'stream').map((kind) => ROW_KINDS[kind]));
 
@@ -74,6 +78,7 @@ export class PartitionScope implements RowReader {
   readonly signal: AbortSignal;
   private readonly copy: PartitionCopy;
   private readonly job: JobRun | undefined;
+  #slice: TimeSlice | undefined;
 
   /** Opening a scope is cheap, and it need not be closed. Only the job runner passes `job`. */
   constructor(copy: PartitionCopy, job?: JobRun) {
@@ -200,7 +205,7 @@ export class PartitionScope implements RowReader {
       try {
         const rows: Row[] = [];
         while (rows.length < options.limit) {
-          const some = await scan.next(options.limit - rows.length);
+          const some = await this.#nextRows(scan, options.limit - rows.length);
           if (some.length === 0) break;
           rows.push(...some);
         }
@@ -214,7 +219,16 @@ export class PartitionScope implements RowReader {
   /** The rows of a range as of one moment. Close it soon: an open scan delays erasure. */
   scan(range: ByteRange, options?: ScanOptions): RowScan {
     const scan = this.read(() => this.copy.storage.scan(range, options));
-    return { next: (rowsMax) => this.perform('scan', () => scan.next(rowsMax)), close: () => scan.close() };
+    return {
+      next: (rowsMax) => this.perform('scan', () => this.#nextRows(scan, rowsMax)),
+      close: () => scan.close(),
+    };
+  }
+
+  async #nextRows(scan: RowScan, rowsMax: number): Promise<Row[]> {
+    const rows = await scan.next(rowsMax);
+    if (rows.length >= BULK_ROWS_MIN && this.slice.isOver) await this.slice.next();
+    return rows;
   }
 
   // ---- the log
@@ -334,6 +348,19 @@ export class PartitionScope implements RowReader {
   }
 
   // ---- waiting
+
+  /** The scope's time on the main thread. A loop does `if (scope.slice.isOver) await scope.nextSlice()`. */
+  get slice(): TimeSlice {
+    const { clock, job } = this;
+    this.#slice ??=
+      job === undefined ? new TimeSlice(clock, 'scan') : TimeSlice.inBackground(clock, job.name);
+    return this.#slice;
+  }
+
+  /** Yields to the node's other work. */
+  nextSlice(): Promise<void> {
+    return this.finish('wait', this.slice.next());
+  }
 
   /** Waits for something outside the scope, but not past the scope's end. Its failure is not taken for damage. */
   wait<Result>(promise: Promise<Result>): Promise<Result> {

@@ -1,3 +1,5 @@
+import type { Scheduler } from './scheduler.js';
+
 /** Time as an input. Production reads the system's clocks, tests and simulations a hand-driven one. */
 export interface Clock {
   /** Wall time in milliseconds since 1970-01-01 UTC. May jump. */
@@ -10,9 +12,15 @@ export interface Clock {
   schedule(delayMs: number, task: () => void): Cancel;
   /** Runs `task` after the work that is waiting in the event loop, so that one turn's work can be batched. */
   defer(task: () => void): void;
+  /** Shares the thread among long work. All clocks of a thread have the same one. */
+  readonly scheduler: Scheduler;
 }
 
 export type Cancel = () => void;
+
+export function cpuMsOf(clock: Clock): number {
+  return clock.cpuMs?.() ?? clock.monotonicMs();
+}
 
 /** Resolves after `delayMs`, or as soon as `signal` is aborted. Never rejects: check the signal afterwards. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {

@@ -161,6 +161,11 @@ export const NODE_METRICS = {
     'Time from the arrival of a lookup to its answer.',
     LOOKUP_SECONDS,
   ),
+  longTurnSeconds: histogram(
+    'ringfold_long_turn_seconds',
+    'Delays of at least 50 ms in which the node answered nothing. The log names the work behind them.',
+    [0.1, 0.25, 0.5, 1, 5],
+  ),
   valueLookups: counter('ringfold_value_lookups_total', 'Completed value lookups, by result.', {
     result: `\`answered\`, or ${ERROR_CODE}`,
   }),

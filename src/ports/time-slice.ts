@@ -2,53 +2,105 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Steps } from '../core/model/partial-fold.js';
 import type { Clock } from './clock.js';
+import type { Lane, Scheduler } from './scheduler.js';
 
-/** After this time, a call's work yields at its next check, so that lookups and appends can run. */
-const TURN_MS = 1;
+/** A call's work runs at once for this long, so that a short call never waits behind long ones. */
+const HEAD_START_MS = 1;
 
-/** Spreads the long work of a call over turns of the event loop. */
+/**
+ * Spreads long work over the turns of the scheduler. A loop does `if (slice.isOver) await slice.next()`. Anything can
+ * happen during that wait: a removal, a split, or a change of leader.
+ */
 export class TimeSlice {
-  private readonly clock: Clock;
-  private readonly context: CallContext;
-  private endsAtMs: number;
+  readonly #clock: Clock;
+  readonly #scheduler: Scheduler;
+  readonly #lane: Lane;
+  readonly #context: CallContext | undefined;
+  #headStartEndsAtMs: number;
 
-  constructor(clock: Clock, context: CallContext) {
-    this.clock = clock;
-    this.context = context;
-    this.endsAtMs = clock.monotonicMs() + TURN_MS;
+  /**
+   * @param name the kind of work (see `Scheduler.lane`)
+   * @param context ends the work when its caller has gone
+   */
+  constructor(clock: Clock, name: string, context?: CallContext) {
+    const { scheduler } = clock;
+    this.#clock = clock;
+    this.#scheduler = scheduler;
+    this.#lane = scheduler.lane(name);
+    this.#context = context;
+    this.#headStartEndsAtMs = this.#lane.isBackground ? 0 : scheduler.workMs() + HEAD_START_MS;
+  }
+
+  /** For work that no call waits for. It has no head start. */
+  static inBackground(clock: Clock, name: string): TimeSlice {
+    clock.scheduler.lane(name, true);
+    return new TimeSlice(clock, name);
   }
 
   get isOver(): boolean {
-    return this.clock.monotonicMs() >= this.endsAtMs;
+    return this.#scheduler.workMs() >= Math.max(this.#headStartEndsAtMs, this.#scheduler.endsAtMs);
   }
 
-  /** @throws CANCELLED, DEADLINE_EXCEEDED when nobody waits for the work any more */
-  async next(): Promise<void> {
-    const { clock, context } = this;
-    if (context.isCancelled ?? context.signal?.aborted)
-      throw new RingfoldError('CANCELLED', 'the caller has gone');
-    if (clock.monotonicMs() >= context.deadlineMs)
-      throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the events were found');
-    await new Promise<void>((resolve) => clock.defer(resolve));
-    this.endsAtMs = clock.monotonicMs() + TURN_MS;
+  /**
+   * Resolves when the work may go on. That can be in this turn, if it has time left.
+   * @throws CANCELLED, DEADLINE_EXCEEDED when nobody waits for the work any more
+   */
+  next(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#checkCaller();
+      this.later(resolve);
+    });
+  }
+
+  /** As `next`, with a callback that must not throw. */
+  later(step: () => void): void {
+    this.#headStartEndsAtMs = 0;
+    this.#scheduler.add(this.#lane, step);
+  }
+
+  /**
+   * Like `Promise.all(items.map(work))`, but starts each item in a step of its own. A loop that checks `isOver` would not
+   * do, because an async function does most of its work after the loop. A failure starts no further item.
+   */
+  async map<Item, Result>(
+    items: readonly Item[],
+    work: (item: Item) => Result | Promise<Result>,
+  ): Promise<Result[]> {
+    const results: (Result | Promise<Result>)[] = [];
+    let hasFailed = false;
+    const onFailure = () => {
+      hasFailed = true;
+    };
+    for (const item of items) {
+      if (results.length > 0) await this.next();
+      if (hasFailed) break;
+      const result = work(item);
+      if (result instanceof Promise) result.catch(onFailure);
+      results.push(result);
+    }
+    return await Promise.all(results);
   }
 
   /** Runs the steps of a fold. The request's trace counts them as folding. */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
-    const { trace } = this.context;
+    const trace = this.#context?.trace;
     trace?.begin('folding');
     try {
-      return await this.#runAll(steps);
+      for (let step = steps.next(); ; step = steps.next()) {
+        if (step.done) return step.value;
+        if (this.isOver) await this.next();
+      }
     } finally {
       trace?.end('folding');
     }
   }
 
-  async #runAll<Result>(steps: Steps<Result>): Promise<Result> {
-    for (;;) {
-      const step = steps.next();
-      if (step.done) return step.value;
-      if (this.isOver) await this.next();
-    }
+  #checkCaller(): void {
+    const context = this.#context;
+    if (context === undefined) return;
+    if (context.isCancelled ?? context.signal?.aborted)
+      throw new RingfoldError('CANCELLED', 'the caller has gone');
+    if (this.#clock.monotonicMs() >= context.deadlineMs)
+      throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the answer was complete');
   }
 }

@@ -9,9 +9,9 @@
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { Queue } from '../lib/collections/queue.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
+import { TimeSlice } from '../ports/time-slice.js';
 
 /**
  * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets at most
@@ -52,7 +52,7 @@ const OWN_CALLS = 4;
 const RETRY_MS = 50;
 
 /** An answer of this size takes about a millisecond to encode. */
-const SLOW_TO_ENCODE_BYTES = 256 * 1024;
+const SLOW_TO_ENCODE_BYTES = 64 * 1024;
 /** What an answer of unknown size is expected to take while it is built. */
 export const BUILD_BYTES = 1024 * 1024;
 
@@ -84,12 +84,11 @@ export class MemoryBudget {
   readonly usage = new Usage();
   /** The number of open calls on all connections, without the first `OWN_CALLS` of each. */
   openCalls = 0;
-  private readonly clock: Clock;
+  readonly clock: Clock;
   private readonly logger: Logger;
   private readonly connections = new Set<ConnectionMemory>();
   private readonly queued = new Set<ConnectionMemory>();
   private readonly building = new Set<ConnectionMemory>();
-  private readonly encoders = new Queue<() => void>();
   private isStartDue = false;
   private cancelReview: Cancel | undefined;
   private wasShort = false;
@@ -151,16 +150,6 @@ export class MemoryBudget {
         this.usage.builtBytes = 0;
       });
     this.building.add(connection);
-  }
-
-  /** Large answers are encoded one in each turn of the event loop, so that other callers' lookups pass between them. */
-  turnToEncode(): Promise<void> {
-    const next = () => {
-      this.encoders.shift()!();
-      if (this.encoders.size > 0) this.clock.defer(next);
-    };
-    if (this.encoders.size === 0) this.clock.defer(next);
-    return new Promise((resolve) => this.encoders.push(resolve));
   }
 
   private review(): void {
@@ -371,7 +360,9 @@ export class CallMemory {
 
   /** Returns what to wait for before an answer of this size is encoded, if anything. */
   turnToEncode(sizeBytes: number): Promise<void> | undefined {
-    return sizeBytes < SLOW_TO_ENCODE_BYTES ? undefined : this.connection.budget.turnToEncode();
+    return sizeBytes < SLOW_TO_ENCODE_BYTES
+      ? undefined
+      : new TimeSlice(this.connection.budget.clock, 'encode').next();
   }
 
   /** The call is answered. What it still holds is freed when the caller has read the answer. */

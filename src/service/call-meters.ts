@@ -53,10 +53,14 @@ export class CallMeters {
     this.meters = new Map(Object.entries(SERIES).map(([name, series]) => [name, new Meter(metrics, series)]));
   }
 
-  meter({ metric }: AnyCall, next: Submit): Submit {
-    if (metric === undefined) return next;
-    const metering = { metric, meter: this.meters.get(metric.name)!, clock: this.clock };
-    return (request, context, reply) => next(request, context, new MeteredReply(metering, reply));
+  meter({ methodName, metric }: AnyCall, next: Submit): Submit {
+    const { clock } = this;
+    const metering = metric && { metric, meter: this.meters.get(metric.name)!, clock };
+    return (request, context, reply) => {
+      const mark = clock.scheduler.mark();
+      next(request, context, metering === undefined ? reply : new MeteredReply(metering, reply));
+      clock.scheduler.recordSince(methodName, mark);
+    };
   }
 
   meterStream({ metric }: AnyCall, next: Handler): Handler {

@@ -38,7 +38,6 @@ import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
-import { SharedTimeSlice } from '../partition/views/shared-time-slice.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
@@ -221,7 +220,6 @@ export class RingfoldNode {
         served: this.#served,
         tailSizeBytesMax: settings.tailBytesPerPartition,
         feedStepEventsMax: settings.feedStepEventsMax,
-        timeSlice: new SharedTimeSlice(clock),
         scanSteps: new Semaphore(SCAN_STEPS_MAX),
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,

@@ -13,6 +13,7 @@ import { isDataDirectory, openDataDirectory } from '../adapters/data-directory/o
 import { openMemoryStorage } from '../adapters/memory/memory-store.js';
 import { PrometheusMetrics } from '../adapters/prometheus-metrics.js';
 import { ReadLogFile } from '../adapters/read-log-file.js';
+import { recordCollections } from '../adapters/record-collections.js';
 import { sha256Digest } from '../adapters/sha256-digest.js';
 import { ownAddress } from '../adapters/swim/own-address.js';
 import { systemClock } from '../adapters/system-clock.js';
@@ -30,7 +31,9 @@ import {
   portAfter,
 } from '../lib/network/host-port.js';
 import { openFilesLimit } from '../lib/system/open-files-limit.js';
+import type { Cancel } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
+import type { Metrics } from '../ports/metrics.js';
 import { NODE_METRIC_DEFINITIONS } from '../ports/node-metrics.js';
 import { ConnectionBudget } from '../server/connection-budget.js';
 import { type GrpcServer, startControlServer, startGrpcServer } from '../server/grpc/grpc-server.js';
@@ -39,6 +42,7 @@ import { refuseTaken } from '../server/listen.js';
 import { MemoryBudget } from '../server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from '../server/metrics-server.js';
 import { CallMeters } from '../service/call-meters.js';
+import { LongTurns } from '../service/long-turns.js';
 import type { NodeParts, RingfoldNode } from '../service/node.js';
 import {
   advertisedAddress,
@@ -229,12 +233,22 @@ interface Servers {
   http: HttpPorts;
   tracking: HttpServer | undefined;
   services: Omit<HttpServices, 'model' | 'ports'>;
+  stopWatchingTurns: Cancel;
 }
 
 /** Sets the answer to gRPC health checks. */
 function setServing({ data, control }: Servers, isServing: boolean): void {
   data.setServing(isServing);
   control.setServing(isServing);
+}
+
+function watchTurns(logger: Logger, metrics: Metrics): Cancel {
+  const longTurns = new LongTurns(systemClock, logger, metrics);
+  const stopRecording = recordCollections(systemClock.scheduler);
+  return () => {
+    longTurns.close();
+    stopRecording();
+  };
 }
 
 async function startServers(
@@ -312,7 +326,17 @@ async function startServers(
       admission: control.admission,
       sessions: node.sessions,
     };
-    return { store: trusted.calls, data, control, metrics: pages, http: {}, tracking, services };
+    const stopWatchingTurns = watchTurns(logger, metrics);
+    return {
+      store: trusted.calls,
+      data,
+      control,
+      metrics: pages,
+      http: {},
+      tracking,
+      services,
+      stopWatchingTurns,
+    };
   } catch (error) {
     await Promise.all(started.map((server) => server.close(0)));
     await node.close();
@@ -363,6 +387,7 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
 async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
   const { data, control, metrics, http, tracking } = servers;
   node.admission.close();
+  servers.stopWatchingTurns();
   try {
     await Promise.all(
       [data, control, http.data, http.control, tracking].map((server) => server?.close(STOP_GRACE_MS)),

@@ -10,6 +10,7 @@ const STEP_MS = 250;
  */
 export class SteppedClock implements Clock {
   private readonly timers = new ManualClock();
+  readonly scheduler = this.timers.scheduler;
   private wallMs: number;
 
   constructor(nowMs: number) {

@@ -1,29 +1,17 @@
 import { expect, test } from 'vitest';
-import { SimClock } from '../sim/sim-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { aRead, stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, tracesOf } from './support/customers.js';
 import { ERASE_SOON, GROUP } from './support/steps.js';
-import { type Trap, Traps } from './support/trap.js';
 
 const CUSTOMER = LEAVING[0]!;
 /** More than a read sends, or a lookup folds, in one go. */
 const APPENDS = 600;
 
-/** A long fold defers the rest of its work now and then, and a story can hold it there. */
-class HoldingClock extends SimClock {
-  readonly deferred = new Traps<void>();
-
-  override defer(task: () => void): void {
-    if (!this.deferred.catches(undefined, () => super.defer(task))) super.defer(task);
-  }
-}
-
 async function startWithLongStream() {
   const cluster = new Cluster({ settings: ERASE_SOON });
-  const clock = new HoldingClock(cluster.time);
-  const a = cluster.add('a', { parts: { clock } });
+  const a = cluster.add('a');
   await cluster.run(a.start());
   await cluster.settle();
   await cluster.run(
@@ -37,7 +25,7 @@ async function startWithLongStream() {
       () => !tracesOf(CUSTOMER, a, slot).includes('commit'),
     );
   };
-  return { cluster, clock, a, splitAndClear };
+  return { cluster, a, splitAndClear };
 }
 
 test('events that a split clears under a read are not taken for damage', async () => {
@@ -51,9 +39,8 @@ test('events that a split clears under a read are not taken for damage', async (
 });
 
 test('events that a split clears under a lookup are not taken for damage', async () => {
-  const { cluster, clock, a, splitAndClear } = await startWithLongStream();
-  const reads = a.disk.watchReads(({ kind }) => kind === 'commit');
-  const fold: Trap<void> = clock.deferred.add(() => reads.length > 0 && !fold.hasCaught);
+  const { cluster, a, splitAndClear } = await startWithLongStream();
+  const fold = a.holdYield('fold');
   const lookup = stateOf(a.node.store, CUSTOMER);
   await cluster.until('the lookup has folded its first events', () => fold.hasCaught);
 

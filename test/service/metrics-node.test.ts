@@ -11,9 +11,11 @@ import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { ConnectionBudget } from '../../src/server/connection-budget.js';
 import { CallMeters } from '../../src/service/call-meters.js';
+import { LongTurns } from '../../src/service/long-turns.js';
 import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { ManualClock } from '../support/manual-clock.js';
+import { silentLogger } from '../support/open-node.js';
 
 const open = () => new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
 
@@ -120,6 +122,7 @@ describe('the table of metrics', () => {
     const metrics = open();
     new CallMeters(metrics, new ManualClock());
     commitMeter(metrics);
+    new LongTurns(new ManualClock(), silentLogger, metrics);
     new TrackingMeters(metrics);
     metrics.onScrape((report) => new ConnectionBudget(1024).scrape(report));
     metrics.onScrape((report) => new AdmissionQueues(new ManualClock()).scrape(report));

@@ -335,9 +335,9 @@ export class RingfoldSimNode implements SimNode {
   }
 
   private async openStorage(): Promise<Storage> {
-    const { store, logFiles, random, tuning } = this.ports;
+    const { store, logFiles, random, tuning, clock } = this.ports;
     const checked = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
-    const options = { newLogId: () => random.uint32(), segmentSizeBytes: tuning.segmentSizeBytes };
+    const options = { newLogId: () => random.uint32(), segmentSizeBytes: tuning.segmentSizeBytes, clock };
     return unlessSuspect(await LoggedStorage.open(unlessSuspect(checked), logFiles, options));
   }
 

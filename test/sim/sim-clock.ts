@@ -1,5 +1,7 @@
 import { assert } from '../../src/lib/assert.js';
 import type { Cancel, Clock } from '../../src/ports/clock.js';
+import type { Scheduler } from '../../src/ports/scheduler.js';
+import { countingScheduler } from '../support/counting-scheduler.js';
 import { whenAllRan } from './all-ran.js';
 import { EventQueue, type ScheduledEvent } from './event-queue.js';
 import type { ProcessGate } from './process-gate.js';
@@ -111,10 +113,15 @@ export interface SimClockOptions {
   rate?: number;
   /** Of the process whose clock it is. */
   gate?: ProcessGate;
+  /** How many steps of work the scheduler takes for a millisecond. With 1, every loop yields at every item. */
+  stepsPerMs?: number;
+  /** The time until work that has yielded goes on. Default: that of `defer`. */
+  yieldMs?: number;
 }
 
 /** The clocks of one run of a node's process. When the process dies, its timers die with it. */
 export class SimClock implements Clock {
+  readonly scheduler: Scheduler;
   private readonly time: SimTime;
   private skewMs: number;
   private readonly originMs: number;
@@ -131,6 +138,11 @@ export class SimClock implements Clock {
     this.originMs = options.monotonicOriginMs ?? 0;
     this.rate = options.rate ?? 1;
     this.gate = options.gate;
+    const { stepsPerMs, yieldMs } = options;
+    this.scheduler = countingScheduler(stepsPerMs, {
+      defer: (task) => (yieldMs === undefined ? this.defer(task) : void this.schedule(yieldMs, task)),
+      afterPromises: (task) => void this.schedule(0, task),
+    });
   }
 
   nowMs(): number {

@@ -14,6 +14,13 @@ import type { ReplicaObserver, SimNode, SimNodePorts, SimTuning, Subject } from 
 import { SimPeerTransport } from './sim-peer-transport.js';
 import { SimStore } from './sim-store.js';
 
+/** Each run of a process has one of these. A yield takes time, so that messages and faults can fall into it. */
+const PACES = [
+  { stepsPerMs: 1, yieldMs: 0.2 },
+  { stepsPerMs: 4, yieldMs: 1 },
+  { stepsPerMs: 32, yieldMs: 2 },
+];
+
 /** What all machines of a simulation share. */
 export interface SimWorld {
   readonly subject: Subject;
@@ -168,7 +175,14 @@ export class SimMachine {
     const { network, gossip } = world;
     const gate = new ProcessGate(network.time);
     const monotonicOriginMs = random.below(1_000_000);
-    const clock = new SimClock(network.time, { skewMs, monotonicOriginMs, gate, rate: this.clockRate });
+    const pace = PACES[monotonicOriginMs % PACES.length];
+    const clock = new SimClock(network.time, {
+      skewMs,
+      monotonicOriginMs,
+      gate,
+      rate: this.clockRate,
+      ...pace,
+    });
     this.store.gate = gate;
     this.store.hasFailed = false;
     const profile = {

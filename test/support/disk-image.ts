@@ -38,7 +38,7 @@ export function durableRows(image: DiskImage): StoreImage {
   assert(typeof log !== 'string', `only injected faults damage a log, but ${log}`);
   const rows = new Map(image.rows);
   for (const table of log.unflushed === undefined ? [log.table] : [log.unflushed, log.table]) {
-    for (const row of table.latestRows()) {
+    for (const row of [...table.latestRows()].flat()) {
       const [key, value] = [table.keyAt(row), table.valueAt(row)];
       if (value === undefined) rows.delete(textOf(key));
       else rows.set(textOf(key), sealValue(key, value));

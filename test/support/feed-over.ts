@@ -4,6 +4,8 @@ import type { StreamHead } from '../../src/core/stream/records.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { type EncodeCursor, Feed, type FeedScope } from '../../src/partition/feed/feed.js';
 import type { FeedFilter } from '../../src/partition/feed/feed-step.js';
+import { TimeSlice } from '../../src/ports/time-slice.js';
+import { ManualClock } from './manual-clock.js';
 
 export interface FeedRows extends Pick<FeedScope, 'keys' | 'scan' | 'tail' | 'appliedIndex'> {
   partition?: number;
@@ -14,7 +16,10 @@ export interface FeedRows extends Pick<FeedScope, 'keys' | 'scan' | 'tail' | 'ap
 /** A real feed over rows and a tail that the test has made up. */
 export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Feed {
   const { partition = 0, keys, scan, tail, encodeCursor = () => NO_BYTES, firstRevisionOf = () => 0 } = rows;
+  const slice = new TimeSlice(new ManualClock(), 'scan');
   const scope: FeedScope = {
+    slice,
+    nextSlice: () => slice.next(),
     partition,
     keys,
     scan,

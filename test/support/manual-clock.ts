@@ -1,7 +1,9 @@
 import type { Cancel, Clock } from '../../src/ports/clock.js';
+import { countingScheduler } from './counting-scheduler.js';
 
 /** A clock that goes only when told. What is deferred still runs by itself. */
 export class ManualClock implements Clock {
+  readonly scheduler = countingScheduler();
   private timeMs = 1_700_000_000_000;
   private timers: { dueMs: number; task: () => void }[] = [];
 

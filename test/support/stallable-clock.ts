@@ -11,6 +11,10 @@ export class StallableClock implements Clock {
     this.clock = clock;
   }
 
+  get scheduler() {
+    return this.clock.scheduler;
+  }
+
   nowMs(): number {
     return this.clock.nowMs();
   }

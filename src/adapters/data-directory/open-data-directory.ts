@@ -18,6 +18,7 @@ import { CheckedStorage } from '../checked-storage.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
 import { verifyFiles } from '../leveldb/verify-files.js';
 import { LoggedStorage } from '../logged-storage.js';
+import { systemClock } from '../system-clock.js';
 import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { ensureIdentity, raiseFormat, readOrUndefined, writeDurably } from './identity-file.js';
@@ -108,7 +109,10 @@ async function openStorage({ store, root }: DataDirectoryLayout, cacheSizeBytes:
     throw untrusted(root, checked.suspicion);
   }
   const newLogId = () => randomBytes(4).readUInt32BE();
-  const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store), { newLogId });
+  const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store), {
+    newLogId,
+    clock: systemClock,
+  });
   if (logged.suspicion !== undefined) throw untrusted(root, logged.suspicion);
   return logged.storage;
 }

@@ -1,14 +1,14 @@
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Storage } from '../../ports/storage.js';
+import type { TimeSlice } from '../../ports/time-slice.js';
 import type { RowTable } from './row-table.js';
 
 /** The key of the `FlushMark` row: format version, kind and slot 0, as in `partition/rows/keys.ts`. */
 export const FLUSH_MARK_KEY = Uint8Array.of(0x01, 0x06, 0, 0, 0, 0);
 
-/** A flush uses batches of limited size, so that filling one blocks the event loop for only a few milliseconds. */
+/** A flush uses batches of limited size, so that one is filled while the one before is written. */
 const BATCH_ROWS_MAX = 2048;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
-const PREFETCHED_ROWS = 64;
 
 /** The row that ties a store to its write-ahead log. */
 export interface FlushMark {
@@ -28,26 +28,30 @@ export function decodeFlushMark(row: Uint8Array): FlushMark {
 }
 
 /**
- * Writes a table's rows to the store nearly in key order, which makes LevelDB's inserts cheap. The mark comes last. If a
+ * Writes a table's rows to the store in key order, which makes LevelDB's inserts cheap. The mark comes last. If a
  * crash comes first, the log still has all rows, and writing some of them twice does no harm.
  * @param mark undefined deletes the mark, so that the store no longer depends on a log
  */
-export async function flush(table: RowTable, store: Storage, mark: FlushMark | undefined): Promise<void> {
+export async function flush(
+  table: RowTable,
+  store: Storage,
+  mark: FlushMark | undefined,
+  slice?: TimeSlice,
+): Promise<void> {
   let batch = store.batch();
   let writing: Promise<void> | undefined;
   try {
-    const rows = table.latestRows();
-    for (let at = 0; at < rows.length; at++) {
-      if (at % PREFETCHED_ROWS === 0) table.prefetch(rows.subarray(at, at + PREFETCHED_ROWS));
-      const row = rows[at]!;
-      const value = table.valueAt(row);
-      if (value === undefined) batch.delete(table.keyAt(row));
-      else batch.put(table.keyAt(row), value);
-      if (batch.rowCount < BATCH_ROWS_MAX && batch.sizeBytes < BATCH_SIZE_BYTES_MAX) continue;
-      await writing;
-      // The next batch is filled while this one is written.
-      writing = store.commit(batch);
-      batch = store.batch();
+    for (const rows of table.latestRows()) {
+      if (slice?.isOver) await slice.next();
+      for (const row of rows) {
+        const value = table.valueAt(row);
+        if (value === undefined) batch.delete(table.keyAt(row));
+        else batch.put(table.keyAt(row), value);
+        if (batch.rowCount < BATCH_ROWS_MAX && batch.sizeBytes < BATCH_SIZE_BYTES_MAX) continue;
+        await writing;
+        writing = store.commit(batch);
+        batch = store.batch();
+      }
     }
   } finally {
     await writing;

@@ -8,6 +8,10 @@ const CACHE_LINE_BYTES = 64;
 const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
+/** Sorting or merging this many rows takes about a millisecond. */
+const UNSORTED_ROWS_MAX = 2048;
+const MERGED_ROWS_MAX = 20_000;
+const PREFETCHED_ROWS = 64;
 
 /** The row number that stands for "no such row". */
 export const NO_ROW = -1;
@@ -23,8 +27,9 @@ export interface RowCursor {
  * The rows of one generation of the log, while they wait for the store. They lie in one buffer and are named by their
  * numbers, so they cost the garbage collector nothing.
  *
- * A hash table serves lookups. A scan first sorts the rows since the last one into a run, and runs are merged like those
- * of a merge sort. Rows and runs never change, so a cursor needs no copy.
+ * A hash table serves lookups. New rows are sorted into a run before a scan, or once there are enough. Short runs are
+ * merged like those of a merge sort. So no step sorts the whole table. Rows and runs never change, so a cursor needs
+ * no copy.
  */
 export class RowTable {
   rowCount = 0;
@@ -39,7 +44,7 @@ export class RowTable {
   #words: Uint32Array;
   /** Pairs of a key's hash and its latest row plus one. Open addressing; at most half full. */
   #buckets: Int32Array;
-  /** Sorted runs of row numbers. Each is less than half as long as the one before it. */
+  /** Sorted runs of row numbers. */
   readonly #runs: Uint32Array[] = [];
   #sortedCount = 0;
   /** Whether a cursor was created. A scan may then still read the rows, so the table cannot be recycled. */
@@ -82,6 +87,7 @@ export class RowTable {
     }
     this.sizeBytes = end;
     this.#indexFrom(firstRow);
+    if (this.rowCount - this.#sortedCount >= UNSORTED_ROWS_MAX) this.#sortNewRows();
   }
 
   /** Returns the latest row with this key, or NO_ROW. */
@@ -104,16 +110,24 @@ export class RowTable {
     return this.#view(at + ROW_HEADER_BYTES + keySizeAt(this.#bytes, at), valueSize);
   }
 
-  /** Returns the latest row of every key, deleted ones included, in the order of the keys' first bytes. */
-  latestRows(): Uint32Array {
-    return this.#latestFrom(0);
+  /** Yields the latest row of every key, deleted ones included, in key order and a few at a time. */
+  *latestRows(): Generator<number[]> {
+    this.#sortNewRows();
+    const parts = this.#runs.map((run) => ({ run, at: 0, end: run.length }));
+    for (let row = this.#nextOf(parts, 1, this.rowCount); row !== NO_ROW; ) {
+      const rows: number[] = [];
+      for (; row !== NO_ROW && rows.length < PREFETCHED_ROWS; row = this.#nextOf(parts, 1, this.rowCount))
+        rows.push(row);
+      this.#prefetch(rows);
+      yield rows;
+    }
   }
 
   /**
    * Brings the beginning of these rows into the processor's cache. Reads that do not depend on each other miss the cache
    * together, instead of one after the other.
    */
-  prefetch(rows: Uint32Array): void {
+  #prefetch(rows: readonly number[]): void {
     const bytes = this.#bytes;
     let read = 0;
     for (const row of rows) {
@@ -186,7 +200,7 @@ export class RowTable {
     const words = this.#words;
     const buckets = this.#buckets;
     const mask = buckets.length - 2;
-    // Touch all buckets first, so that their cache misses overlap (see `prefetch`).
+    // Touch all buckets first, so that their cache misses overlap (see `#prefetch`).
     let read = 0;
     for (let row = firstRow; row < this.rowCount; row++)
       read |= buckets[words[row * ROW_WORDS + SUCCESSOR]! & mask]!;
@@ -224,7 +238,8 @@ export class RowTable {
     });
     this.#sortedCount = this.rowCount;
     const runs = this.#runs;
-    while (runs.length > 0 && runs.at(-1)!.length <= 2 * run.length) run = this.#merged(runs.pop()!, run);
+    while (runs.length > 0 && runs.at(-1)!.length <= Math.min(2 * run.length, MERGED_ROWS_MAX - run.length))
+      run = this.#merged(runs.pop()!, run);
     runs.push(run);
   }
 

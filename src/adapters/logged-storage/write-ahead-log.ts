@@ -1,5 +1,7 @@
+import type { Clock } from '../../ports/clock.js';
 import type { LogFiles } from '../../ports/log-files.js';
 import type { Storage } from '../../ports/storage.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { flush } from './flush.js';
 import { LogBatch } from './log-batch.js';
 import { HEADER_BYTES } from './log-record.js';
@@ -11,6 +13,7 @@ export interface WriteAheadLogOptions {
   store: Storage;
   files: LogFiles;
   segmentSizeBytes: number;
+  clock: Clock | undefined;
 }
 
 /**
@@ -133,9 +136,11 @@ export class WriteAheadLog {
   }
 
   async #retire(generation: number): Promise<void> {
-    const { store, files } = this.#options;
+    const { store, files, clock } = this.#options;
     const { unflushed } = this;
-    if (unflushed !== undefined) await flush(unflushed, store, { logId: this.#logId, generation });
+    // The flush is no background work, because writes wait if it falls behind.
+    const slice = clock && new TimeSlice(clock, 'flush');
+    if (unflushed !== undefined) await flush(unflushed, store, { logId: this.#logId, generation }, slice);
     this.unflushed = undefined;
     if (unflushed?.recycle()) this.#spareTable = unflushed;
     const segment = segmentOf(generation);

@@ -16,9 +16,9 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import type { Reply } from '../../lib/async/reply.js';
-import { TimeSlices } from '../../lib/async/time-slices.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { SlotTable } from '../../lib/collections/slot-table.js';
+import { AnswerSlices } from './answer-slices.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 
 /**
@@ -154,7 +154,7 @@ export class ExchangeStream {
    */
   private sent = new SlotTable<Call>();
   private cancelled: number[] = [];
-  private readonly answers = new TimeSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
+  private readonly answers = new AnswerSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
     // The delivered answers may have made room for queued calls.
     if (this.queue.length > 0) this.scheduleFlush();
   });

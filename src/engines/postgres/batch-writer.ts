@@ -5,6 +5,7 @@ import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Clock } from '../../ports/clock.js';
 import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
 import type { RowBatch } from '../../ports/storage.js';
+import { BatchGathering, FILLING_MS_MAX } from '../batch-gathering.js';
 import type { CommitMeter } from '../engine-metrics.js';
 import { batchWriteSql, type PartitionBatch } from './batch-write-sql.js';
 import { type Tenure, type TenureHost, tenureEnded } from './partition-tenure.js';
@@ -43,6 +44,7 @@ export class BatchWriter implements BackgroundWrites {
   private readonly woken = new Set<Tenure>();
   private running: Promise<void> | undefined;
   private closedBy: RingfoldError | undefined;
+  #lastCommitMs = 0;
 
   constructor(options: BatchWriterOptions) {
     this.options = options;
@@ -88,10 +90,11 @@ export class BatchWriter implements BackgroundWrites {
   }
 
   private async turn(): Promise<void> {
-    const { storage, batchBytesMax } = this.options;
+    const { storage, clock, batchBytesMax } = this.options;
     const touched = new Set<Tenure>();
     let roomBytes = batchBytesMax;
     const writes: BackgroundWrite[] = [];
+    const filledAtMs = clock.scheduler.workMs() + FILLING_MS_MAX;
     while (roomBytes > 0 && this.waiting.size > 0) {
       const write = this.waiting.shift()!;
       const sizeBytes = this.fill(write);
@@ -99,17 +102,22 @@ export class BatchWriter implements BackgroundWrites {
       roomBytes -= sizeBytes;
       writes.push(write);
       for (const tenure of write.tenures) touched.add(tenure);
+      if (clock.scheduler.workMs() >= filledAtMs) break;
     }
     const moment = storage.openMoment();
+    const gathering = new BatchGathering(clock, this.#lastCommitMs);
     // Partitions take turns: one that still has entries afterwards moves to the end of `woken`.
-    for (const tenure of [...this.woken]) {
+    for (const tenure of this.woken) {
       if (roomBytes <= 0) break;
       const before = tenure.batch.sizeBytes;
-      tenure.decide(before + roomBytes);
+      tenure.decide(before + roomBytes, gathering.slice);
       roomBytes -= tenure.batch.sizeBytes - before;
       touched.add(tenure);
       this.woken.delete(tenure);
       if (tenure.hasWork) this.woken.add(tenure);
+      if (this.woken.size === 0 || !gathering.slice.isOver) continue;
+      if (gathering.hasEnded) break;
+      await gathering.slice.next();
     }
     if (moment !== undefined) await moment;
     const failures = await this.commit([...touched], batchBytesMax - roomBytes);
@@ -203,7 +211,8 @@ export class BatchWriter implements BackgroundWrites {
         isReusable: !layout.isDistributed,
       });
       const rowCount = batches.reduce((sum, { rows }) => sum + rows.size, 0);
-      this.meter?.(clock.monotonicMs() - startedAtMs, sizeBytes, rowCount);
+      this.#lastCommitMs = clock.monotonicMs() - startedAtMs;
+      this.meter?.(this.#lastCommitMs, sizeBytes, rowCount);
       return new Set(fenced.map(([partition]) => partition));
     } catch (thrown) {
       if (thrown instanceof DatabaseError) return thrown;

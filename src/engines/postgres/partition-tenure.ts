@@ -10,6 +10,7 @@ import type { Cancel, Clock } from '../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../ports/partition-log.js';
 import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { TimeSlice } from '../../ports/time-slice.js';
 import { AppliedWaiters } from '../applied-index-waiters.js';
 import { mailboxFull, notReached, whyNotToExecute } from '../log-errors.js';
 import type { PartitionBatch } from './batch-write-sql.js';
@@ -208,8 +209,8 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     return this.waiting.first?.isLoading === false;
   }
 
-  /** Decides waiting entries in order, until the batch has this size or an entry must wait for rows. */
-  decide(sizeBytesMax: number): void {
+  /** Decides waiting entries in order, until the batch has this size, the slice is over, or an entry must wait for rows. */
+  decide(sizeBytesMax: number, slice: TimeSlice): void {
     const nowMs = this.host.clock.monotonicMs();
     while (this.hasWork && this.next.sizeBytes < sizeBytesMax) {
       const run = this.waiting.first!;
@@ -223,9 +224,11 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
       if (refusal === undefined) this.next.decided.push({ run, at });
       else confirm(run, 1);
       this.waitingCount--;
-      if (++run.next < run.end) continue;
-      this.waiting.shift();
-      run.hold.release();
+      if (++run.next === run.end) {
+        this.waiting.shift();
+        run.hold.release();
+      }
+      if (slice.isOver) return;
     }
   }
 

@@ -123,7 +123,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       frames,
       batchSizeBytesMax: settings.batchBytesMax,
     });
-    const writes = new BackgroundWriter(groupCommit);
+    const writes = new BackgroundWriter(groupCommit, clock);
     const slots = new SlotRegistry(storage, writes);
     const common = { clock, logger, cluster, peers, membership, storage, groupCommit, writes, slots };
     this.storage = storage;

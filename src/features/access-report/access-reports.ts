@@ -61,7 +61,7 @@ export class AccessReports implements Composite<CustomerRequest, AccessReport> {
       new RecordsReader(calls, model, reading).read(customerId),
     );
     if (records === undefined) return { html: '', warnings: [] };
-    const slice = new TimeSlice(clock, context);
+    const slice = new TimeSlice(clock, 'accessReport', context);
     const lines: string[] = [];
     let sizeBytes = 0;
     for (const { text } of reportDocument(records, clock.nowMs())) {

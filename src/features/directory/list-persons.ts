@@ -58,7 +58,7 @@ export async function listPersons(
     earlier?.place,
     order,
     limit + 1,
-    new TimeSlice(parts.clock, context),
+    new TimeSlice(parts.clock, 'list', context),
   );
   const { persons, readCount } = await readRows(parts, audience, places.slice(0, limit), context);
   return {
@@ -90,7 +90,7 @@ async function readRows(
   places: readonly Place[],
   context: CallContext,
 ) {
-  const slice = new TimeSlice(parts.clock, context);
+  const slice = new TimeSlice(parts.clock, 'list', context);
   const rows = new Map<string, ListedPerson>();
   // Orders are read without access checks, because the row is already in the read log and no mask covers net sales.
   const listOrders = (request: OrdersRequest, reading: Reading) =>

@@ -136,7 +136,7 @@ export class PersonCount {
   }
 
   private async run(source: IdSource): Promise<void> {
-    const slice = new TimeSlice(this.parts.clock, {
+    const slice = new TimeSlice(this.parts.clock, 'personCount', {
       ...this.context(),
       deadlineMs: Number.POSITIVE_INFINITY,
     });

@@ -24,7 +24,7 @@ export async function searchNames(
   const found = new Map<string, SearchMatch>();
   const words = [...new Set(typed)].sort((one, other) => other.length - one.length).slice(0, WORDS_ASKED_MAX);
   const pageTokens = new Map<string, string>();
-  const slice = new TimeSlice(clock, context);
+  const slice = new TimeSlice(clock, 'search', context);
   let keyCount = 0;
   while (words.length > 0 && keyCount < limits.searchedNamesMax && found.size <= limits.searchMatchesMax) {
     const limit = keyCount === 0 ? FIRST_PAGE_KEYS : LIMITS.pageItemsMax;

@@ -53,7 +53,7 @@ export class MergedHistory {
   private constructor(clock: Clock, request: HistoryRequest, reading: Reading) {
     this.#request = request;
     this.#reading = reading;
-    this.slices = new TimeSlice(clock, reading);
+    this.slices = new TimeSlice(clock, 'person', reading);
     this.streams = request.customers
       .map(({ customerId, fromRevision, toRevision }) => ({
         customerId,
@@ -129,6 +129,7 @@ export class MergedHistory {
         }
         this.eventCount += events.length;
         if (!fits()) return;
+        if (this.slices.isOver) await this.slices.next();
       }
     });
     if (fits()) this.#splitIntoPages(mergedOrder(timesMs), sizes);

@@ -144,7 +144,7 @@ export class PersonHistories {
       throw noPersonState(aggregate);
     return await this.#withHistory(upTo(found, aggregate), reading, async (history) => {
       const counted = await countedOf(history, customers, closedIdsOf(found, aggregate), aggregate);
-      const { value, places } = await new TimeSlice(clock, reading).run(
+      const { value, places } = await new TimeSlice(clock, 'person', reading).run(
         eventsBehind(new PartialFold(aggregate, await parseAll(counted, aggregate), request.path)),
       );
       const behind = new Set(places);
@@ -186,7 +186,7 @@ export class PersonHistories {
       ? upTo(await lookUp(customers, aggregate, reading, asOf), aggregate).customers
       : [...(await reading.heads(customers, CUSTOMER)).keys()].map((customerId) => ({ customerId }));
     const loader = new LedgerLoader('outlines');
-    const slice = new TimeSlice(clock, reading);
+    const slice = new TimeSlice(clock, 'person', reading);
     for (const range of ranges) await loader.load(reading, range, slice);
     await visitViews(loader, slice, onView);
   }

@@ -79,7 +79,7 @@ export class StreamLedgers {
     const loaded = cached ?? empty(customerId, head);
     if (head === undefined) return loaded;
     const fromRevision = loaded.revision === undefined ? head.firstRevision : loaded.revision + 1;
-    const slice = new TimeSlice(this.#parts.clock, reading);
+    const slice = new TimeSlice(this.#parts.clock, 'ledger', reading);
     const extend = () =>
       loaded.loader.load(reading, { customerId, fromRevision }, slice, (revision) => {
         loaded.revision = revision;

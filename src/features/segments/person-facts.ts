@@ -54,7 +54,7 @@ class ReadBudget {
   private readonly slices: TimeSlice;
 
   constructor(clock: Clock, context: CallContext) {
-    this.slices = new TimeSlice(clock, context);
+    this.slices = new TimeSlice(clock, 'segmentFacts', context);
   }
 
   /** @throws REQUEST_TOO_LARGE, CANCELLED, DEADLINE_EXCEEDED */

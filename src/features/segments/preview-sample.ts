@@ -26,11 +26,11 @@ export async function inTimeSlices<Item, Result>(
   step: (item: Item) => Promise<Result>,
   context: CallContext,
 ): Promise<Result[]> {
-  const slices = new TimeSlice(services.clock, context);
+  const slices = new TimeSlice(services.clock, 'segmentFacts', context);
   const results: Result[] = [];
   for (const batch of batchesOf(items, AT_ONCE)) {
     if (slices.isOver) await slices.next();
-    results.push(...(await Promise.all(batch.map(step))));
+    results.push(...(await slices.map(batch, step)));
   }
   return results;
 }

@@ -6,6 +6,8 @@ import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
+import type { Clock } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import { forCustomers, type GuardedRound } from '../identity/write-for-sender.js';
 import { InnerContext } from '../reserved-streams.js';
@@ -43,6 +45,7 @@ export interface GroupResult {
 
 export interface GroupParts extends WriterParts {
   readonly senders: SenderCache;
+  readonly clock: Clock;
 }
 
 /** A message that is being stored, with its progress. */
@@ -70,6 +73,7 @@ export class MessageGroup {
   readonly #isBrowser: boolean;
   readonly #envelope: Envelope;
   readonly #context: CallContext;
+  readonly #slice: TimeSlice;
   readonly #times = new BatchTimes();
   readonly #outcomes: Outcome[] = [];
   readonly #warnings: [number, Warning][] = [];
@@ -86,6 +90,7 @@ export class MessageGroup {
     this.#isBrowser = isBrowser;
     this.#envelope = envelope;
     this.#context = context;
+    this.#slice = new TimeSlice(parts.clock, 'tracking');
   }
 
   result(): GroupResult {
@@ -99,12 +104,12 @@ export class MessageGroup {
 
   /** @param firstIndex the place of the first message in the request */
   async store(messages: readonly unknown[], firstIndex: number): Promise<void> {
-    const items = this.#read(messages, firstIndex);
+    const items = await this.#read(messages, firstIndex);
     if (this.#isBrowser) {
       const ofUsers = items.filter(
         ({ tracked: { message } }) => message.userId && message.anonymousId && message.messageId,
       );
-      await forEach(
+      await this.#forEach(
         groupBy(ofUsers, ({ tracked }) => tracked.message.anonymousId!),
         (same) => this.#findRetries(same),
       );
@@ -124,6 +129,11 @@ export class MessageGroup {
     });
   }
 
+  #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<unknown> {
+    const lists = [...groups.values()];
+    return lists.length === 1 ? work(lists[0]!) : this.#slice.map(lists, work);
+  }
+
   #isOpen({ tracked, index }: Item): boolean {
     if (this.#outcomes[index] !== undefined || this.#faults.has(index)) return false;
     // Once the request has failed, hold back messages without an id, because each retry would store them again.
@@ -131,11 +141,12 @@ export class MessageGroup {
     return !this.#failed.holdsBack(tracked);
   }
 
-  #read(messages: readonly unknown[], firstIndex: number): Item[] {
+  async #read(messages: readonly unknown[], firstIndex: number): Promise<Item[]> {
     const canKeep = canKeepMessages(this.#parts);
     const items: Item[] = [];
     for (const [at, sent] of messages.entries()) {
       const index = firstIndex + at;
+      if (index > 0 && this.#slice.isOver) await this.#slice.next();
       try {
         const message = readMessage(sent, this.#envelope);
         const tracked = this.#isBrowser
@@ -171,7 +182,7 @@ export class MessageGroup {
     const identified = items.filter(({ recipient }) => recipient !== undefined);
     // Write refunds and cancellations last. They need their order, which may go to another customer of the person.
     for (const some of inTwoPhases(identified, ({ tracked }) => followsOrders(tracked)))
-      await forEach(
+      await this.#forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(round, own),
       );
@@ -181,13 +192,13 @@ export class MessageGroup {
     const byDevice = groupBy(items, ({ tracked }) => tracked.message.anonymousId);
     byDevice.delete(undefined);
     const contested = [...byDevice.values()].filter(hasGuestAndUser);
-    if (contested.length > 0) await Promise.all(contested.map((same) => this.#identifyInTurn(round, same)));
+    if (contested.length > 0) await this.#slice.map(contested, (same) => this.#identifyInTurn(round, same));
     const done = new Set(contested.flat());
     const rest = items.filter((item) => !done.has(item));
     // Identify passive messages last. An order may bring a removed person back, and they then belong to the new
     // customer.
     for (const some of inTwoPhases(rest, ({ tracked }) => tracked.isPassive))
-      await forEach(
+      await this.#forEach(
         groupBy(some, ({ sender }) => sender),
         (same) => this.#identify(round, same),
       );
@@ -320,10 +331,6 @@ export class MessageGroup {
 /** Returns the earlier items and then the later ones, each only if there are any. */
 function inTwoPhases(items: readonly Item[], isLater: (item: Item) => boolean): Item[][] {
   return [items.filter((item) => !isLater(item)), items.filter(isLater)].filter((some) => some.length > 0);
-}
-
-function forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<unknown> {
-  return all([...groups.values()].map(work));
 }
 
 /** Like `Promise.all`, but creates no further promise for a single step, which is the usual case. */

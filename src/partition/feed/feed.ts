@@ -54,6 +54,8 @@ export type FeedScope = Pick<
   | 'changedHashes'
   | 'head'
   | 'customerIdOf'
+  | 'slice'
+  | 'nextSlice'
 >;
 
 /** Encodes a cursor for a subscriber. */
@@ -348,7 +350,7 @@ export class Feed {
   }
 
   /** Adds the rows' events to the step. Returns false if the step filled up first. */
-  private passRows(rows: readonly Row[], toIndex: number, step: FeedStep): boolean {
+  private async passRows(rows: readonly Row[], toIndex: number, step: FeedStep): Promise<boolean> {
     const { fromIndex, sentEvents, scan } = this.position;
     let skippedFrom = 0;
     for (let at = 0; at < rows.length; at++) {
@@ -369,6 +371,7 @@ export class Feed {
       // A row that was passed only in part is found again by its last event.
       this.lastKey = isWhole ? row.key : undefined;
       if (!isWhole || step.isFull) return false;
+      if (this.scope.slice.isOver) await this.scope.nextSlice();
     }
     return true;
   }

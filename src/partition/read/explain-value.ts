@@ -48,7 +48,7 @@ export async function explainValue(
 ): Promise<Explanation> {
   const revision = await lastRevision(store, request, hash);
   return await explanations.run(async () => {
-    const slices = new TimeSlice(clock, context);
+    const slices = new TimeSlice(clock, 'explain', context);
     const { events, folded } = await history(store, request, hash, revision, slices);
     const initial = await stateBefore(store, request, hash, events);
     const fold = new PartialFold(

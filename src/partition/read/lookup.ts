@@ -23,8 +23,8 @@ export type Found =
   | { status: 'removed'; revision: number }
   | { status: 'found'; folded: FoldedState };
 
-/** Commits folded before other work gets its turn: about a millisecond. */
-const COMMITS_PER_TURN = 128;
+/** A pass over all customers caches the state of a stream with more events than this. */
+const SHORT_STREAM_EVENTS_MAX = 128;
 /** A lookup starts over when a removal overtakes it, up to this many attempts. */
 const ATTEMPTS_MAX = 3;
 const TO_THE_END: FoldTarget = {
@@ -82,7 +82,7 @@ export class Lookups {
    */
   findInPassing(address: CustomerAddress, aggregate: Aggregate): Found | Promise<Found> {
     const head = this.head(address, aggregate, 'peek');
-    const isShort = head !== undefined && head.lastRevision - head.firstRevision < COMMITS_PER_TURN;
+    const isShort = head !== undefined && head.lastRevision - head.firstRevision < SHORT_STREAM_EVENTS_MAX;
     return this.find(
       address,
       aggregate,
@@ -93,7 +93,7 @@ export class Lookups {
   /**
    * Folds commits that the caller has read already, and reads none itself. Returns the state after the last of them,
    * or a later one if that is cached. Returns undefined if they neither begin the stream nor continue its cached state,
-   * or are too many for one turn.
+   * or take longer than a time slice.
    * @param commits in the order of their revisions; at least one
    * @throws FOLD_FAILED, MODEL_OUTDATED
    */
@@ -103,13 +103,12 @@ export class Lookups {
     commits: readonly PlacedCommit[],
     cacheUse: CacheUse,
   ): unknown {
-    if (commits.length > COMMITS_PER_TURN) return undefined;
     const from = this.starts.peek(address.customerId, aggregate.type);
     const start = { nextRevision: from === undefined ? 0 : from.revision + 1, from };
     const fold = new StreamFold(this.copy, address, aggregate, start, TO_THE_END);
     for (const { firstRevision, commit } of commits) {
       if (firstRevision > fold.nextRevision) return undefined;
-      if (firstRevision === fold.nextRevision) fold.add(commit);
+      if (firstRevision === fold.nextRevision && !fold.add(commit)) return undefined;
     }
     let folded: FoldedState | undefined;
     if (cacheUse === 'fill' && fold.foldedEvents > 0) {
@@ -176,7 +175,7 @@ export class Lookups {
     if (outside !== undefined) return outside;
 
     const fold = this.startFold(address, aggregate, head, asOf, trace);
-    const progress = fold.advance(COMMITS_PER_TURN);
+    const progress = this.copy.clock.scheduler.record('fold', () => fold.advance());
     // The fold ran synchronously, so `head` is still current.
     if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, head);
     return this.goOn(address, aggregate, asOf, fold, head, attemptNumber, progress);
@@ -195,12 +194,12 @@ export class Lookups {
     let progress = progressSoFar;
     const beganAtIndex = this.copy.log.appliedIndex;
     while (progress === 'more' || progress === 'unloaded') {
-      if (progress === 'unloaded') progress = await fold.fetchAndAdvance(COMMITS_PER_TURN);
+      if (progress === 'unloaded') progress = await fold.fetch();
       else {
         fold.trace?.end('reading');
-        await new Promise<void>((resolve) => this.copy.clock.defer(resolve));
+        await fold.slice.next();
         fold.trace?.begin('reading');
-        progress = fold.advance(COMMITS_PER_TURN);
+        progress = fold.advance();
       }
     }
     return withRows(this.copy, () => {
@@ -213,8 +212,9 @@ export class Lookups {
       const now = this.head(address, aggregate);
       if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
       const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
-      if (!wasRemoved || attemptNumber >= ATTEMPTS_MAX)
-        throw missingCommit(address, aggregate, fold.nextRevision);
+      if (!wasRemoved) throw missingCommit(address, aggregate, fold.nextRevision);
+      if (attemptNumber >= ATTEMPTS_MAX)
+        throw new RingfoldError('UNAVAILABLE', 'events were removed while the state was folded; try again');
       return this.attempt(address, aggregate, asOf, attemptNumber + 1, fold.trace);
     });
   }

@@ -6,8 +6,13 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
-import type { PartitionStorage } from '../../ports/storage.js';
+import type { Clock } from '../../ports/clock.js';
+import type { PartitionStorage, Row } from '../../ports/storage.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
+
+/** Commits that are read from a remote store at a time. */
+const FETCHED_COMMITS_MAX = 128;
 
 /** Where a fold ends: at a revision, or before the first event recorded after a time. */
 export interface FoldTarget {
@@ -22,8 +27,8 @@ export interface FoldStart {
 }
 
 /**
- * done: the target is reached. more: call again. missing: a commit that should be there is not. unloaded: call
- * `fetchAndAdvance`.
+ * done: the target is reached. more: call again in the next time slice. missing: a commit that should be there is not. unloaded: call
+ * `fetch`.
  */
 export type FoldProgress = 'done' | 'more' | 'missing' | 'unloaded';
 
@@ -44,11 +49,17 @@ export class StreamFold {
   private readonly from: FoldedState | undefined;
   private recordedAtMs: number;
   readonly trace: RequestTrace | undefined;
+  readonly slice: TimeSlice;
   nextRevision: number;
   foldedEvents = 0;
+  /** The commit that is being folded, and how many of its events are done. */
+  #commit: Commit | undefined;
+  #doneCount = 0;
+  /** The next commits from a remote store, the last one first. */
+  #fetched: Row[] = [];
 
   constructor(
-    source: { storage: PartitionStorage; keys: SlotKeys },
+    source: { storage: PartitionStorage; keys: SlotKeys; clock: Clock },
     address: CustomerAddress,
     aggregate: Aggregate,
     start: FoldStart,
@@ -56,6 +67,7 @@ export class StreamFold {
     trace?: RequestTrace,
   ) {
     this.trace = trace;
+    this.slice = new TimeSlice(source.clock, 'fold');
     this.storage = source.storage;
     this.keys = source.keys;
     this.address = address;
@@ -67,44 +79,38 @@ export class StreamFold {
     this.recordedAtMs = start.from?.recordedAtMs ?? 0;
   }
 
-  /** Folds at most `commitsMax` commits. @throws FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
-  advance(commitsMax: number): FoldProgress {
-    for (let count = 0; count < commitsMax; count++) {
-      if (this.nextRevision > this.target.lastRevision) return 'done';
-      this.key ??= this.keys.commit(this.address, this.aggregate.type, this.nextRevision);
-      this.keys.moveCommit(this.key, this.nextRevision);
-      if (this.storage.remote?.isLoaded(this.key) === false) return 'unloaded';
-      const row = this.storage.getSync(this.key);
-      if (row === undefined) return 'missing';
-      if (!this.addIfInTime(row)) return 'done';
+  /** Folds until the time slice is over. @throws FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
+  advance(): FoldProgress {
+    while (this.nextRevision <= this.target.lastRevision) {
+      if (this.#commit === undefined) {
+        const row = this.#nextRow();
+        if (typeof row === 'string') return row;
+        const commit = decodeCommit(row);
+        if (commit.recordedAtMs > this.target.recordedAtMsMax) return 'done';
+        this.#commit = commit;
+      }
+      if (!this.#foldCommit(this.#commit)) return 'more';
     }
-    return this.nextRevision > this.target.lastRevision ? 'done' : 'more';
+    return 'done';
   }
 
-  /** As `advance`, with one scan of a remote store. */
-  async fetchAndAdvance(commitsMax: number): Promise<FoldProgress> {
+  /** Reads the next commits with one scan of a remote store. */
+  async fetch(): Promise<FoldProgress> {
     const { keys, address, aggregate, target } = this;
     const range = keys.commits(address, aggregate.type, this.nextRevision, target.lastRevision + 1);
-    const scan = this.storage.scan(range, { limit: commitsMax });
-    const rows = await scan.next(commitsMax).finally(() => scan.close());
-    if (rows.length === 0) return 'missing';
-    for (const { key, value } of rows) {
-      if (firstRevisionOfCommitKey(key) !== this.nextRevision) return 'missing';
-      if (!this.addIfInTime(value)) return 'done';
-    }
-    return this.nextRevision > target.lastRevision ? 'done' : 'more';
+    const scan = this.storage.scan(range, { limit: FETCHED_COMMITS_MAX });
+    this.#fetched = (await scan.next(FETCHED_COMMITS_MAX).finally(() => scan.close())).reverse();
+    return this.#fetched.length === 0 ? 'missing' : 'more';
   }
 
-  private addIfInTime(row: Uint8Array): boolean {
-    const commit = decodeCommit(row);
-    if (commit.recordedAtMs > this.target.recordedAtMsMax) return false;
-    this.trace?.begin('folding');
-    try {
-      this.add(commit);
-    } finally {
-      this.trace?.end('folding');
-    }
-    return true;
+  #nextRow(): Uint8Array | 'missing' | 'unloaded' {
+    const fetched = this.#fetched.pop();
+    if (fetched !== undefined)
+      return firstRevisionOfCommitKey(fetched.key) === this.nextRevision ? fetched.value : 'missing';
+    this.key ??= this.keys.commit(this.address, this.aggregate.type, this.nextRevision);
+    this.keys.moveCommit(this.key, this.nextRevision);
+    if (this.storage.remote?.isLoaded(this.key) === false) return 'unloaded';
+    return this.storage.getSync(this.key) ?? 'missing';
   }
 
   /** Whether the fold had no earlier state, and has folded no event. */
@@ -131,25 +137,45 @@ export class StreamFold {
     }
   }
 
-  /** Folds the commit that begins at `nextRevision`. @throws FOLD_FAILED, MODEL_OUTDATED */
-  add(commit: Commit): void {
+  /**
+   * Folds the commit that begins at `nextRevision`. Returns false if the time slice has ended, which can be within it.
+   * @throws FOLD_FAILED, MODEL_OUTDATED
+   */
+  add(commit: Commit): boolean {
     this.recordedAtMs = commit.recordedAtMs;
-    for (const event of commit.events) {
-      if (this.nextRevision > this.target.lastRevision) return;
-      this.state = this.aggregate.fold(this.value(), {
-        type: event.type,
-        version: event.version,
-        data: parseJsonBytes(event.data),
-        metadata: metadataOf(event),
-        customerId: this.address.customerId,
-        revision: this.nextRevision,
-        occurredAtMs: event.occurredAtMs,
-        isTimeGiven: event.isTimeGiven,
-        recordedAtMs: commit.recordedAtMs,
-      });
-      this.nextRevision++;
-      this.foldedEvents++;
+    while (this.#doneCount < commit.events.length) {
+      this.#foldEvent(commit.events[this.#doneCount++]!);
+      if (this.nextRevision > this.target.lastRevision) break;
+      if (this.slice.isOver) return false;
     }
+    this.#commit = undefined;
+    this.#doneCount = 0;
+    return true;
+  }
+
+  #foldCommit(commit: Commit): boolean {
+    this.trace?.begin('folding');
+    try {
+      return this.add(commit);
+    } finally {
+      this.trace?.end('folding');
+    }
+  }
+
+  #foldEvent(event: Commit['events'][number]): void {
+    this.state = this.aggregate.fold(this.value(), {
+      type: event.type,
+      version: event.version,
+      data: parseJsonBytes(event.data),
+      metadata: metadataOf(event),
+      customerId: this.address.customerId,
+      revision: this.nextRevision,
+      occurredAtMs: event.occurredAtMs,
+      isTimeGiven: event.isTimeGiven,
+      recordedAtMs: this.recordedAtMs,
+    });
+    this.nextRevision++;
+    this.foldedEvents++;
   }
 }
 

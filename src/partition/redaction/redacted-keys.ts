@@ -36,13 +36,13 @@ interface RedactedStream {
  */
 export async function redactedKeys(
   scope: PartitionScope,
-  { model, timeSlice }: ViewEnvironment,
+  { model }: ViewEnvironment,
   stream: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
   const records = indexesOf(scope.checkpoints().keepers, stream.head.aggregateType);
   const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
-    keysUnder(scope, { model: folding, timeSlice, records: some }, stream, redaction);
+    keysUnder(scope, folding, some, stream, redaction);
   // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
   const { previous } = model;
   const previousRecords = records.filter(({ id }) =>
@@ -62,11 +62,8 @@ function noneIfOutdated(thrown: unknown): RedactEntry['indexes'] {
 
 async function keysUnder(
   scope: PartitionScope,
-  {
-    model,
-    timeSlice,
-    records,
-  }: Pick<ViewEnvironment, 'model' | 'timeSlice'> & { records: readonly CheckpointRecord[] },
+  model: Model,
+  records: readonly CheckpointRecord[],
   { address, head }: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
@@ -91,7 +88,7 @@ async function keysUnder(
   };
   for await (const { events } of scope.iterate(readStream(scope, address, head, request))) {
     for (const event of events) {
-      if (timeSlice.isOver) await scope.wait(timeSlice.next());
+      if (scope.slice.isOver) await scope.nextSlice();
       if (before.eventKeys.size > 0) before.add(event);
       const redacted = redactedEvent(event, event, [redaction]);
       after.add(redacted);

@@ -66,9 +66,10 @@ export function prefetching(
   source: RowReader,
   expectFor: (page: readonly Row[]) => ExpectRows,
   pageRowsMax = Number.POSITIVE_INFINITY,
-): Pick<RowReader, 'scan'> {
+): Pick<RowReader, 'scan' | 'slice'> {
   if (source.remote === undefined) return source;
   return {
+    slice: source.slice,
     scan(range, options?: ScanOptions): RowScan {
       const scan = source.scan(range, options);
       const next = async (rowsMax: number) => {

@@ -1,16 +1,19 @@
-import type { ByteRange, PartitionStorage, Row } from '../../ports/storage.js';
+import type { ByteRange, Row } from '../../ports/storage.js';
+import type { RowReader } from './row-reader.js';
 
 const ROWS_PER_PAGE = 256;
+/** The cursor looks at its time slice after this many rows. */
+const ROWS_PER_STEP = 16;
 
 /** The rows of a range one by one, read in pages. No iterator of the store is held between pages. */
 export class RowCursor implements AsyncIterable<Row> {
-  private readonly storage: Pick<PartitionStorage, 'scan'>;
+  private readonly storage: Pick<RowReader, 'scan' | 'slice'>;
   private range: ByteRange;
   private page: readonly Row[] = [];
   private at = 0;
   private isAtEnd = false;
 
-  constructor(storage: Pick<PartitionStorage, 'scan'>, range: ByteRange) {
+  constructor(storage: Pick<RowReader, 'scan' | 'slice'>, range: ByteRange) {
     this.storage = storage;
     this.range = range;
   }
@@ -19,10 +22,8 @@ export class RowCursor implements AsyncIterable<Row> {
     for (let row = await this.next(); row !== undefined; row = await this.next()) yield row;
   }
 
-  async next(): Promise<Row | undefined> {
-    const row = await this.peek();
-    if (row !== undefined) this.at++;
-    return row;
+  next(): Promise<Row | undefined> {
+    return this.nextIf(() => true);
   }
 
   /** The next row if it passes the test; otherwise it stays the next one. */
@@ -30,7 +31,7 @@ export class RowCursor implements AsyncIterable<Row> {
     if (this.at === this.page.length && !this.isAtEnd) await this.readPage();
     const row = this.page[this.at];
     if (row === undefined || !test(row)) return undefined;
-    this.at++;
+    if (++this.at % ROWS_PER_STEP === 0 && this.storage.slice?.isOver) await this.storage.slice.next();
     return row;
   }
 

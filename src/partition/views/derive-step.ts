@@ -15,6 +15,7 @@ import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.j
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import type { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { cpuMsOf } from '../../ports/clock.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Found, Lookups } from '../read/lookup.js';
@@ -26,7 +27,6 @@ import { customerPart } from '../write/apply-checkpoint-changes.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
-import type { SharedTimeSlice } from './shared-time-slice.js';
 import type { ViewProblems } from './view-problems.js';
 
 /** A view: an index or a projection. */
@@ -38,7 +38,6 @@ export interface ViewEnvironment {
   featureLevel: () => number;
   /** The time between two rounds of updating the views. */
   deriveIntervalMs: number;
-  timeSlice: SharedTimeSlice;
   /** Limits the steps that scan the store to `SCAN_STEPS_MAX` at a time. */
   scanSteps: Semaphore;
   viewProblems: ViewProblems;
@@ -57,6 +56,8 @@ export interface DeriveContext {
  * slow.
  */
 const DERIVE_MS_MAX = 50;
+/** Reading the CPU time costs more than most functions, so one reading serves for this long. */
+const CPU_READING_MS_MAX = 2;
 /** The event that takes an entry past this size is its last one. */
 const ENTRY_BYTES_MAX = 512 * 1024;
 /**
@@ -79,6 +80,8 @@ export class DeriveStep {
   private readonly counters: DefinedCounter[] = [];
   /** Set while the author's functions run, if they have asked for a state that is not folded yet. */
   private lateState: Promise<unknown> | undefined;
+  #cpuMs = 0;
+  #cpuReadAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param views with their checkpoints; a new view has none */
   constructor(
@@ -348,13 +351,17 @@ export class DeriveStep {
   /** Runs an author's function and records its problems, unless it must run again once the state is folded. */
   private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): void {
     const { clock } = this.context.scope;
-    const { timeSlice, viewProblems } = this.context.environment;
+    const { viewProblems } = this.context.environment;
     const beganAtMs = clock.monotonicMs();
+    if (beganAtMs - this.#cpuReadAtMs >= CPU_READING_MS_MAX) {
+      this.#cpuReadAtMs = beganAtMs;
+      this.#cpuMs = cpuMsOf(clock);
+    }
     try {
       derive();
       const durationMs = clock.monotonicMs() - beganAtMs;
       // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
-      const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, timeSlice.usedMs) : 0;
+      const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, cpuMsOf(clock) - this.#cpuMs) : 0;
       if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
     } catch (thrown) {
       if (isLate()) return;

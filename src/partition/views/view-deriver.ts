@@ -119,7 +119,7 @@ export class Deriver {
       if (record !== undefined && !this.isStored(record)) this.unload();
       if (this.scope.clock.monotonicMs() >= untilMs)
         throw beingBuilt(view, this.trackOf(view)?.progress ?? 0);
-      await this.step(index);
+      await this.scope.clock.scheduler.forCall('views', this.step(index));
     }
   }
 

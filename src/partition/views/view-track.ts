@@ -157,13 +157,13 @@ export class Track {
     step: DeriveStep,
     readAtIndex: number,
   ): Promise<CheckpointChange[]> {
-    const { scope, environment } = this.context;
+    const { scope } = this.context;
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
       const { event, after } = events[at]!;
       if (this.isPrevious) this.checkReadable(event);
       if (!step.isOfInterest(event)) continue;
-      if (at === 0 || environment.timeSlice.isOver) await scope.wait(environment.timeSlice.next());
+      if (scope.slice.isOver) await scope.nextSlice();
       try {
         // Commits from before a redaction must not be folded into the cache.
         const added = step.add(event, scope.lastRedactionIndex > readAtIndex ? [] : commits[at]!);

@@ -68,7 +68,7 @@ export class ViewsJob implements Job {
     for (;;) {
       await scope.nextRound(environment.deriveIntervalMs, backlog);
       if (environment.featureLevel() < FEATURE_LEVELS.views) continue;
-      while (!(await deriver.count())) await scope.sleep(0);
+      while (!(await deriver.count())) await scope.nextSlice();
       backlog.reset();
     }
   }

@@ -13,18 +13,34 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { failureOf } from '../../ports/call-failure.js';
+import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import type { CallEnvironment } from '../call-environment.js';
+import { Backlog } from './backlog.js';
 import { unary } from './unary.js';
+
+/** Appends that start in one step of the scheduler. Those of a step reach their partition together, which costs less. */
+export const APPENDS_PER_STEP = 64;
 
 interface BatchEnvironment {
   dispatcher: Dispatcher;
   logger: Logger;
+  clock: Clock;
+  /** Starts the appends of all batches, so that a later batch never overtakes an earlier one. */
+  backlog: Backlog;
+}
+
+export function batchEnvironment(
+  dispatcher: Dispatcher,
+  { logger, clock }: Pick<CallEnvironment, 'logger' | 'clock'>,
+): BatchEnvironment {
+  return { dispatcher, logger, clock, backlog: new Backlog(clock, 'AppendBatch') };
 }
 
 export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
-  const batch = { dispatcher, logger: environment.logger };
+  const batch = batchEnvironment(dispatcher, environment);
   return {
     appendBatch: unary(
       environment,
@@ -44,12 +60,9 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
   };
 }
 
-/**
- * Starts all appends in one turn of the event loop, so a customer's appends keep their order, and each partition gets
- * its appends together.
- */
+/** Returns one outcome per append, in order. */
 export function appendBatch(
-  { dispatcher, logger }: BatchEnvironment,
+  { dispatcher, logger, backlog }: BatchEnvironment,
   appends: readonly OrError<AppendRequest>[],
   context: CallContext,
 ): Promise<OrError<AppendResult>[]> {
@@ -57,7 +70,8 @@ export function appendBatch(
   let openCount = appends.length;
   return new Promise((resolve) => {
     if (openCount === 0) resolve(outcomes);
-    for (const [at, request] of appends.entries()) {
+    const start = (at: number) => {
+      const request = appends[at]!;
       const settle = (outcome: OrError<AppendResult>) => {
         outcomes[at] = outcome;
         if (--openCount === 0) resolve(outcomes);
@@ -68,8 +82,26 @@ export function appendBatch(
           resolve: settle,
           reject: (thrown) => settle(failureOf(thrown, logger)),
         });
-    }
+    };
+    backlog.add(stepsOf(appends), (places) => places.forEach(start), 1);
   });
+}
+
+/**
+ * Divides the places of the appends into steps. All appends of a customer share one. Between two steps, the owner may
+ * change or a full mailbox may empty, and a later append would then overtake one that waits or was refused.
+ */
+function stepsOf(appends: readonly OrError<AppendRequest>[]): number[][] {
+  const byCustomer = groupBy([...appends.keys()], (at) => {
+    const request = appends[at]!;
+    return request instanceof RingfoldError ? '' : request.customerId;
+  });
+  const steps: number[][] = [[]];
+  for (const places of byCustomer.values()) {
+    if (steps.at(-1)!.length >= APPENDS_PER_STEP) steps.push([]);
+    for (const at of places) steps.at(-1)!.push(at);
+  }
+  return steps.map((places) => places.sort((one, other) => one - other));
 }
 
 /** Starts the call synchronously, and returns its result or its error. Never rejects. */
@@ -98,19 +130,23 @@ const LOOKUPS_AT_ONCE_MAX = 64;
 
 /** Returns one result per lookup, in order. The first that does not fit and all later ones are RESOURCE_EXHAUSTED. */
 export async function batchGet(
-  { dispatcher, logger }: BatchEnvironment,
+  { dispatcher, logger, clock }: BatchEnvironment,
   gets: readonly OrError<GetRequest>[],
   context: CallContext,
 ): Promise<OrError<GetResult>[]> {
   const results: OrError<GetResult>[] = [];
+  const slice = new TimeSlice(clock, 'BatchGet', context);
   let stateBytes = 0;
   for (
     let start = 0;
     start < gets.length && stateBytes <= BATCH_GET_STATE_BYTES_MAX;
     start += LOOKUPS_AT_ONCE_MAX
   ) {
-    const wave = gets.slice(start, start + LOOKUPS_AT_ONCE_MAX);
-    const outcomes = wave.map((get) => outcomeOf(dispatcher.calls.get, get, context, logger));
+    const outcomes: Promise<OrError<GetResult>>[] = [];
+    for (const get of gets.slice(start, start + LOOKUPS_AT_ONCE_MAX)) {
+      if (slice.isOver) await slice.next();
+      outcomes.push(outcomeOf(dispatcher.calls.get, get, context, logger));
+    }
     for (const result of await Promise.all(outcomes)) {
       const isFirst = stateBytes === 0;
       stateBytes += stateBytesOf(result);
@@ -139,7 +175,7 @@ function answerIsFull(): RingfoldError {
  * first error among them.
  */
 export async function restoreAll(
-  { dispatcher, logger }: BatchEnvironment,
+  { dispatcher, logger, clock }: BatchEnvironment,
   histories: readonly CustomerHistory[],
   context: CallContext,
 ): Promise<OrError<RestoreResult>[]> {
@@ -157,7 +193,7 @@ export async function restoreAll(
   };
   const restoreOne = (history: CustomerHistory) =>
     outcomeOf(dispatcher.calls.restore, history, context, logger);
-  await Promise.all([...places.values()].map(restoreHash));
+  await new TimeSlice(clock, 'Restore').map([...places.values()], restoreHash);
   return results;
 }
 

@@ -9,7 +9,6 @@ import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../
 import { Cancellation } from '../../lib/async/cancellation.js';
 import { type Reply, relay } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
-import { TimeSlices } from '../../lib/async/time-slices.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
@@ -17,17 +16,15 @@ import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
+import { Backlog } from './backlog.js';
+import { APPENDS_PER_STEP } from './batch-calls.js';
 import { admit, holdStream, requestIdOf, watchCall } from './call-context.js';
 import { type Meter, meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 import { buildAnswer } from './exchange-answer.js';
 
-/** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
-const CALLS_PER_TURN_MIN = 16;
-/**
- * The fewest appends started per turn. It is higher because no append is answered at once, and larger groups cost less.
- */
-const APPENDS_PER_TURN_MIN = 64;
+/** The most calls that start in one step of the scheduler. The first step's answers leave while the next calls start. */
+const CALLS_PER_STEP_MAX = 16;
 /** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /**
@@ -74,7 +71,7 @@ class Exchange {
   private readonly environment: ExchangeEnvironment;
   /** The calls that were not answered at once. */
   private readonly calls = new ChurningMap<number, OpenCall>();
-  private readonly slices: TimeSlices;
+  private readonly backlog: Backlog;
   private readonly meter: Meter;
   private readonly memory: CallMemory;
   /** Opened when the client first caches a state. */
@@ -99,7 +96,7 @@ class Exchange {
     this.#requestId = environment.slowRequests && requestIdOf(stream);
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;
-    this.slices = new TimeSlices(CALLS_PER_TURN_MIN, environment.clock.defer, () => {
+    this.backlog = new Backlog(environment.clock, 'Exchange', () => {
       // Synchronous answers need not wait for the end of the turn.
       this.flush();
       this.endWhenDone();
@@ -154,34 +151,31 @@ class Exchange {
     const callBytes = CALL_OVERHEAD_BYTES + Math.ceil(sizeBytes / Math.max(1, frame.calls.length));
     this.addWorking(calls.length * callBytes);
     const arrival = { exchange: this, principal, nowMs, room: this.memory.connection, callBytes };
-    const startAll = (slice: readonly ExchangeCall[]) => {
-      for (const call of slice) this.start(call, arrival);
-    };
-    this.slices.add(calls, startAll, calls[0]?.kind === 'append' ? APPENDS_PER_TURN_MIN : CALLS_PER_TURN_MIN);
-    this.refuseInSlices(frame.excess ?? []);
+    const stepCallsMax = calls[0]?.kind === 'append' ? APPENDS_PER_STEP : CALLS_PER_STEP_MAX;
+    this.backlog.add(calls, (call) => this.start(call, arrival), stepCallsMax);
+    this.refuseExcess(frame.excess ?? []);
     this.adjustFlow();
   }
 
   /** Returns the calls of a frame that may wait for their turn. The others are refused at once. */
   private withRoom({ calls, cancelled }: ExchangeFrame): readonly ExchangeCall[] {
-    const { waitingCount } = this.slices;
+    const { waitingCount } = this.backlog;
     if (waitingCount === 0) return calls;
     const room = Math.max(0, EXCHANGE_CALLS_MAX - waitingCount);
     // A cancelled call may still be queued, so repeat the cancellations after the queued calls have started.
-    if (room > 0 && cancelled.length > 0) this.slices.add([cancelled], () => this.cancel(cancelled));
+    if (room > 0 && cancelled.length > 0) this.backlog.add([cancelled], () => this.cancel(cancelled), 1);
     for (const { id } of calls.slice(room)) this.refuse(id, TOO_MANY);
     return calls.slice(0, room);
   }
 
-  private refuseInSlices(ids: readonly number[]): void {
+  private refuseExcess(ids: readonly number[]): void {
     if (ids.length === 0) return;
     this.addWorking(ids.length * ANSWER_OVERHEAD_BYTES);
-    this.slices.add(ids, (slice) => {
-      for (const id of slice) {
-        this.addWorking(-ANSWER_OVERHEAD_BYTES);
-        this.refuse(id, TOO_MANY);
-      }
-    });
+    const refuse = (id: number) => {
+      this.addWorking(-ANSWER_OVERHEAD_BYTES);
+      this.refuse(id, TOO_MANY);
+    };
+    this.backlog.add(ids, refuse, ids.length);
   }
 
   private addWorking(sizeBytes: number): void {
@@ -276,7 +270,7 @@ class Exchange {
     if (this.isOver) return;
     this.addWorking(-open.arrival.callBytes);
     this.answer(answer);
-    // An immediate answer leaves at the end of its slice.
+    // An immediate answer leaves at the end of its step.
     if (!hasWaited) return;
     this.calls.delete(answer.id);
     this.scheduleFlush();
@@ -361,7 +355,7 @@ class Exchange {
   }
 
   private endWhenDone(): void {
-    if (!this.isEnding || this.isOver || this.calls.size > 0 || this.slices.waitingCount > 0) return;
+    if (!this.isEnding || this.isOver || this.calls.size > 0 || this.backlog.waitingCount > 0) return;
     this.sendFrame();
     this.stream.end();
     this.finish();
@@ -385,7 +379,7 @@ class Exchange {
     if (this.isOver) return;
     this.isOver = true;
     for (const open of this.calls.takeAll()) open.cancel();
-    this.slices.clear();
+    this.backlog.clear();
     this.watch?.close();
     this.memory.endWork();
     this.onFinished();

@@ -1,6 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { momentText } from '../../lib/time/moment.js';
 import { failureOf } from '../../ports/call-failure.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';
 import type { FoundCustomer } from './schemas.js';
@@ -11,7 +12,7 @@ const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
 /** Adds states until the page is full. A customer whose state cannot be read is still listed. */
 export async function withStates(
-  { calls, limits, logger }: HttpEnvironment,
+  { calls, limits, logger, clock }: HttpEnvironment,
   customers: readonly FoundCustomer[],
   context: CallContext,
 ): Promise<FoundCustomer[]> {
@@ -34,10 +35,11 @@ export async function withStates(
       return found;
     }
   };
+  const slice = new TimeSlice(clock, 'list', context);
   const done: FoundCustomer[] = [];
   while (done.length < customers.length && sizeBytes < limits.pageBytesMax) {
     const wave = customers.slice(done.length, done.length + LOOKUPS_AT_ONCE_MAX);
-    done.push(...(await Promise.all(wave.map(withState))));
+    done.push(...(await slice.map(wave, withState)));
     // A leader may refuse some lookups when many states are large. Ignore that if the page is already full.
     if (refusal !== undefined && sizeBytes < limits.pageBytesMax) throw refusal;
   }

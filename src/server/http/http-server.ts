@@ -149,11 +149,16 @@ export async function serveHttp(
  * long loses its partitions.
  */
 async function loadApp(environment: HttpEnvironment): Promise<Routes> {
-  await import('fastify');
+  const { scheduler } = environment.clock;
+  const load = <Loaded>(step: () => Promise<Loaded>) => {
+    const mark = scheduler.mark();
+    return step().finally(() => scheduler.recordSince('loadingHttp', mark));
+  };
+  await load(() => import('fastify'));
   await pause(LOADING_PAUSE_MS);
-  const { createApp } = await import('./app.js');
+  const { createApp } = await load(() => import('./app.js'));
   await pause(LOADING_PAUSE_MS);
-  return await createApp(environment);
+  return await load(() => createApp(environment));
 }
 
 function createProtocolServer({ tls, limits }: PortEnvironment): Server {

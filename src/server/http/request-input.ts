@@ -154,7 +154,8 @@ export function readBody(request: HttpRequest): Promise<Buffer> {
 /** Estimates what a body takes once it is parsed. `[{},{},…]` grows twenty times. */
 export function parsedSizeBytes(body: Buffer): number {
   let containers = 0;
+  // An iterator would take ten times as long until the loop is compiled.
   if (body.length > SMALL_BYTES)
-    for (const byte of body) if (byte === BRACE || byte === BRACKET) containers++;
+    for (let at = 0; at < body.length; at++) if (body[at] === BRACE || body[at] === BRACKET) containers++;
   return 2 * body.length + CONTAINER_BYTES * containers;
 }

@@ -18,7 +18,7 @@ import type { OwnerWatch } from '../routing/owner-watch.js';
 
 /** Its request and answer are JSON. */
 const METHOD = 'ScanPersons';
-/** Ranges scanned at a time. Each takes a time slice in every turn of its owner's event loop, which delays lookups. */
+/** Ranges scanned at a time. Each holds a page of customers in memory. */
 const RANGES_AT_ONCE = 4;
 const CUSTOMERS_AT_ONCE = 16;
 
@@ -117,10 +117,10 @@ export class PersonScan {
     if (model !== this.#model)
       return { figures: [], ids: customers.map(({ customerId }) => customerId), nextHash };
     const answer: Answer = { figures: [], ids: [], nextHash };
-    const slice = new TimeSlice(this.#parts.clock, context);
+    const slice = new TimeSlice(this.#parts.clock, 'personCount', context);
     while (customers.length > 0) {
       const wave = customers.splice(0, CUSTOMERS_AT_ONCE);
-      const found = await Promise.all(wave.map((customer) => scannedFigures(this.#parts, customer, context)));
+      const found = await slice.map(wave, (customer) => scannedFigures(this.#parts, customer, context));
       for (const [at, figures] of found.entries()) {
         if (figures === undefined) answer.ids.push(wave[at]!.customerId);
         else answer.figures.push(figures);

@@ -81,7 +81,7 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
   async #fold(request: GetRequest, aggregate: Aggregate, context: CallContext): Promise<GetResult> {
     const { router, local, clock } = this.#parts;
     const { customerId } = request;
-    const slices = new TimeSlice(clock, context);
+    const slices = new TimeSlice(clock, 'fold', context);
     let start: GetResult | undefined;
     let last: { revision: number; recordedAtMs: number } | undefined;
     let state = aggregate.initial;

@@ -14,9 +14,11 @@ import {
 import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Engine } from '../../ports/engine.js';
-import { EvaluationPace } from './evaluation-pace.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 
 const METHOD = 'EvaluatePerson';
+/** Evaluations wait for the disk and for other nodes, so a node runs many at once. */
+const AT_ONCE_MAX = 64;
 /** Evaluations that a node has sent to one other node. Further ones wait. */
 const SENT_MAX = 64;
 
@@ -40,7 +42,8 @@ export class HomeRouter {
   readonly #engine: EngineParts;
   readonly #parts: ReconcileParts;
   readonly #homes: ReadonlyMap<number, Home>;
-  readonly #pace: EvaluationPace;
+  readonly #permits = new Semaphore(AT_ONCE_MAX);
+  readonly #slice: TimeSlice;
   readonly #running = new KeyedQueue();
   /** Limits the evaluations in flight to each node separately, so that a silent node does not hold up the others. */
   readonly #sent = new Map<string, Semaphore>();
@@ -50,7 +53,7 @@ export class HomeRouter {
     this.#engine = engine;
     this.#parts = parts;
     this.#homes = homes;
-    this.#pace = new EvaluationPace(parts.services.clock);
+    this.#slice = TimeSlice.inBackground(parts.services.clock, 'segments');
     engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) => {
       const { customerId, trigger } = evaluationCodec.request.decode(bytes);
       const begun = {
@@ -97,7 +100,7 @@ export class HomeRouter {
    */
   #inTurn<Result>(customerId: string, evaluation: () => Promise<Result>): Promise<Result> {
     const personId = lastPersonIdOf(this.#parts.services.readings, customerId);
-    return this.#running.run(personId, () => this.#pace.run(evaluation));
+    return this.#running.run(personId, () => this.#permits.run(() => this.#slice.next().then(evaluation)));
   }
 
   get #canSend(): boolean {

@@ -124,7 +124,7 @@ export class PartitionSegments implements Home {
     const stopFollowing = scope.follow(pacer.wake);
     try {
       for (let next = await this.round(feed); next !== 'end'; next = await this.round(feed)) {
-        await (next === 'read_on' ? scope.sleep(0) : this.rest());
+        await (next === 'read_on' ? scope.nextSlice() : this.rest());
         pacer.check();
       }
       await dropCheckpoint(scope);

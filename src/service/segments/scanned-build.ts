@@ -16,7 +16,6 @@ import {
 import { ScannedFacts } from '../../features/segments/scanned-facts.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
 import { scanCustomers } from '../../partition/read/customer-scan.js';
-import { TimeSlice } from '../../ports/time-slice.js';
 import { EVALUATION_MS_MAX, type Evaluations } from './evaluations.js';
 
 /** Customers evaluated at a time. Most need no further read, and those with a long stream wait for theirs together. */
@@ -52,22 +51,21 @@ export class ScannedBuild {
 
   /** Evaluates the first customers of the range, and returns the hash to continue from. */
   async evaluatePage(range: KeyRange, trigger: Trigger): Promise<number> {
-    const { clock, signal, lastRedactionIndex } = this.#scope;
+    const { clock, signal, slice, lastRedactionIndex } = this.#scope;
     const { definitions } = this.#parts;
     const basis = { definitions: definitions.latest, lastRedactionIndex };
     const { customers, nextHash } = await scanCustomers(this.#scope, range);
     const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
-    const slice = new TimeSlice(clock, { principal: '', deadlineMs: Number.POSITIVE_INFINITY });
     const planned = new Map<string, PlannedAppend>();
     const leftIds: string[] = [];
     while (customers.length > 0) {
       const wave = customers.splice(0, PLANS_AT_ONCE);
-      const plans = await Promise.all(wave.map((customer) => this.#plan(customer, trigger, context)));
+      const plans = await slice.map(wave, (customer) => this.#plan(customer, trigger, context));
       for (const [at, plan] of plans.entries()) {
         if (plan === undefined) leftIds.push(wave[at]!.customerId);
         else if (plan.events.length > 0) planned.set(wave[at]!.customerId, plan);
       }
-      if (slice.isOver) await this.#scope.wait(slice.next());
+      if (slice.isOver) await this.#scope.nextSlice();
     }
 
     const current = planned.size > 0 && (await definitions.current().catch(() => undefined));
@@ -76,7 +74,7 @@ export class ScannedBuild {
       if (current !== basis.definitions) leftIds.push(id);
       else
         writes.push(this.#append(id, plan, basis, context).then((isStored) => isStored || leftIds.push(id)));
-      if (slice.isOver) await this.#scope.wait(slice.next());
+      if (slice.isOver) await this.#scope.nextSlice();
     }
     await Promise.all(writes);
     await Promise.all(leftIds.map((id) => this.#evaluations.add(id, trigger)));

@@ -190,7 +190,8 @@ export class SegmentService {
     // Wait for the partitions' jobs, which start only now if these are the first segments.
     while (owned.some(({ number }) => !running.has(number)) && clock.monotonicMs() < untilMs)
       await sleep(clock, RETRY_MS / 5);
-    await Promise.all(owned.map(({ number }) => running.get(number)?.settle(untilMs)));
+    const settled = Promise.all(owned.map(({ number }) => running.get(number)?.settle(untilMs)));
+    await clock.scheduler.forCall('segments', settled);
     const keys = names.flatMap((name) => [memberKey(name), failureKey(name)]);
     const reports = owned.flatMap((partition) => {
       const part = running.get(partition.number)?.report;

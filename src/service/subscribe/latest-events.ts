@@ -90,7 +90,7 @@ export async function latestEvents(
       const start = { kind: 'checkpoint', checkpoint: round.start } as const;
       found = await round.read(
         source.subscribe({ ...filter, start }, searching),
-        new TimeSlice(clock, searching),
+        new TimeSlice(clock, 'list', searching),
       );
       if (found.isComplete) break;
       isSparse = entryCount === PROBE_ENTRIES && round.seenCount < request.limit;

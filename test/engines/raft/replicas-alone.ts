@@ -123,7 +123,7 @@ export class ReplicasAlone {
     const open = new Map<number, Replica>();
     const supervised = Object.assign(this.shownStorage(), { handleFailure: () => undefined });
     this.loop = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
-    this.writes = new BackgroundWriter(this.loop);
+    this.writes = new BackgroundWriter(this.loop, new ManualClock());
     this.slots = new SlotRegistry(shown, this.writes);
     const replicas = new Replicas({
       cluster,

@@ -9,7 +9,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/engines/raft/replica/replicated-log.ts',
-        'const ready = this.raft.ready();',
+        'const appliedTo = this.writeRows(batch);',
         "for (const early of ready.messages) if (early.kind.startsWith('vote_')) this.options.host.send(this, early);",
       ),
     ],

@@ -1,11 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { systemClock } from '../../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../../src/core/model/index.js';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../../src/partition/views/derive-step.js';
-import { SharedTimeSlice } from '../../../src/partition/views/shared-time-slice.js';
 import { ViewProblems } from '../../../src/partition/views/view-problems.js';
 import { openTestNode, silentLogger } from '../../support/open-node.js';
 
@@ -36,7 +34,6 @@ it('an event that fails at once for an index and later for a projection leaves n
     featureLevel: () => FEATURE_LEVEL,
     deriveIntervalMs: 100,
     scanSteps: new Semaphore(1),
-    timeSlice: new SharedTimeSlice(systemClock),
     viewProblems: new ViewProblems(silentLogger),
   };
   const step = new DeriveStep(

@@ -53,7 +53,7 @@ export function storedRowsOf(image: DiskImage): StoredRow[] {
 export function batchOf(bytes: Uint8Array): Batch {
   const table = tableOf([recordAt(Buffer.from(bytes), 0)!]);
   const batch: Batch = { puts: [], deletes: [] };
-  for (const row of table.latestRows()) {
+  for (const row of [...table.latestRows()].flat()) {
     const value = table.valueAt(row);
     if (value === undefined) batch.deletes.push(rowKey(table.keyAt(row)));
     else batch.puts.push(storedRow(table.keyAt(row), value));

@@ -11,12 +11,15 @@ import { openTestNode, type TestNodeOptions } from '../../support/open-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { Disk } from './disk.js';
 import type { Network } from './network.js';
+import { type Trap, Traps } from './trap.js';
 
 type Node = Awaited<ReturnType<typeof openTestNode>>;
 
 export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts' | 'openStorage'> & {
   /** What the node finds on its disk at its first start. */
   founding?: Partial<Founding>;
+  /** See `SimClockOptions`. */
+  stepsPerMs?: number;
 };
 
 interface Surroundings {
@@ -36,6 +39,7 @@ export class StoryNode {
   private readonly options: StoryNodeOptions;
   private process: { clock: SimClock; peers: PeerTransport; node?: Node } | undefined;
   private uuidCount = 0;
+  readonly #yields = new Traps<string>();
 
   constructor(id: string, surroundings: Surroundings, options: StoryNodeOptions) {
     this.id = id;
@@ -68,9 +72,19 @@ export class StoryNode {
     return this.log.some((line) => line.includes(text));
   }
 
+  /** Holds one step of the named work, after it has yielded this many times before. */
+  holdYield(name: string, earlierCount = 0): Trap<string> {
+    let count = 0;
+    return this.#yields.add((yielded) => yielded === name && count++ === earlierCount);
+  }
+
   async start(): Promise<void> {
     const { time, network, gossip } = this.surroundings;
-    const clock = new SimClock(time);
+    const clock = new SimClock(time, { stepsPerMs: this.options.stepsPerMs });
+    const addStep = clock.scheduler.add.bind(clock.scheduler);
+    clock.scheduler.add = (lane, step) => {
+      if (!this.#yields.catches(lane.name, () => addStep(lane, step))) addStep(lane, step);
+    };
     const peers = network.transport(this.id, clock);
     const openStorage = this.disk.mount(clock, this.options.openStorage);
     this.process = { clock, peers };

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { CustomerHistory, RestoreResult } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { hexText } from '../../../src/lib/binary/bytes.js';
-import { restoreAll } from '../../../src/server/grpc/batch-calls.js';
+import { batchEnvironment, restoreAll } from '../../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { aHistory, aStoredEvent } from '../../support/histories.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
@@ -50,7 +51,7 @@ describe('the histories of one request', () => {
         events[0]!.revision === 1 ? new RingfoldError(code, 'no') : undefined,
       );
       const results = await restoreAll(
-        { dispatcher: dispatcherOf(store), logger: silentLogger },
+        batchEnvironment(dispatcherOf(store), { logger: silentLogger, clock: systemClock }),
         pieces,
         anyCall,
       );
@@ -62,7 +63,11 @@ describe('the histories of one request', () => {
   it('are stored in their order', async () => {
     const { store, stored } = aStore(() => undefined);
     expect(
-      await restoreAll({ dispatcher: dispatcherOf(store), logger: silentLogger }, pieces, anyCall),
+      await restoreAll(
+        batchEnvironment(dispatcherOf(store), { logger: silentLogger, clock: systemClock }),
+        pieces,
+        anyCall,
+      ),
     ).toEqual(pieces.map(() => RESTORED));
     expect(stored).toEqual(['ada 0', 'ada 1', 'ada 2', 'bob 0']);
   });

@@ -1,7 +1,9 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { Queue } from '../../../lib/collections/queue.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
+import type { Clock } from '../../../ports/clock.js';
 import type { RowBatch } from '../../../ports/storage.js';
+import { FILLING_MS_MAX } from '../../batch-gathering.js';
 import type { BatchSource, GroupCommit } from './group-commit.js';
 
 interface Write {
@@ -18,8 +20,10 @@ export class BackgroundWriter implements BackgroundWrites, BatchSource {
   private readonly loop: Pick<GroupCommit, 'wake' | 'stoppedBy' | 'addBackground'>;
   private readonly waiting = new Queue<Write>(WAITING_MAX);
   private underWay: Write[] = [];
+  readonly #clock: Clock;
 
-  constructor(loop: BackgroundWriter['loop']) {
+  constructor(loop: BackgroundWriter['loop'], clock: Clock) {
+    this.#clock = clock;
     this.loop = loop;
     loop.addBackground(this);
   }
@@ -43,6 +47,8 @@ export class BackgroundWriter implements BackgroundWrites, BatchSource {
   }
 
   collect(batch: RowBatch, sizeBytesMax: number): void {
+    const { scheduler } = this.#clock;
+    const endsAtMs = scheduler.workMs() + FILLING_MS_MAX;
     while (batch.sizeBytes < sizeBytesMax) {
       const write = this.waiting.shift();
       if (write === undefined) return;
@@ -53,6 +59,7 @@ export class BackgroundWriter implements BackgroundWrites, BatchSource {
         // A failure such as a damaged row fails this write only, not the others in the batch.
         write.reject(RingfoldError.from(error));
       }
+      if (scheduler.workMs() >= endsAtMs) return;
     }
   }
 

@@ -11,6 +11,7 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { CountedBatch, RowBatch, Storage } from '../../../ports/storage.js';
+import { BatchGathering } from '../../batch-gathering.js';
 import type { CommitMeter } from '../../engine-metrics.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
@@ -18,6 +19,12 @@ import type { StorageSupervisor } from './storage-supervisor.js';
 /** A source of rows for the group commit: a group's log, or background work. */
 export interface BatchSource {
   readonly hasWork: boolean;
+  /** Whether `prepare` has something to do. */
+  readonly canPrepare?: boolean;
+  /** The size of the rows that wait for `collect`. */
+  readonly preparedBytes?: number;
+  /** Computes a few more rows for the next batch. Other work may run between two calls, and before `collect`. */
+  prepare?(): void;
   /** Adds rows until the batch reaches `sizeBytesMax`. The rest waits for the next batch. */
   collect(batch: RowBatch, sizeBytesMax: number): void;
   /** The collected rows are durable. A source with more work must ask for another batch. */
@@ -200,24 +207,26 @@ export class GroupCommit {
   private async commitOne(): Promise<void> {
     const { storage, clock, frames, batchSizeBytesMax } = this.options;
     const contributors: BatchSource[] = [];
-    this.totals.isInFlight = true;
     try {
+      await this.#prepare();
+      this.totals.isInFlight = true;
       if (this.wantsEntryLog && storage.entryLog?.isInUse === false) {
         // Heartbeats must not be held while the log's files are created.
         frames.flush();
         await storage.entryLog.begin();
       }
       const batch = storage.batch();
-      batch.mustNotBlock = this.isDiskInDoubt || this.#lookupsSinceBatch >= BUSY_LOOKUPS_MIN;
+      batch.mustNotBlock =
+        this.isDiskInDoubt || this.#lookupsSinceBatch >= BUSY_LOOKUPS_MIN || clock.scheduler.isBusy;
       this.#lookupsSinceBatch = 0;
-      this.collect(batch, batchSizeBytesMax, contributors);
+      clock.scheduler.record('commit', () => this.collect(batch, batchSizeBytesMax, contributors));
       const hasSent = frames.flush();
       // An empty batch needs no commit: its decisions depend only on rows that are already durable.
       if (batch.sizeBytes > 0) {
         // Wait one turn, so that HTTP/2 writes the frames to its socket before a small commit blocks this thread.
         if (hasSent) await this.nextTurn();
         const startedAtMs = clock.monotonicMs();
-        await storage.commit(batch);
+        await clock.scheduler.record('disk', () => storage.commit(batch));
         this.recordCommit(batch, startedAtMs);
       }
     } catch (error) {
@@ -226,7 +235,30 @@ export class GroupCommit {
     } finally {
       this.totals.isInFlight = false;
     }
-    for (const source of contributors) source.settle();
+    clock.scheduler.record('commit', () => {
+      for (const source of contributors) source.settle();
+    });
+  }
+
+  /** Lets the sources take turns to prepare rows, until none has more or the batch is due. */
+  async #prepare(): Promise<void> {
+    const { clock, frames, batchSizeBytesMax } = this.options;
+    let gathering: BatchGathering | undefined;
+    let sizeBytes = 0;
+    for (const source of this.due) {
+      if (!source.canPrepare) continue;
+      gathering ??= new BatchGathering(clock, this.totals.lastDurationMs);
+      sizeBytes -= source.preparedBytes!;
+      clock.scheduler.record('apply', () => source.prepare!());
+      sizeBytes += source.preparedBytes!;
+      // A Set visits what is added during the loop. The sources that get no turn stay first for the next batch.
+      if (this.due.delete(source)) this.due.add(source);
+      if (sizeBytes >= batchSizeBytesMax) return;
+      if (!gathering.slice.isOver) continue;
+      if (gathering.hasEnded) return;
+      frames.flush();
+      await gathering.slice.next();
+    }
   }
 
   private recordCommit({ sizeBytes, rowCount }: CountedBatch, startedAtMs: number): void {

@@ -331,12 +331,21 @@ export class Raft<Payload> {
    * Returns entries to apply now, in order, without waiting for `ready`. They are durable on a majority and on this
    * replica. Their rows belong in the next batch.
    */
-  takeCommitted(): readonly Entry<Payload>[] {
-    return this.state.takeApplicable(this.applicableIndex(false));
+  takeCommitted(countMax = Number.POSITIVE_INFINITY): readonly Entry<Payload>[] {
+    return this.state.takeApplicable(this.applicableIndex(false), countMax);
+  }
+
+  /**
+   * For an only voter: returns entries to apply ahead of `ready`. The next batch commits them, and must have their rows.
+   * A later change of the configuration follows them in the log, so no other leader can replace them.
+   */
+  takeDecided(): readonly Entry<Payload>[] {
+    assert(this.isDecidingAlone, 'only a leader without other voters decides alone');
+    return this.state.takeApplicable(this.lastIndex, Number.POSITIVE_INFINITY);
   }
 
   /** Returns the next batch. `persisted` must follow before the next call. */
-  ready(): Ready<Payload> {
+  ready(committedCountMax = Number.POSITIVE_INFINITY): Ready<Payload> {
     assert(!this.isBatchInFlight, 'one batch at a time is on its way to the disk');
     this.isBatchInFlight = true;
     const { state } = this;
@@ -346,7 +355,7 @@ export class Raft<Payload> {
       hardState: state.hardState.take(),
       truncateFrom: state.log.takeTruncation(),
       entries: state.log.takeUnwritten(),
-      committed: state.takeApplicable(applicableIndex),
+      committed: state.takeApplicable(applicableIndex, committedCountMax),
     };
     state.beginWrite();
     return ready;

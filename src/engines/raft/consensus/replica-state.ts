@@ -125,10 +125,11 @@ export class ReplicaState<Payload> {
   }
 
   /** Hands out the next entries to apply. Compute `upToIndex` before taking the batch's unwritten entries. */
-  takeApplicable(upToIndex: number): readonly Entry<Payload>[] {
-    if (upToIndex <= this.applyingIndex) return [];
-    const entries = this.log.slice(this.applyingIndex + 1, upToIndex);
-    this.applyingIndex = upToIndex;
+  takeApplicable(upToIndex: number, countMax: number): readonly Entry<Payload>[] {
+    const lastIndex = Math.min(upToIndex, this.applyingIndex + countMax);
+    if (lastIndex <= this.applyingIndex) return [];
+    const entries = this.log.slice(this.applyingIndex + 1, lastIndex);
+    this.applyingIndex = lastIndex;
     return entries;
   }
 

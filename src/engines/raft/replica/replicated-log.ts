@@ -14,6 +14,7 @@ import { assert } from '../../../lib/assert.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';
 import type { RowBatch } from '../../../ports/storage.js';
+import { TimeSlice } from '../../../ports/time-slice.js';
 import { AppliedWaiters, type Waited } from '../../applied-index-waiters.js';
 import { notReached } from '../../log-errors.js';
 import type { BatchSource, GroupCommit } from '../commit/group-commit.js';
@@ -60,6 +61,11 @@ export type AnyLog = ReplicatedLog<any, any>;
 /** @limit read Time that a session read waits for the replica to catch up with its token. `UNAVAILABLE`. */
 const APPLY_WAIT_MAX_MS = 500;
 
+/** An only voter proposes and applies entries of about this size between two looks at its time slice. */
+const DECIDED_BYTES_PER_STEP = 2048;
+/** A replica applies entries beyond this backlog at once. That slows its leader down, and so bounds the log in memory. */
+const UNAPPLIED_ENTRIES_MAX = 4096;
+
 /** An applied entry and its outcome. */
 interface Applied<Value, Outcome> {
   readonly entry: Entry<Command<Value>>;
@@ -84,6 +90,8 @@ interface BatchUnderWay<Value, Outcome> {
  * next batch. `collect` proposes waiting commands and adds the hard state, entries and waiting rows to the batch. When
  * it is durable, `settle` notifies the core, publishes the rows to readers, and sends the messages that depended on it.
  * For an only voter, an entry and its rows share one batch, and answers wait for it.
+ *
+ * The scheduler's budget bounds how many entries are applied at a time. No method yields inside.
  */
 export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchSource {
   readonly group: number;
@@ -110,6 +118,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private underWay: BatchUnderWay<Value, Outcome> | undefined;
   private seen: RaftStatus | undefined;
   private failure: RingfoldError | undefined;
+  /** Committed entries wait for a step of the scheduler. */
+  #isApplyPlanned = false;
+  /** Why an entry could not be applied in `prepare`. The log stops once a batch has the entries before that one. */
+  #prepareError: RingfoldError | undefined;
 
   constructor(options: ReplicatedLogOptions<Value, Outcome>) {
     this.options = options;
@@ -245,10 +257,11 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /** Applies committed entries, sends the core's messages, and requests a batch if there is something to write. */
-  pump(): void {
+  pump(slice?: TimeSlice): void {
     if (!this.isAtRest) {
-      this.laziness.decide(this.mayBeLazy);
-      this.stopFor(this.apply(this.raft.takeCommitted()));
+      // A follower that has begun to apply its backlog finishes it.
+      this.laziness.decide(this.mayBeLazy && slice === undefined && !this.#isApplyPlanned);
+      this.#applyCommitted(slice);
     }
     this.sendMessages();
     this.reportChanges();
@@ -371,6 +384,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return (
       raft.isReadyDue ||
       this.proposals.hasHeld ||
+      this.#prepareError !== undefined ||
       (this.applied.isAwaited && raft.hasReady) ||
       tail.hasSurplus(raft.applied) ||
       this.rows.entries.hasObsoleteRows(raft.applied) ||
@@ -378,10 +392,28 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     );
   }
 
+  get canPrepare(): boolean {
+    if (this.isAtRest || this.#prepareError !== undefined) return false;
+    return this.proposals.waitingCount > 0 && this.isOnlyVoter && this.canPropose;
+  }
+
+  get preparedBytes(): number {
+    return this.waitingRows.rows.sizeBytes;
+  }
+
+  prepare(): void {
+    this.proposeWaiting(DECIDED_BYTES_PER_STEP);
+    this.#prepareError = this.apply(this.raft.takeDecided());
+    // Damage stops the log while its entry is applied. No batch follows that could answer that entry.
+    if (this.failure !== undefined) rejectSpans(this.proposals.takeHeld(), this.failure);
+  }
+
   collect(batch: RowBatch, sizeBytesMax: number): void {
-    this.proposeWaiting(Math.max(1, sizeBytesMax - batch.sizeBytes));
-    const ready = this.raft.ready();
-    const error = this.apply(ready.committed);
+    const { isOnlyVoter } = this;
+    if (!isOnlyVoter) this.proposeWaiting(Math.max(1, sizeBytesMax - batch.sizeBytes));
+    // Leave a backlog to the scheduler, but for one entry, so that a batch for a waiting reader is never empty.
+    const ready = this.raft.ready(this.#isApplyPlanned && !isOnlyVoter ? 1 : undefined);
+    const error = this.#prepareError ?? this.apply(ready.committed);
     // A leader can send entries while it writes them. It counts itself only once they are durable.
     this.sendMessages();
     const appliedTo = this.writeRows(batch);
@@ -491,6 +523,32 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     rows.entries.append(batch, ready.entries);
     rows.entries.release(batch, appliedTo, raft.logStart.index);
     rows.putState(batch, ready.hardState, raft.logStart);
+  }
+
+  /** @param resumed given in a step of the scheduler */
+  #applyCommitted(resumed: TimeSlice | undefined): void {
+    const { raft } = this;
+    const urgentCount = raft.backlog - this.#backlogMax;
+    if (urgentCount > 0) this.stopFor(this.apply(raft.takeCommitted(urgentCount)));
+    if (raft.backlog === 0 || this.#isApplyPlanned) return;
+    const slice = resumed ?? new TimeSlice(this.options.clock, 'apply');
+    do {
+      const committed = this.isAtRest ? NONE : raft.takeCommitted(1);
+      if (committed.length === 0) return;
+      this.stopFor(this.apply(committed));
+    } while (raft.backlog === 0 || !slice.isOver);
+    this.#isApplyPlanned = true;
+    slice.later(() => {
+      this.#isApplyPlanned = false;
+      if (!this.isAtRest) this.pump(slice);
+    });
+  }
+
+  /** How many committed entries may wait for the scheduler. */
+  get #backlogMax(): number {
+    // A leader that steps down first answers all that is committed. Its other proposals have an unknown outcome.
+    const hasLost = this.seen?.role === 'leader' && this.raft.role !== 'leader';
+    return this.state.mayLag === true && !hasLost ? UNAPPLIED_ENTRIES_MAX : 0;
   }
 
   /** Applies committed entries to the state machine. Returns the error that stops this replica, if any. */

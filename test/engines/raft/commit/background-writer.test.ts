@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { BackgroundWriter } from '../../../../src/engines/raft/commit/background-writer.js';
 import type { RowBatch } from '../../../../src/ports/storage.js';
+import { ManualClock } from '../../../support/manual-clock.js';
 
 /** WAITING_MAX. */
 const WAITING_MAX = 10_000;
@@ -14,13 +15,16 @@ let batch: RowBatch & { sizeBytes: number };
 
 beforeEach(() => {
   [stoppedBy, woken] = [undefined, 0];
-  writer = new BackgroundWriter({
-    wake: () => void woken++,
-    addBackground: () => undefined,
-    get stoppedBy() {
-      return stoppedBy;
+  writer = new BackgroundWriter(
+    {
+      wake: () => void woken++,
+      addBackground: () => undefined,
+      get stoppedBy() {
+        return stoppedBy;
+      },
     },
-  });
+    new ManualClock(),
+  );
   batch = { put: () => undefined, delete: () => undefined, sizeBytes: 0 };
 });
 

@@ -33,7 +33,7 @@ async function openRuntime(store: CrashStore) {
   const frames = new OutgoingFrames({ clock, peers });
   const supervised = Object.assign(storage, { handleFailure: () => undefined });
   const groupCommit = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
-  const writes = new BackgroundWriter(groupCommit);
+  const writes = new BackgroundWriter(groupCommit, new ManualClock());
   const runtime = new GroupRuntime({
     cluster: knownCluster('self'),
     hasMissedSplit: () => false,

@@ -226,11 +226,14 @@ describe('a background write that fails by itself', () => {
   it('fails alone: what shares its batch is written', async () => {
     let rejected: unknown;
     let wake = 0;
-    const writer = new BackgroundWriter({
-      wake: () => wake++,
-      addBackground: () => undefined,
-      stoppedBy: undefined,
-    });
+    const writer = new BackgroundWriter(
+      {
+        wake: () => wake++,
+        addBackground: () => undefined,
+        stoppedBy: undefined,
+      },
+      new ManualClock(),
+    );
     const bad = writer.write(() => {
       throw new RingfoldError('STORAGE_DAMAGED', 'a row is damaged');
     });

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { BACKLOG_MAX, LAZY_MS_MAX } from '../../../../src/engines/raft/replica/lazy-apply-timer.js';
 import type { AnyLog } from '../../../../src/engines/raft/replica/replicated-log.js';
+import { waitUntil } from '../../../support/wait-until.js';
 import { ReplicasAlone, type Words } from '../replicas-alone.js';
 
 const LEARNER = 2;
@@ -42,10 +43,20 @@ describe('a follower under load', () => {
     expect(log.appliedIndex).toBe(log.raft.commit);
   });
 
-  it('applies a large backlog at once', async () => {
-    await receive(BACKLOG_MAX);
+  it('applies a large backlog in steps, without waiting for its timer', async () => {
+    await receive(4 * BACKLOG_MAX);
     await receive(1);
+    expect(log.raft.backlog).toBeGreaterThan(0);
+    await waitUntil(() => log.raft.backlog === 0, 'the backlog is applied');
+    await receive(0);
+    await node.clock.advance(LAZY_MS_MAX);
     expect(log.appliedIndex).toBe(log.raft.commit);
+  });
+
+  it('bounds its backlog, however little time the scheduler has', async () => {
+    await receive(10_000);
+    await receive(1);
+    expect(log.raft.backlog).toBeLessThanOrEqual(4096);
   });
 
   it('applies at once for a reader', async () => {

@@ -12,7 +12,7 @@ const PARTS = 4;
  * conversation would take turns: one answers everything at once while the other waits. With slices, the results of the
  * first leave while the second is handled, so both processes are busy.
  */
-export class TimeSlices {
+export class AnswerSlices {
   private readonly sizeMin: number;
   private readonly defer: (task: () => void) => void;
   private readonly onSlice: () => void;

@@ -1,16 +1,16 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { TimeSlices } from '../../../src/lib/async/time-slices.js';
+import { AnswerSlices } from '../../src/client/transport/answer-slices.js';
 
 const SIZE_MIN = 3;
 
 let deferred: (() => void)[];
 let log: (number | string)[];
-let slices: TimeSlices;
+let slices: AnswerSlices;
 
 beforeEach(() => {
   deferred = [];
   log = [];
-  slices = new TimeSlices(
+  slices = new AnswerSlices(
     SIZE_MIN,
     (task) => deferred.push(task),
     () => log.push('.'),

@@ -1,0 +1,184 @@
+/**
+ * Shares the main thread among all long work (docs/internals/decisions/0068-one-scheduler.md). Work that has yielded
+ * goes on in steps, within one budget for each turn of the event loop. Everything else, such as a lone call or a message
+ * of Raft, runs between those turns without asking. Most code uses the scheduler through a `TimeSlice`.
+ */
+
+/**
+ * A turn's budget is as long as the node's other work has just taken, within these bounds. With a fixed budget, jobs
+ * would fall behind the appends of a busy node.
+ */
+const BUDGET_MS_MIN = 1;
+/** @limit node Time for long calls and background work in one turn of the event loop. The rest waits for later turns. */
+const BUDGET_MS_MAX = 5;
+/** Shorter work is not recorded, because it cannot explain a long turn. */
+const RECORDED_MS_MIN = 1;
+
+/** What the scheduler needs of an event loop. */
+export interface EventLoop {
+  /** Measures work. In a simulation, it counts its own calls instead of time, so that runs are repeatable. */
+  workMs(): number;
+  /** Runs `task` after the I/O that is waiting. */
+  defer(task: () => void): void;
+  /** Runs `task` in this turn, after all promise callbacks, including any that they add. */
+  afterPromises(task: () => void): void;
+}
+
+/** One kind of work, such as the job `views`. Its steps run in their order of arrival. */
+export interface Lane {
+  readonly name: string;
+  readonly steps: (() => void)[];
+  readonly isBackground: boolean;
+  /** The calls that wait for this work. */
+  callerCount: number;
+  /** The weighted time that the lane has had. The lane with the least goes next. */
+  chargedMs: number;
+}
+
+/** When both wait, calls and background work get half of the time each. Lanes share their half equally. */
+export class Scheduler {
+  readonly #loop: EventLoop;
+  readonly #lanes = new Map<string, Lane>();
+  /** The lanes that have steps. */
+  readonly #waiting: Lane[] = [];
+  /** The lane whose step is running, including that step's promise callbacks. */
+  #running: Lane | undefined;
+  #isTurnPlanned = false;
+  #plannedAtMs = 0;
+  #endsAtMs = Number.NEGATIVE_INFINITY;
+  #stepBeganAtMs = 0;
+  #stepMark = 0;
+  #recordedMs = 0;
+  /** The charge of the last lane that was chosen. A lane that was idle starts here, and so has saved nothing up. */
+  #chargedMsMin = 0;
+  #spentMs = new Map<string, number>();
+
+  constructor(loop: EventLoop) {
+    this.#loop = loop;
+  }
+
+  workMs(): number {
+    return this.#loop.workMs();
+  }
+
+  /** When the budget of the running step ends, as `workMs` counts. Outside a step, that is in the past. */
+  get endsAtMs(): number {
+    return this.#endsAtMs;
+  }
+
+  /** Whether any work waits for the main thread. */
+  get isBusy(): boolean {
+    return this.#waiting.length > 0;
+  }
+
+  /** @param name appears in logs and metrics, so it must hold no text that a caller chose */
+  lane(name: string, isBackground = false): Lane {
+    let lane = this.#lanes.get(name);
+    if (lane === undefined) {
+      lane = { name, isBackground, steps: [], callerCount: 0, chargedMs: 0 };
+      this.#lanes.set(name, lane);
+    }
+    return lane;
+  }
+
+  /** Runs `step` when the lane has its turn, never synchronously. It must not throw. */
+  add(lane: Lane, step: () => void): void {
+    lane.steps.push(step);
+    if (lane.steps.length === 1) {
+      lane.chargedMs = Math.max(lane.chargedMs, this.#chargedMsMin);
+      this.#waiting.push(lane);
+    }
+    if (!this.#isTurnPlanned) this.#planTurn(this.workMs());
+  }
+
+  /** Counts the background work of this name as a call's, until `awaited` settles. */
+  async forCall<Result>(name: string, awaited: Promise<Result>): Promise<Result> {
+    const lane = this.lane(name, true);
+    lane.callerCount++;
+    try {
+      return await awaited;
+    } finally {
+      lane.callerCount--;
+    }
+  }
+
+  /** Marks the beginning of some work, for `recordSince`. */
+  mark(): number {
+    return this.workMs() - this.#recordedMs;
+  }
+
+  /** Records that work has held the main thread, so that a long turn can be explained. Nested work counts only once. */
+  recordSince(name: string, mark: number): void {
+    const durationMs = this.mark() - mark;
+    if (durationMs < RECORDED_MS_MIN) return;
+    this.#recordedMs += durationMs;
+    this.#spentMs.set(name, (this.#spentMs.get(name) ?? 0) + durationMs);
+  }
+
+  /** Runs `work` at once, and records the time until it returns. */
+  record<Result>(name: string, work: () => Result): Result {
+    const mark = this.mark();
+    try {
+      return work();
+    } finally {
+      this.recordSince(name, mark);
+    }
+  }
+
+  /** Returns the recorded time of each kind of work since the last call. */
+  takeSpentMs(): ReadonlyMap<string, number> {
+    const spentMs = this.#spentMs;
+    this.#spentMs = new Map();
+    return spentMs;
+  }
+
+  #planTurn(nowMs: number): void {
+    this.#isTurnPlanned = true;
+    this.#plannedAtMs = nowMs;
+    this.#loop.defer(this.#beginTurn);
+  }
+
+  readonly #beginTurn = (): void => {
+    const nowMs = this.workMs();
+    this.#endsAtMs = nowMs + Math.min(Math.max(nowMs - this.#plannedAtMs, BUDGET_MS_MIN), BUDGET_MS_MAX);
+    this.#beginStep(nowMs);
+  };
+
+  #beginStep(nowMs: number): void {
+    const lane = this.#waiting.reduce((least, other) => (other.chargedMs < least.chargedMs ? other : least));
+    const step = lane.steps.shift()!;
+    if (lane.steps.length === 0) this.#waiting.splice(this.#waiting.indexOf(lane), 1);
+    this.#running = lane;
+    this.#chargedMsMin = lane.chargedMs;
+    this.#stepBeganAtMs = nowMs;
+    this.#stepMark = nowMs - this.#recordedMs;
+    // Most steps only resolve a promise, so their cost shows once its callbacks have run.
+    this.#loop.afterPromises(this.#endStep);
+    step();
+  }
+
+  readonly #endStep = (): void => {
+    const nowMs = this.workMs();
+    this.#charge(this.#running!, nowMs - this.#stepBeganAtMs);
+    if (this.isBusy && nowMs < this.#endsAtMs) {
+      this.#beginStep(nowMs);
+      return;
+    }
+    this.#endsAtMs = Number.NEGATIVE_INFINITY;
+    this.#isTurnPlanned = false;
+    if (this.isBusy) this.#planTurn(nowMs);
+  };
+
+  #charge(lane: Lane, durationMs: number): void {
+    let sharingCount = 1;
+    for (const other of this.#waiting)
+      if (other !== lane && isForCalls(other) === isForCalls(lane)) sharingCount++;
+    // A step may have met a collection or a pause of the process. Its lane must not be shut out for that long.
+    lane.chargedMs += sharingCount * Math.min(durationMs, 2 * BUDGET_MS_MAX);
+    if (durationMs >= RECORDED_MS_MIN) this.recordSince(lane.name, this.#stepMark);
+  }
+}
+
+function isForCalls({ isBackground, callerCount }: Lane): boolean {
+  return !isBackground || callerCount > 0;
+}
