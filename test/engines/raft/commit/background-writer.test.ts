@@ -59,11 +59,11 @@ describe('rows that nobody waits for', () => {
   it('may be too many', async () => {
     const waiting = Array.from({ length: WAITING_MAX }, () => write());
     expect(await write().outcome).toBe('RESOURCE_EXHAUSTED');
-    writer.collect(batch, BATCH_BYTES_MAX);
+    while (writer.hasWork) writer.collect(batch, BATCH_BYTES_MAX);
     writer.settle();
     expect(new Set(await Promise.all(waiting.map(({ outcome }) => outcome)))).toEqual(new Set(['done']));
     const later = write();
-    writer.collect(batch, BATCH_BYTES_MAX);
+    while (writer.hasWork) writer.collect(batch, BATCH_BYTES_MAX);
     writer.settle();
     expect(await later.outcome).toBe('done');
   });
