@@ -60,7 +60,7 @@ function readsOf({ object, read }: Case, length: number): number {
   ]);
   read(
     new MappedRecord(
-      { columns: new Columns(names, SHOPIFY_ORDERS), rows: rows.map(counted), values },
+      { columns: new Columns(names, { columns: SHOPIFY_ORDERS.columns! }), rows: rows.map(counted), values },
       { decimal: 'point' },
     ),
   );
