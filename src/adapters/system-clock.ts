@@ -12,6 +12,7 @@ export const systemClock: Clock = {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000;
   },
+  idleMs: () => performance.nodeTiming.idleTime,
   schedule,
   defer,
   scheduler: new Scheduler({ workMs: () => performance.now(), defer, afterPromises }),

@@ -8,6 +8,8 @@ export interface Clock {
   monotonicMs(): number;
   /** The CPU time that this process has used. If absent, the process is assumed to have a processor to itself. */
   cpuMs?(): number;
+  /** The time for which the main thread has had nothing to do. If absent, work is assumed to take no time. */
+  idleMs?(): number;
   /** Runs `task` once after `delayMs` unless cancelled. */
   schedule(delayMs: number, task: () => void): Cancel;
   /** Runs `task` after the work that is waiting in the event loop, so that one turn's work can be batched. */

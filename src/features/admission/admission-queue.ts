@@ -21,8 +21,6 @@ import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
 
 const REVIEW_INTERVAL_MS = 50;
-/** A stall is counted in reviews, so that a pause of the event loop does not look like one. */
-const STALLED_REVIEWS = ADMISSION_LIMITS.stalledMsMax / REVIEW_INTERVAL_MS;
 const RETRY_AFTER_MS = 1000;
 /** Roughly the memory of a waiting call, without its request. */
 const CALL_OVERHEAD_BYTES = 1024;
@@ -69,6 +67,7 @@ interface Running {
   readonly startedAtMs: number;
   state: 'placed' | 'stalled' | 'ended';
   reviewsSinceStep: number;
+  idleMsSinceStep: number;
   hasWaitedForCustomer: boolean;
 }
 
@@ -239,16 +238,34 @@ export class AdmissionQueue {
 
   #adjustTimer(): void {
     if (this.#waiting.size > 0) {
-      this.#cancelReview ??= this.#clock.schedule(REVIEW_INTERVAL_MS, () => this.#review());
+      this.#cancelReview ??= this.#scheduleReview();
       return;
     }
     this.#cancelReview?.();
     this.#cancelReview = undefined;
   }
 
-  #review(): void {
+  #scheduleReview(): Cancel {
+    const clock = this.#clock;
+    const idleMs = () => clock.idleMs?.() ?? clock.monotonicMs();
+    const beforeMs = idleMs();
+    return clock.schedule(REVIEW_INTERVAL_MS, () =>
+      this.#review(Math.min(idleMs() - beforeMs, REVIEW_INTERVAL_MS)),
+    );
+  }
+
+  /**
+   * Steps are slow on a busy node, and more calls would slow them further. So a stall is measured in idle time, or else
+   * in reviews, which leave out the pauses of the event loop.
+   */
+  #review(idleMs: number): void {
     this.#cancelReview = undefined;
-    for (const call of this.#running) if (++call.reviewsSinceStep >= STALLED_REVIEWS) this.#giveUpPlace(call);
+    for (const call of this.#running) {
+      call.reviewsSinceStep++;
+      call.idleMsSinceStep += idleMs;
+      const isOverdue = call.reviewsSinceStep * REVIEW_INTERVAL_MS >= this.#pace.stalledStepMs;
+      if (isOverdue || call.idleMsSinceStep >= ADMISSION_LIMITS.stalledMsMax) this.#giveUpPlace(call);
+    }
     this.#refuseHopeless();
     this.#requestStarts();
     this.#adjustTimer();
@@ -265,6 +282,7 @@ export class AdmissionQueue {
       startedAtMs: this.#clock.monotonicMs(),
       state: 'placed',
       reviewsSinceStep: 0,
+      idleMsSinceStep: 0,
       hasWaitedForCustomer: false,
     };
     this.#running.add(call);
@@ -275,6 +293,7 @@ export class AdmissionQueue {
 
   #recordStep(call: Running): void {
     call.reviewsSinceStep = 0;
+    call.idleMsSinceStep = 0;
     if (call.state !== 'stalled') return;
     call.state = 'placed';
     this.#takenPlaces += call.places;

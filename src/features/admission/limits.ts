@@ -9,6 +9,6 @@ export const ADMISSION_LIMITS = {
   messagesMax: 8192,
   /** @limit node Size of the reports that wait for admission, and likewise of webhooks and tracking requests. `RESOURCE_EXHAUSTED`, or status 503 on the tracking port. */
   waitingBytesMax: 16 * 1024 * 1024,
-  /** @limit node Time for which a report, webhook or tracking request keeps its place without progress. It goes on, and the next one starts. */
+  /** @limit node Idle time of a node for which a report, webhook or tracking request keeps its place without progress. It goes on, and the next one starts. */
   stalledMsMax: 250,
 } as const;

@@ -23,6 +23,11 @@ export class RecentPace {
     return SAFETY_FACTOR * this.#roundMs * rounds;
   }
 
+  /** The time after which a step counts as stalled even on a busy node. */
+  get stalledStepMs(): number {
+    return Math.max(MEMORY_MS, 2 * this.#roundMs);
+  }
+
   recordFinished(items: number, durationMs: number, nowMs: number): void {
     if (durationMs > QUICK_MS_MAX) return;
     this.#finished = this.finishedItems(nowMs) + items;

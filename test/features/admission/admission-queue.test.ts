@@ -13,8 +13,13 @@ type Work = (place: AdmissionPlace, deadlineMs: number) => Promise<unknown>;
 const forever: Work = () => new Promise(() => {});
 const instant: Work = async () => {};
 
-function open() {
-  const clock = new ManualClock();
+class BusyClock extends ManualClock {
+  idleMs(): number {
+    return 0;
+  }
+}
+
+function open(clock = new ManualClock()) {
   const queue = new AdmissionQueue(clock, 'reports', callsMin, callsMax);
   const results: Record<string, number> = {};
   const sendOne = async (work: Work, given: Partial<AdmissionRequest> = {}) => {
@@ -67,6 +72,21 @@ it.each([
     expect(results.RESOURCE_EXHAUSTED).toBe(4 * capacity - results.stored!);
   },
 );
+
+it('slow steps on a busy node are not taken for stalls', async () => {
+  const { clock, results, send, costing } = open(new BusyClock());
+  send(4 * 150, costing(10_000 / 150));
+  await clock.advance(10_000);
+  expect(results.stored).toBeGreaterThan(0.7 * 150);
+});
+
+it('a busy node also takes the places of stalled calls', async () => {
+  const { clock, results, send } = open(new BusyClock());
+  send(callsMin, forever);
+  send(1, instant);
+  await clock.advance(1000);
+  expect(results).toEqual({ stored: 1 });
+});
 
 it('a lasting overload stores about the capacity', async () => {
   const { clock, results, send, costing } = open();
