@@ -345,7 +345,16 @@ export class Lookups {
     // After a split, the customer's removal would not reach this copy's cache.
     if (!this.copy.keys.has(address.hash)) return;
     const current = head.lastRevision === folded.revision;
-    this.starts.set(address.customerId, aggregate.type, { ...folded, current });
+    const { revision, stateVersion, recordedAtMs, state } = folded;
+    const cached = {
+      revision,
+      stateVersion,
+      recordedAtMs,
+      state,
+      redactedAtIndex: folded.redactedAtIndex,
+      current,
+    };
+    this.starts.set(address.customerId, aggregate.type, cached);
     if (events >= aggregate.snapshotEvery)
       this.foldedStates?.offer({
         address,
