@@ -20,22 +20,29 @@ type End = (reason: RingfoldError) => void;
  * limit on concurrent streams per connection bounds their number.
  */
 export class OpenCalls {
-  private readonly calls = new Set<{ end?: End }>();
+  private readonly calls = new Set<{ end: End }>();
+  /** Calls that end by themselves are only counted, which is cheaper. */
+  private countedCalls = 0;
 
   get count(): number {
-    return this.calls.size;
+    return this.calls.size + this.countedCalls;
   }
 
   /**
-   * Registers a call, and returns the function that unregisters it. @param end ends a call that may never end by itself
+   * Registers a call, and returns the function that unregisters it. Call that only once.
+   * @param end ends a call that may never end by itself
    */
   add(end?: End): () => void {
+    if (end === undefined) {
+      this.countedCalls++;
+      return () => this.countedCalls--;
+    }
     const call = { end };
     this.calls.add(call);
     return () => this.calls.delete(call);
   }
 
   endAll(reason: RingfoldError): void {
-    for (const { end } of this.calls) end?.(reason);
+    for (const { end } of this.calls) end(reason);
   }
 }

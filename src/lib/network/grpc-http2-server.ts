@@ -1,16 +1,41 @@
-import type { Http2Server } from 'node:http2';
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 
 interface Http2Maker {
-  createHttp2Server(credentials: unknown): Http2Server;
+  createHttp2Server?(credentials: unknown): Http2Server;
 }
 
-/** Calls `listener` with each HTTP/2 server that a grpc-js server creates from now on. It has no public way to them. */
-export function onHttp2Server(grpcServer: object, listener: (server: Http2Server) => void): void {
+export type StreamListener = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
+
+/**
+ * Calls `listener` with each HTTP/2 server that a grpc-js server creates from now on. It has no public way to them.
+ * Returns false if this version of grpc-js lacks the private one.
+ */
+export function onHttp2Server(grpcServer: object, listener: (server: Http2Server) => void): boolean {
   const maker = grpcServer as Http2Maker;
-  const create = maker.createHttp2Server.bind(grpcServer);
+  const create = maker.createHttp2Server?.bind(grpcServer);
+  if (create === undefined) return false;
   maker.createHttp2Server = (credentials) => {
     const server = create(credentials);
     listener(server);
     return server;
   };
+  return true;
+}
+
+/**
+ * Replaces grpc-js's listener for new streams with what `wrap` returns. If grpc-js does not listen in the known way, it
+ * keeps all streams, and `onUnknown` is called.
+ */
+export function interceptStreams(
+  grpcServer: object,
+  wrap: (toGrpc: StreamListener) => StreamListener,
+  onUnknown: () => void,
+): void {
+  const isReached = onHttp2Server(grpcServer, (server) => {
+    const [toGrpc, other] = server.listeners('stream') as StreamListener[];
+    if (other === undefined && toGrpc?.name === 'bound _streamHandler' && toGrpc.length === 2)
+      server.off('stream', toGrpc).on('stream', wrap(toGrpc));
+    else onUnknown();
+  });
+  if (!isReached) onUnknown();
 }

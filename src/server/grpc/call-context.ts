@@ -1,10 +1,12 @@
 import { setMaxListeners } from 'node:events';
-import type { ServerUnaryCall } from '@grpc/grpc-js';
+import type { PeerCertificate } from 'node:tls';
+import type { Metadata } from '@grpc/grpc-js';
 import { CONTROL_CALLS } from '../../api/control-calls.js';
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { Credentials, Gate } from '../../core/access/authentication-gate.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
+import { Cancellation, type CancelSignal } from '../../lib/async/cancellation.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { NO_ROOM } from '../memory-budget.js';
@@ -12,9 +14,18 @@ import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
-type CallHead = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getAuthContext'>;
+export type CallMetadata = Pick<Metadata, 'get'>;
 
-/** What all kinds of grpc-js server calls have in common. */
+export interface AuthContext {
+  readonly sslPeerCertificate?: PeerCertificate;
+}
+
+interface CallHead {
+  readonly metadata: CallMetadata;
+  getAuthContext(): AuthContext;
+}
+
+/** What all kinds of server calls have in common. */
 export interface ServerCall extends CallHead {
   cancelled: boolean;
   getDeadline(): number | Date;
@@ -37,22 +48,65 @@ export function requestIdOf({ metadata }: CallHead): string | undefined {
 }
 
 export function watchCall(call: ServerCall, principal: string, clock: Clock, room?: AnswerRoom): WatchedCall {
-  const controller = new AbortController();
-  // Each forwarded item of a batch adds a listener, which is not a leak.
-  setMaxListeners(0, controller.signal);
+  const cancellation = new Cancellation();
   let isAnswered = false;
   const cancel = () => {
     // grpc-js reports the end of every call as `cancelled`, the answered ones too.
-    if (!isAnswered) controller.abort();
+    if (!isAnswered) cancellation.cancel();
   };
   call.on('cancelled', cancel);
   if (call.cancelled) cancel();
   return {
-    context: { principal, deadlineMs: deadlineOf(call, clock), signal: controller.signal, room },
+    context: new GrpcCallContext(principal, deadlineOf(call, clock), room, cancellation),
     answered: () => {
       isAnswered = true;
     },
   };
+}
+
+/** Creates its signal on demand, because a signal costs more than a cached lookup. */
+class GrpcCallContext implements CallContext {
+  /** Each context has this getter as its own property, so that a copy such as `{ ...context }` gets the signal. */
+  static readonly #SIGNAL: PropertyDescriptor = {
+    enumerable: true,
+    get(this: GrpcCallContext) {
+      if (this.#signal === undefined) {
+        this.#signal = this.#cancellation.signal;
+        // Each forwarded item of a batch adds a listener, which is not a leak.
+        setMaxListeners(0, this.#signal);
+      }
+      return this.#signal;
+    },
+  };
+
+  declare readonly signal: AbortSignal;
+  readonly principal: string;
+  readonly deadlineMs: number;
+  readonly room: AnswerRoom | undefined;
+  trace: CallContext['trace'];
+  readonly #cancellation: Cancellation;
+  #signal: AbortSignal | undefined;
+
+  constructor(
+    principal: string,
+    deadlineMs: number,
+    room: AnswerRoom | undefined,
+    cancellation: Cancellation,
+  ) {
+    this.principal = principal;
+    this.deadlineMs = deadlineMs;
+    this.room = room;
+    this.#cancellation = cancellation;
+    Object.defineProperty(this, 'signal', GrpcCallContext.#SIGNAL);
+  }
+
+  get isCancelled(): boolean {
+    return this.#cancellation.isCancelled;
+  }
+
+  get cancellation(): CancelSignal {
+    return this.#cancellation;
+  }
 }
 
 const RIGHTS_TO_SEND = new Map(

@@ -21,26 +21,31 @@ import {
   SMALL_BYTES,
   TOO_MANY_CALLS,
 } from '../memory-budget.js';
+import { InflationQueue, inflateSmall } from './inflation.js';
 
 /**
  * Larger than a request, so that one oversized call in an `Exchange` message can be refused alone.
  * @limit grpc Size of a gRPC message. The call or stream ends with `REQUEST_TOO_LARGE`.
  */
 export const GRPC_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
-const PREFIX_BYTES = 5;
+export const PREFIX_BYTES = 5;
 /** What grpc-js keeps for each chunk of a message, however short it is. */
-const CHUNK_OVERHEAD_BYTES = 200;
-/** Deflate expands at most this much (https://zlib.net/zlib_tech.html). */
-const INFLATION_MAX = 1032;
+export const CHUNK_OVERHEAD_BYTES = 200;
+/** The first byte of a compressed message. */
+const COMPRESSED = 1;
 /**
  * The reflection service ignores backpressure, so this much is charged for each of its answers until the stream ends.
  */
 const REFLECTION_ANSWER_BYTES = 64 * 1024;
 
-/** The call that grpc-js hands to the first interceptor. Its HTTP/2 stream is not in the public types. */
+/** Takes a message with its prefix. Rejects with a gRPC status. */
+type Decompress = (message: Buffer, encoding: string) => Buffer | Promise<Buffer>;
+
+/** The call that grpc-js hands to the first interceptor. These fields are not in the public types. */
 interface BaseCall extends ServerInterceptingCallInterface {
   readonly stream: ServerHttp2Stream;
   readonly metadata: Metadata;
+  decompressMessage?: Decompress;
   meter?: Meter;
 }
 
@@ -53,6 +58,7 @@ export interface MeterOptions {
 
 export function meterCalls({ memoryOf, checkCaller }: MeterOptions): ServerInterceptor {
   const connections = new WeakMap<Http2Session, ConnectionMemory>();
+  const inflations = new InflationQueue();
   return ({ path, requestStream }, intercepted) => {
     const call = intercepted as BaseCall;
     const { session } = call.stream;
@@ -60,16 +66,16 @@ export function meterCalls({ memoryOf, checkCaller }: MeterOptions): ServerInter
     if (session === undefined || connection === undefined) call.stream.destroy();
     else {
       connections.set(session, connection);
-      call.meter = new CallMeter(call, connection, { path, requestStream, checkCaller });
+      call.meter = new CallMeter(call, connection, { path, requestStream, checkCaller, inflations });
     }
     // Return the call without a wrapper, which would add work for each message.
     return intercepted as ServerInterceptingCall;
   };
 }
 
-/** Returns the meter of a call that grpc-js has passed to a handler. */
+/** Returns the meter of a call that was passed to a handler. */
 export function meterOf(call: object): Meter {
-  return (call as { call: Required<BaseCall> }).call.meter;
+  return (call as { meter?: Meter }).meter ?? (call as { call: Required<BaseCall> }).call.meter;
 }
 
 /** What a handler needs of the meter of its call. */
@@ -88,6 +94,14 @@ interface MeteredMethod {
   readonly path: string;
   readonly requestStream: boolean;
   readonly checkCaller: MeterOptions['checkCaller'];
+  readonly inflations: InflationQueue;
+}
+
+/** The memory that is charged for one message. */
+interface Charge {
+  sizeBytes: number;
+  /** Present if the message was queued for inflation. */
+  leaveQueue?: () => void;
 }
 
 class CallMeter implements Meter {
@@ -99,10 +113,11 @@ class CallMeter implements Meter {
   private prefix = 0;
   private prefixBytes = 0;
   private missingBytes = 0;
-  /** The memory that is charged for the message that is arriving. */
-  private arrivingBytes = 0;
-  /** The memory that is charged for each complete message that waits for the handler. */
-  private readonly arrivedBytes: number[] = [];
+  private arriving: Charge = { sizeBytes: 0 };
+  /** The complete messages that wait for the handler. */
+  private readonly arrived: Charge[] = [];
+  /** The compressed messages that grpc-js has yet to pass to `decompressMessage`. */
+  private readonly compressed: Charge[] = [];
   private isRefused = false;
   private hasSeenCompression = false;
 
@@ -112,10 +127,13 @@ class CallMeter implements Meter {
     this.call = call;
     this.method = method;
     this.memory = connection.openCall();
-    stream.on('close', () => this.memory.close());
+    stream.on('close', () => {
+      this.stopInflating();
+      this.memory.close();
+    });
     const [deliver] = stream.listeners('data') as ((chunk: Buffer) => void)[];
     stream.off('data', deliver!).on('data', (chunk: Buffer) => {
-      if (this.accepts(chunk)) deliver!(chunk);
+      if (this.attempt(() => this.scan(chunk))) deliver!(chunk);
     });
     const headerBytes = sizeBytesOf(metadata);
     if (!hasRoomForCall) this.refuse(TOO_MANY_CALLS);
@@ -124,13 +142,14 @@ class CallMeter implements Meter {
   }
 
   releaseMessage(): void {
-    this.memory.addPending(-(this.arrivedBytes.shift() ?? 0));
+    this.memory.addPending(-(this.arrived.shift()?.sizeBytes ?? 0));
   }
 
-  private accepts(chunk: Buffer): boolean {
+  /** Runs the step unless the call is refused, and refuses the call if the step throws. Returns whether it succeeded. */
+  private attempt(step: () => void): boolean {
     if (this.isRefused) return false;
     try {
-      this.scan(chunk);
+      step();
       return true;
     } catch (thrown) {
       this.refuse(RingfoldError.from(thrown));
@@ -139,7 +158,7 @@ class CallMeter implements Meter {
   }
 
   private scan(chunk: Buffer): void {
-    if (this.missingBytes > 0) this.addArriving(CHUNK_OVERHEAD_BYTES, SMALL_BYTES);
+    if (this.missingBytes > 0) this.charge(this.arriving, CHUNK_OVERHEAD_BYTES, SMALL_BYTES);
     for (let at = 0; at < chunk.length; ) {
       if (this.missingBytes > 0) {
         const taken = Math.min(this.missingBytes, chunk.length - at);
@@ -148,7 +167,7 @@ class CallMeter implements Meter {
       } else {
         this.prefix = this.prefix * 256 + chunk[at++]!;
         if (++this.prefixBytes < PREFIX_BYTES) continue;
-        this.beginMessage(this.prefix % 2 ** 32, this.prefix >= 2 ** 32);
+        this.beginMessage(this.prefix % 2 ** 32, Math.floor(this.prefix / 2 ** 32) === COMPRESSED);
       }
       if (this.missingBytes === 0) this.endMessage();
     }
@@ -160,50 +179,80 @@ class CallMeter implements Meter {
     this.prefixBytes = 0;
     this.missingBytes = lengthBytes;
     if (lengthBytes > GRPC_MESSAGE_BYTES_MAX) throw tooLarge(`this one has ${lengthBytes}`);
-    if (isCompressed) this.watchInflation();
-    let sizeBytes = isCompressed
-      ? Math.min(lengthBytes * INFLATION_MAX, GRPC_MESSAGE_BYTES_MAX)
-      : lengthBytes;
+    // If this version of grpc-js hides its inflation, assume the largest size.
+    let sizeBytes = isCompressed && !this.expectInflation() ? GRPC_MESSAGE_BYTES_MAX : lengthBytes;
     if (sizeBytes > SMALL_BYTES) checkCaller(path, this.call);
     if (this.method.requestStream && path.startsWith('/grpc.reflection.'))
       sizeBytes += REFLECTION_ANSWER_BYTES;
-    // Refusing one message would end every call on this stream, so judge it by the larger budget for small messages.
-    this.addArriving(sizeBytes + CHUNK_OVERHEAD_BYTES, this.method.requestStream ? SMALL_BYTES : sizeBytes);
+    this.charge(this.arriving, sizeBytes + CHUNK_OVERHEAD_BYTES, sizeBytes);
   }
 
-  private addArriving(sizeBytes: number, judgedBytes: number): void {
-    if (!this.memory.connection.hasRoom(judgedBytes)) {
+  private charge(message: Charge, sizeBytes: number, judgedBytes: number): void {
+    // Refusing one message would end every call on a stream, so judge it by the larger budget for small messages.
+    if (!this.memory.connection.hasRoom(this.method.requestStream ? SMALL_BYTES : judgedBytes)) {
       // A stream fails with UNAVAILABLE, because RESOURCE_EXHAUSTED would promise that none of the stream's calls was
       // executed.
       throw this.method.requestStream ? new RingfoldError('UNAVAILABLE', NO_ROOM.message) : NO_ROOM;
     }
-    this.arrivingBytes += sizeBytes;
+    message.sizeBytes += sizeBytes;
     this.memory.addPending(sizeBytes);
   }
 
   private endMessage(): void {
-    this.arrivedBytes.push(this.arrivingBytes);
-    this.arrivingBytes = 0;
+    this.arrived.push(this.arriving);
+    this.arriving = { sizeBytes: 0 };
   }
 
-  /**
-   * Reports a message that inflates beyond the limit as REQUEST_TOO_LARGE. Clients would retry after grpc-js's own
-   * status.
-   */
-  private watchInflation(): void {
-    if (this.hasSeenCompression) return;
-    this.hasSeenCompression = true;
+  /** Has the arriving message charged again once it is inflated. Returns false if grpc-js does not allow that. */
+  private expectInflation(): boolean {
     const { call } = this;
-    const send = call.sendStatus.bind(call);
-    call.sendStatus = (sent) => {
-      const isTooLarge = sent.code === status.RESOURCE_EXHAUSTED && sent.details.includes('decompresses');
-      send(isTooLarge ? errorToStatus(tooLarge('this one has more once it is decompressed')) : sent);
-    };
+    if (call.decompressMessage === undefined) return false;
+    this.compressed.push(this.arriving);
+    if (this.hasSeenCompression) return true;
+    this.hasSeenCompression = true;
+    const decompress = call.decompressMessage.bind(call);
+    call.decompressMessage = (message, encoding) =>
+      message[0] === COMPRESSED ? this.inflate(message, encoding, decompress) : decompress(message, encoding);
+    return true;
+  }
+
+  /** Never settles after a refusal, because grpc-js would then end the call with a status of its own. */
+  private inflate(message: Buffer, encoding: string, decompress: Decompress): Promise<Buffer> {
+    const { path, checkCaller, inflations } = this.method;
+    const charge = this.compressed.shift()!;
+    return new Promise((resolve, reject) => {
+      const accept = (inflated: Buffer) => {
+        this.charge(charge, inflated.length, inflated.length);
+        resolve(inflated);
+      };
+      const inflateLarge = async () => {
+        try {
+          const inflated = await decompress(message, encoding);
+          this.attempt(() => accept(inflated));
+        } catch (failure) {
+          // Clients would retry after grpc-js's own status for a message that inflates beyond the limit.
+          if ((failure as { code?: status }).code !== status.RESOURCE_EXHAUSTED) reject(failure);
+          else this.refuse(tooLarge('this one has more once it is decompressed'));
+        }
+      };
+      this.attempt(() => {
+        const small = inflateSmall(message.subarray(PREFIX_BYTES), encoding);
+        if (small !== undefined) return accept(small);
+        checkCaller(path, this.call);
+        charge.leaveQueue = inflations.add(this.memory.connection, inflateLarge);
+      });
+    });
+  }
+
+  private stopInflating(): void {
+    for (const { leaveQueue } of this.arrived) leaveQueue?.();
   }
 
   private refuse(error: RingfoldError): void {
     const { stream } = this.call;
+    if (this.isRefused) return;
     this.isRefused = true;
+    this.stopInflating();
     if (this.onRefusal !== undefined) {
       this.onRefusal(error);
       return;

@@ -25,7 +25,7 @@ export function renewConnections(server: Server): void {
   onHttp2Server(server, (http2) =>
     http2.on('stream', (stream) => {
       const { session } = stream;
-      stream.once('close', () => {
+      stream.on('close', () => {
         if (stream.rstCode === NGHTTP2_CANCEL && session !== undefined) countCancelled(session);
       });
     }),

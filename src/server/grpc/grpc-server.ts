@@ -4,7 +4,7 @@
  * node's memory budget (../memory-budget.ts). A batch or the multiplexed stream only carries calls, and each of those
  * is authorized by itself.
  */
-import { type Metadata, type ServiceError, type sendUnaryData, status } from '@grpc/grpc-js';
+import { type ServiceError, status } from '@grpc/grpc-js';
 import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
 import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../api/control-calls.js';
 import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../../api/customer-store-service.js';
@@ -15,10 +15,11 @@ import type { Dispatcher } from '../../service/dispatch.js';
 import { Admission, type AdmissionLimits, CONTROL_LIMITS } from '../admission.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { batchHandlers } from './batch-calls.js';
+import type { CallMetadata } from './call-context.js';
 import { exchange } from './exchange.js';
 import { type GrpcServer, type ListenOptions, type Plane, startPlane } from './plane.js';
 import { serverStream } from './server-stream.js';
-import { unary } from './unary.js';
+import { type Respond, unary } from './unary.js';
 
 export type { GrpcServer } from './plane.js';
 
@@ -109,8 +110,8 @@ function admitted({ responseStream }: AnyCall, handler: Handler, admission: Admi
 }
 
 type GrpcHandler = (
-  call: { readonly metadata: Metadata; emit(event: 'error', error: Partial<ServiceError>): unknown },
-  respond?: sendUnaryData<unknown>,
+  call: { readonly metadata: CallMetadata; emit(event: 'error', error: Partial<ServiceError>): unknown },
+  respond?: Respond,
 ) => void;
 
 /**

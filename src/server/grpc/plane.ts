@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import {
   Server,
   ServerCredentials,
@@ -22,6 +23,7 @@ import { OpenPort } from '../open-port.js';
 import { checkLargeSender } from './call-context.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { renewConnections } from './connection-renewal.js';
+import { answerDirectly } from './direct-calls.js';
 import { withEncodedRequests } from './encoded-request.js';
 import { addReflection } from './reflection.js';
 
@@ -80,14 +82,18 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   const { logger, clock, gate = OPEN_GATE, budget = new MemoryBudget(clock, logger) } = options;
   const credentials = serverCredentials(options.tls);
   const wanted = addressToBind(options.listen);
+  const memoryOf = (socket: Socket) => port.memoryOf(socket);
   const meter = meterCalls({
-    memoryOf: (socket) => port.memoryOf(socket),
+    memoryOf,
     checkCaller: (path, call) => checkLargeSender(path, call, gate),
   });
   const server = new Server({ ...GRPC_SERVER_OPTIONS, interceptors: [meter] });
-  renewConnections(server);
   const openCalls = new OpenCalls();
-  server.addService(withEncodedRequests(plane.service), plane.handlers({ logger, clock, openCalls, gate }));
+  const service = withEncodedRequests(plane.service);
+  const handlers = plane.handlers({ logger, clock, openCalls, gate });
+  server.addService(service, handlers);
+  answerDirectly(server, { service, handlers, memoryOf, clock, logger });
+  renewConnections(server);
   const health = new HealthService(server, plane.serviceName);
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);

@@ -1,4 +1,4 @@
-import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
+import type { Metadata, status } from '@grpc/grpc-js';
 import type { AnyCall, Handler } from '../../api/call.js';
 import { ANONYMOUS, type Gate } from '../../core/access/authentication-gate.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
@@ -7,18 +7,37 @@ import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { NO_ROOM } from '../memory-budget.js';
-import { admit, requestIdOf, takeRequest, type WatchedCall, watchCall } from './call-context.js';
+import {
+  admit,
+  requestIdOf,
+  type ServerCall,
+  takeRequest,
+  type WatchedCall,
+  watchCall,
+} from './call-context.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
-type UnaryCall<Request> = ServerUnaryCall<EncodedRequest<Request>, unknown>;
+/** A call of grpc-js, or a `DirectCall`. */
+export interface UnaryCall<Request> extends ServerCall {
+  readonly request: EncodedRequest<Request>;
+}
 
-/** A grpc-js handler that answers with what `answer` returns, or with the status of what it throws. */
+export interface Failure {
+  code: status;
+  details: string;
+  metadata?: Metadata;
+}
+
+export type Respond = (failure: Failure | null, response?: unknown) => void;
+export type UnaryHandler<Request> = (call: UnaryCall<Request>, respond: Respond) => void;
+
+/** A handler that answers with what `answer` returns, or with the status of what it throws. */
 export function unary<Request>(
   environment: CallEnvironment,
   { methodName, kind, isExempt }: Pick<AnyCall, 'methodName' | 'kind' | 'isExempt'>,
   answer: Handler<Request>,
-): (call: UnaryCall<Request>, respond: sendUnaryData<unknown>) => void {
+): UnaryHandler<Request> {
   const { gate, clock, openCalls, logger } = environment;
   const slowRequests = kind === 'long_poll' ? undefined : environment.slowRequests;
   return async (call, respond) => {

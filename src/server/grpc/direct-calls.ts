@@ -1,0 +1,119 @@
+/**
+ * Answers small unary calls on their HTTP/2 stream, which takes about half the CPU time of a call through grpc-js
+ * (docs/internals/decisions/0071-small-unary-calls-skip-grpc-js.md). Both paths run the same handlers.
+ *
+ * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections.
+ */
+
+import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { ServiceDefinition, UntypedServiceImplementation } from '@grpc/grpc-js';
+import { interceptStreams, type StreamListener } from '../../lib/network/grpc-http2-server.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import type { MeterOptions } from './call-meter.js';
+import { DirectCall, type DirectConnection, type DirectMethod } from './direct-call.js';
+
+export interface DirectCallOptions extends Pick<MeterOptions, 'memoryOf'> {
+  /** This field and the next are what the grpc-js server was given. */
+  readonly service: ServiceDefinition;
+  readonly handlers: UntypedServiceImplementation;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const TIMEOUT = /^\d{1,8}[HMSmun]$/;
+const UNIT_MS: Readonly<Record<string, number>> = {
+  H: 3_600_000,
+  M: 60_000,
+  S: 1000,
+  m: 1,
+  u: 1e-3,
+  n: 1e-6,
+};
+/** grpc-js keeps a timeout in 32 bits. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+
+/** Call it before anything else listens to the server's streams. */
+export function answerDirectly(grpcServer: object, options: DirectCallOptions): void {
+  interceptStreams(
+    grpcServer,
+    (toGrpc) => {
+      const calls = new DirectCalls(options, toGrpc);
+      return (stream, headers) => {
+        if (!calls.take(stream, headers)) toGrpc(stream, headers);
+      };
+    },
+    () =>
+      options.logger.warn(
+        {},
+        'unary calls are slower with this version of @grpc/grpc-js; install the oldest version that Ringfold accepts',
+      ),
+  );
+}
+
+class DirectCalls {
+  readonly #options: DirectCallOptions;
+  readonly #toGrpc: StreamListener;
+  readonly #methodsByPath = new Map<string | undefined, DirectMethod>();
+  readonly #connections = new WeakMap<Http2Session, DirectConnection>();
+  /** The calls with a deadline that began in this turn of the event loop. */
+  #untimed: DirectCall[] = [];
+
+  constructor(options: DirectCallOptions, toGrpc: StreamListener) {
+    this.#options = options;
+    this.#toGrpc = toGrpc;
+    for (const [name, definition] of Object.entries(options.service)) {
+      const handler = options.handlers[name] as unknown as DirectMethod['handler'];
+      if (!definition.requestStream && !definition.responseStream)
+        this.#methodsByPath.set(definition.path, { definition, handler });
+    }
+  }
+
+  /** Returns false if grpc-js must serve the stream. */
+  take(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): boolean {
+    const method = this.#methodsByPath.get(headers[':path']);
+    const type = headers['content-type'];
+    if (method === undefined || (type !== 'application/grpc' && type !== 'application/grpc+proto'))
+      return false;
+    const timeoutMs = timeoutMsOf(headers['grpc-timeout']);
+    const connection = stream.session && this.#connectionOf(stream.session);
+    if (timeoutMs === undefined || connection === undefined) return false;
+    const headerBytes = sizeBytesOf(headers);
+    if (!connection.memory.hasRoomForCall || !connection.memory.hasRoom(headerBytes)) return false;
+    const call = new DirectCall(stream, headers, method, connection, timeoutMs);
+    call.memory.addPending(headerBytes);
+    // Most calls end in this turn, and so never pay for a timer.
+    if (Number.isFinite(timeoutMs) && this.#untimed.push(call) === 1)
+      this.#options.clock.defer(() => this.#startTimers());
+    return true;
+  }
+
+  #startTimers(): void {
+    for (const call of this.#untimed) call.startTimer();
+    this.#untimed = [];
+  }
+
+  #connectionOf(session: Http2Session): DirectConnection | undefined {
+    const known = this.#connections.get(session);
+    if (known !== undefined) return known;
+    const memory = this.#options.memoryOf(session.socket);
+    if (memory === undefined) return undefined;
+    const connection = { memory, toGrpc: this.#toGrpc, authContext: undefined };
+    this.#connections.set(session, connection);
+    return connection;
+  }
+}
+
+/** Returns undefined for a timeout that is malformed, shorter than a millisecond, or very long. */
+function timeoutMsOf(header: string | string[] | undefined): number | undefined {
+  if (header === undefined) return Number.POSITIVE_INFINITY;
+  if (typeof header !== 'string' || !TIMEOUT.test(header)) return undefined;
+  const timeoutMs = Math.floor(Number(header.slice(0, -1)) * UNIT_MS[header.slice(-1)]!);
+  return timeoutMs > 0 && timeoutMs <= TIMEOUT_MS_MAX ? timeoutMs : undefined;
+}
+
+function sizeBytesOf(headers: IncomingHttpHeaders): number {
+  let sizeBytes = 0;
+  for (const name of Object.keys(headers)) sizeBytes += name.length + String(headers[name]).length;
+  return sizeBytes;
+}
