@@ -55,6 +55,7 @@ export interface JobRun {
 const UNWATCHED: Attempts = { fail: () => undefined, end: () => undefined };
 /** Work on a page of this many rows waits for the scheduler. Smaller pages are those of short calls. */
 const BULK_ROWS_MIN = 32;
+const LOCAL_PAGE_ROWS_MAX = 256;
 const SAME_HASH_PAGE_ROWS = 16;
 const STREAM_ROW_CODES = new Set<number>(kindsWhere('removal', 'stream').map((kind) => ROW_KINDS[kind]));
 
@@ -226,7 +227,10 @@ export class PartitionScope implements RowReader {
   }
 
   async #nextRows(scan: RowScan, rowsMax: number): Promise<Row[]> {
-    const rows = await scan.next(rowsMax);
+    // A local store builds its whole page in one callback. A remote one needs a query for each page.
+    const rows = await scan.next(
+      this.remote === undefined ? Math.min(rowsMax, LOCAL_PAGE_ROWS_MAX) : rowsMax,
+    );
     if (rows.length >= BULK_ROWS_MIN && this.slice.isOver) await this.slice.next();
     return rows;
   }

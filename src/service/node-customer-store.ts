@@ -124,7 +124,14 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
 
   async checkAppends(request: CheckAppendsRequest, context: CallContext): Promise<CheckAppendsResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
-    const parts = { model: this.options.model, writes: partition.writes, hash, context, stages: this.intake };
+    const parts = {
+      model: this.options.model,
+      clock: partition.copy.clock,
+      writes: partition.writes,
+      hash,
+      context,
+      stages: this.intake,
+    };
     const sizeBytes = eventsSizeBytes(request.appends.flatMap(({ events }) => events));
     this.budget.take(sizeBytes);
     try {

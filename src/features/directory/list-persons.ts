@@ -105,7 +105,7 @@ async function readRows(
   let [readCount, sizeBytes] = [0, 0];
   while (readCount < places.length && sizeBytes < parts.limits.personPageBytesMax) {
     const wave = places.slice(readCount, readCount + READS_AT_ONCE);
-    for (const row of await Promise.all(wave.map(read))) {
+    for (const row of await slice.map(wave, read)) {
       if (row === undefined) continue;
       rows.set(row.id, row);
       sizeBytes += JSON.stringify(row).length;

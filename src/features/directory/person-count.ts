@@ -145,16 +145,16 @@ export class PersonCount {
     while (this.pending.length > 0) {
       const ids = this.pending.shift()!.unpack();
       for (const wave of batchesOf(ids, READS_AT_ONCE)) {
-        await this.addPersonsOf(wave);
+        await this.addPersonsOf(wave, slice);
         readCount += wave.length;
         this.percent = Math.min(99, Math.floor((100 * readCount) / idCount));
-        if (slice.isOver) await this.nextTurn(slice);
+        await this.nextTurn(slice);
       }
       this.checkSize();
     }
   }
 
-  private async addPersonsOf(ids: readonly string[]): Promise<void> {
+  private async addPersonsOf(ids: readonly string[], slice: TimeSlice): Promise<void> {
     const { uncheckedCalls, readings, catalog } = this.parts;
     const calls = uncheckedCalls();
     const { seen } = this;
@@ -166,7 +166,8 @@ export class PersonCount {
         row && withNetSales(row, (request) => this.retried((context) => calls.listOrders(request, context)))
       );
     };
-    for (const row of await Promise.all(ids.filter((id) => !seen.has(id)).map(read))) {
+    const unseenIds = ids.filter((id) => !seen.has(id));
+    for (const row of await slice.map(unseenIds, read)) {
       if (row === undefined || seen.has(row.id)) continue;
       for (const id of row.customerIds) seen.add(id);
       this.add(figuresOf(row));

@@ -14,7 +14,11 @@ export async function deleteRows(
   through = (batch: RowBatch) => batch,
 ): Promise<void> {
   for await (const rows of scope.pages(range, ROWS_PER_BATCH)) {
-    const doomed = rows.filter(isDoomed);
+    const doomed: Row[] = [];
+    for (const row of rows) {
+      if (scope.slice.isOver) await scope.nextSlice();
+      if (isDoomed(row)) doomed.push(row);
+    }
     if (doomed.length === 0) continue;
     await scope.write((own) => {
       const batch = through(own);

@@ -9,6 +9,7 @@ import { parsedEvent } from '../../core/model/folded-event.js';
 import type { ScannedCustomer, ScannedState } from '../../core/scanned-customer.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import type { Scheduler } from '../../ports/scheduler.js';
 import type { PartitionScope, Row } from '../partition-scope.js';
 import { customerAddress, hashOf, parseCustomerKey, parseStreamKey } from '../rows/keys.js';
 import { isListed } from '../views/read-keys.js';
@@ -25,6 +26,8 @@ const ROWS_PER_READ = 256;
  */
 const STREAM_EVENTS_MAX = 256;
 const STREAM_BYTES_MAX = 128 * 1024;
+/** A user's fold may be slow whatever the stream's size. After this time it is left to a lookup, which can yield. */
+const AUTHOR_FOLD_MS_MAX = 10;
 
 export interface ScannedPage {
   /**
@@ -41,7 +44,7 @@ export async function scanCustomers(scope: PartitionScope, range: KeyRange): Pro
   if (range.start >= range.end) return { customers: [], nextHash: range.end };
   await scope.readIndex();
   const { rows, end } = await customerRows(scope, range);
-  const customers = rows.filter(isListed).map((row) => new CustomerCommits(row));
+  const customers = rows.filter(isListed).map((row) => new CustomerCommits(row, scope.clock.scheduler));
   const nextHash = customers.length === 0 ? end : await readCommits(scope, customers, end);
   return { customers: customers.filter(({ hash }) => hash < nextHash), nextHash };
 }
@@ -106,7 +109,10 @@ class CustomerCommits implements ScannedCustomer {
     folded?: ScannedState<unknown> | undefined;
   }[];
 
-  constructor({ key, value }: Row) {
+  readonly #scheduler: Scheduler;
+
+  constructor({ key, value }: Row, scheduler: Scheduler) {
+    this.#scheduler = scheduler;
     this.customerId = parseCustomerKey(key)!.customerId;
     this.hash = hashOf(key);
     this.streams = decodeCustomerRecord(value).streams;
@@ -156,7 +162,11 @@ class CustomerCommits implements ScannedCustomer {
   #fold(aggregate: Aggregate, events: readonly RecordedEvent[]): ScannedState<unknown> | undefined {
     try {
       let state = aggregate.initial;
-      for (const event of events) state = aggregate.fold(state, parsedEvent(event));
+      const endsAtMs = hasAuthorCode(aggregate) ? this.#scheduler.workMs() + AUTHOR_FOLD_MS_MAX : undefined;
+      for (const event of events) {
+        if (endsAtMs !== undefined && this.#scheduler.workMs() >= endsAtMs) return undefined;
+        state = aggregate.fold(state, parsedEvent(event));
+      }
       // Encode the state as a lookup does, because a user's fold may set fields to undefined or exceed the size limit.
       if (hasAuthorCode(aggregate))
         state = parseJsonBytes(encodeState(state, aggregate.type, this.customerId));

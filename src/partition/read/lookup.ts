@@ -3,7 +3,14 @@ import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { type FoldedState, headOf, redactedAtIndex, type StreamHead } from '../../core/stream/records.js';
+import type { Steps } from '../../core/model/partial-fold.js';
+import {
+  type Commit,
+  type FoldedState,
+  headOf,
+  redactedAtIndex,
+  type StreamHead,
+} from '../../core/stream/records.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
@@ -92,8 +99,8 @@ export class Lookups {
 
   /**
    * Folds commits that the caller has read already, and reads none itself. Returns the state after the last of them,
-   * or a later one if that is cached. Returns undefined if they neither begin the stream nor continue its cached state,
-   * or take longer than a time slice.
+   * or a later one if that is cached. Returns undefined if they neither begin the stream nor continue its cached state.
+   * A long fold returns a promise.
    * @param commits in the order of their revisions; at least one
    * @throws FOLD_FAILED, MODEL_OUTDATED
    */
@@ -106,12 +113,31 @@ export class Lookups {
     const from = this.starts.peek(address.customerId, aggregate.type);
     const start = { nextRevision: from === undefined ? 0 : from.revision + 1, from };
     const fold = new StreamFold(this.copy, address, aggregate, start, TO_THE_END);
+    const rest: Commit[] = [];
+    let { nextRevision } = start;
     for (const { firstRevision, commit } of commits) {
-      if (firstRevision > fold.nextRevision) return undefined;
-      if (firstRevision === fold.nextRevision && !fold.add(commit)) return undefined;
+      if (firstRevision > nextRevision) return undefined;
+      if (firstRevision < nextRevision) continue;
+      rest.push(commit);
+      nextRevision += commit.events.length;
     }
+    const steps = this.#foldAll(address, aggregate, fold, rest, cacheUse);
+    const first = steps.next();
+    return first.done ? first.value : fold.slice.next().then(() => fold.slice.run(steps));
+  }
+
+  *#foldAll(
+    address: CustomerAddress,
+    aggregate: Aggregate,
+    fold: StreamFold,
+    commits: readonly Commit[],
+    cacheUse: CacheUse,
+  ): Steps<unknown> {
+    const { lastRedactionIndex } = this.copy;
+    for (const commit of commits) while (!fold.add(commit)) yield;
     let folded: FoldedState | undefined;
-    if (cacheUse === 'fill' && fold.foldedEvents > 0) {
+    // A redaction during a yield may have changed the commits.
+    if (cacheUse === 'fill' && fold.foldedEvents > 0 && this.copy.lastRedactionIndex === lastRedactionIndex) {
       folded = this.resultOf(fold, address, aggregate);
       this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
     }

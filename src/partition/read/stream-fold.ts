@@ -138,7 +138,7 @@ export class StreamFold {
   }
 
   /**
-   * Folds the commit that begins at `nextRevision`. Returns false if the time slice has ended, which can be within it.
+   * Folds the commit that begins at `nextRevision`. Returns false if the time slice is over: call it again with that commit.
    * @throws FOLD_FAILED, MODEL_OUTDATED
    */
   add(commit: Commit): boolean {

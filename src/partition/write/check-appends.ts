@@ -9,6 +9,8 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { isTruncatedAt } from '../../core/stream/records.js';
+import type { Clock } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { CustomerWrites } from './customer-writes.js';
 import { IncomingWrite, meetsStages } from './write-for-stages.js';
 
@@ -26,6 +28,7 @@ const REFUSAL_CODES: readonly ErrorCode[] = [
 
 export interface CheckParts {
   readonly model: Model;
+  readonly clock: Clock;
   readonly writes: CustomerWrites;
   readonly hash: number;
   readonly context: CallContext;
@@ -45,7 +48,8 @@ export async function checkAppends(
 ): Promise<CheckAppendsResult> {
   const { writes, hash, context } = parts;
   await writes.catchUp(hash);
-  const unstaged = await Promise.all(appends.map((append) => prepare(parts, append).catch(preparedFrom)));
+  const slice = new TimeSlice(parts.clock, 'CheckAppends', context);
+  const unstaged = await slice.map(appends, (append) => prepare(parts, append).catch(preparedFrom));
   const prepared = await afterStages(parts, unstaged);
   // If even the first append fails temporarily, fail the call, so that the client backs off. Otherwise the client asks
   // again from the first append that a stage could not answer.
