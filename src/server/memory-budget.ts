@@ -11,7 +11,6 @@ import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import { TimeSlice } from '../ports/time-slice.js';
 
 /**
  * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets at most
@@ -51,8 +50,6 @@ const OPEN_CALLS_MAX =
 const OWN_CALLS = 4;
 const RETRY_MS = 50;
 
-/** An answer of this size takes about a millisecond to encode. */
-const SLOW_TO_ENCODE_BYTES = 64 * 1024;
 /** What an answer of unknown size is expected to take while it is built. */
 export const BUILD_BYTES = 1024 * 1024;
 
@@ -84,7 +81,7 @@ export class MemoryBudget {
   readonly usage = new Usage();
   /** The number of open calls on all connections, without the first `OWN_CALLS` of each. */
   openCalls = 0;
-  readonly clock: Clock;
+  private readonly clock: Clock;
   private readonly logger: Logger;
   private readonly connections = new Set<ConnectionMemory>();
   private readonly queued = new Set<ConnectionMemory>();
@@ -356,13 +353,6 @@ export class CallMemory {
     this.heldBytes += sizeBytes;
     this.pendingBytes += sizeBytes;
     this.connection.add(sizeBytes, sizeBytes);
-  }
-
-  /** Returns what to wait for before an answer of this size is encoded, if anything. */
-  turnToEncode(sizeBytes: number): Promise<void> | undefined {
-    return sizeBytes < SLOW_TO_ENCODE_BYTES
-      ? undefined
-      : new TimeSlice(this.connection.budget.clock, 'encode').next();
   }
 
   /** The call is answered. What it still holds is freed when the caller has read the answer. */

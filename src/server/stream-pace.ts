@@ -1,4 +1,6 @@
+import type { Clock } from '../ports/clock.js';
 import { answerSizeBytes, FIRST_MESSAGE_BYTES } from './answer-size.js';
+import { beforeCoding } from './before-coding.js';
 import { type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
 
 /** An unread message costs three times its size: encoded, as the handler made it, and the next one, read ahead. */
@@ -15,8 +17,10 @@ export class StreamPace {
   /** The memory to reserve for the next message. With 0, the stream reads on without waiting for memory. */
   private expectedBytes: number;
   private heldBytes = 0;
+  readonly #clock: Clock;
 
-  constructor(memory: CallMemory, isBulk: boolean) {
+  constructor(memory: CallMemory, clock: Clock, isBulk: boolean) {
+    this.#clock = clock;
     this.memory = memory;
     this.expectedBytes = isBulk ? FIRST_MESSAGE_BYTES : 0;
   }
@@ -38,7 +42,7 @@ export class StreamPace {
     this.heldBytes = COPIES * messageBytes;
     this.expectedBytes = this.heldBytes < BULK_BYTES_MIN ? 0 : this.heldBytes;
     this.memory.addPending(this.heldBytes);
-    return this.memory.turnToEncode(messageBytes);
+    return beforeCoding(this.#clock, messageBytes);
   }
 
   /** Frees the message's memory. Call it when the transport has taken the message. */
@@ -51,8 +55,12 @@ export class StreamPace {
 /**
  * Yields the items within the memory budget. Ask for the next item only when the transport has taken the one before.
  */
-export async function* paced<Item>(items: AsyncIterable<Item>, memory: CallMemory): AsyncIterable<Item> {
-  const pace = new StreamPace(memory, true);
+export async function* paced<Item>(
+  items: AsyncIterable<Item>,
+  memory: CallMemory,
+  clock: Clock,
+): AsyncIterable<Item> {
+  const pace = new StreamPace(memory, clock, true);
   const iterator = items[Symbol.asyncIterator]();
   try {
     for (let next = await pace.next(iterator); !next.done; next = await pace.next(iterator)) {

@@ -20,6 +20,10 @@ export class EncodedRequest<Request> {
     this.bytes = bytes;
   }
 
+  get sizeBytes(): number {
+    return this.bytes.length;
+  }
+
   /** Estimates the memory of the decoded request. @throws REQUEST_TOO_LARGE */
   measure(): number {
     checkRequestSize(this.bytes, this.method.requestBytesMax ?? Number.POSITIVE_INFINITY);

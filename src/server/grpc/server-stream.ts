@@ -58,7 +58,7 @@ class StreamAnswer<Request, Response> {
       // A stream keeps its request until the caller ends it.
       memory.addPending(requestBytes);
       this.iterator = this.open(request, context)[Symbol.asyncIterator]();
-      await this.sendAll(this.iterator, new StreamPace(memory, kind !== 'stream'));
+      await this.sendAll(this.iterator, new StreamPace(memory, this.environment.clock, kind !== 'stream'));
       if (!this.isOver) this.call.end();
     } catch (thrown) {
       this.fail(thrown);

@@ -4,6 +4,7 @@ import { ANONYMOUS, type Gate } from '../../core/access/authentication-gate.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
+import { beforeCoding } from '../before-coding.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
 import { NO_ROOM } from '../memory-budget.js';
@@ -51,6 +52,8 @@ export function unary<Request>(
       watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
       context.trace = trace;
+      const toDecode = beforeCoding(clock, call.request.sizeBytes);
+      if (toDecode !== undefined) await toDecode;
       const [request, requestBytes] = takeRequest(call);
       memory.addWorking(requestBytes);
       const buildBytes = buildBytesOf(kind, request);
@@ -62,7 +65,7 @@ export function unary<Request>(
       const sizeBytes = answerSizeBytes(response);
       if (kind !== 'command' && !memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
       memory.addWorking(sizeBytes);
-      const turn = memory.turnToEncode(sizeBytes);
+      const turn = beforeCoding(clock, sizeBytes);
       if (turn !== undefined) await turn;
       watched.answered();
       respond(null, response);

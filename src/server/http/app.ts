@@ -12,6 +12,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
+import { beforeCoding } from '../before-coding.js';
 import { REQUEST_ID_HEADER } from '../request-id.js';
 import { checkOrigin, hostCheck, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
@@ -204,7 +205,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
       throw thrown;
     }
     slowRequests?.ended('http', name, trace);
-    const turn = memory.turnToEncode(holdAnswer(http, answer, isRead));
+    const turn = beforeCoding(environment.clock, holdAnswer(http, answer, isRead));
     if (turn !== undefined) await turn;
     memory.endWork();
     reply.code(operation.status ?? 200);

@@ -183,7 +183,7 @@ function followEvents(environment: HttpEnvironment): Operation {
       try {
         await sendEventStream(environment, call, (context) => {
           const open = () => calls.subscribe(request, context);
-          const steps = paced(control?.admission.watch(open) ?? open(), call.memory);
+          const steps = paced(control?.admission.watch(open) ?? open(), call.memory, environment.clock);
           const ids = new FeedIds(checkpoint, () => canShorten(environment));
           return messagesOf(steps, ids, { ...parameters, limit });
         });

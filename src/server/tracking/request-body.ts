@@ -7,6 +7,8 @@ import { TRACKING_LIMITS } from '../../features/tracking/limits.js';
 import { type Fields, isFields } from '../../features/tracking/message.js';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import { WEBHOOK_LIMITS } from '../../features/webhooks/limits.js';
+import type { Clock } from '../../ports/clock.js';
+import { beforeCoding } from '../before-coding.js';
 import type { HttpRequest } from '../http/http-request.js';
 import { HttpRefusal } from '../http/problem.js';
 import { invalid, parsedSizeBytes } from '../http/request-input.js';
@@ -19,7 +21,11 @@ const inflate = promisify(gunzip);
  * @param key decides how large the body may be
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415
  */
-export async function readFields(request: HttpRequest, key: StoredKey | undefined): Promise<Fields> {
+export async function readFields(
+  request: HttpRequest,
+  key: StoredKey | undefined,
+  clock: Clock,
+): Promise<Fields> {
   const encoding = request.incoming.headers['content-encoding']?.toLowerCase() ?? 'identity';
   if (encoding !== 'identity' && encoding !== 'gzip')
     throw new HttpRefusal(415, 'send the body uncompressed, or with "Content-Encoding: gzip"');
@@ -27,6 +33,7 @@ export async function readFields(request: HttpRequest, key: StoredKey | undefine
   const received = await request.receiveBody(bytesMax);
   const bytes = encoding === 'gzip' ? await decompressed(received, request, bytesMax) : received;
   request.hold(parsedSizeBytes(bytes));
+  await beforeCoding(clock, bytes.length);
   const body = parsed(bytes);
   if (!isFields(body)) throw invalid('the body must be a JSON object');
   return body;

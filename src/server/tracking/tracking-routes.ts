@@ -17,6 +17,7 @@ import type { DeliveryResult } from '../../features/webhooks/delivery-counts.js'
 import type { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import { andThen } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
+import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { SlowRequests } from '../../service/slow-requests.js';
 import type { HeaderList, HttpRequest, Routes } from '../http/http-request.js';
@@ -62,7 +63,7 @@ export interface TrackingServices {
   readonly keys: WriteKeys;
   readonly logger: Logger;
   readonly slowRequests?: SlowRequests;
-  readonly clock: { monotonicMs(): number };
+  readonly clock: Clock;
 }
 
 interface Call extends RequestTarget {
@@ -116,7 +117,10 @@ class TrackingRoutes {
   async #refuseRoute(call: Call): Promise<Answer> {
     const { request, route, keyText } = call;
     try {
-      await this.#authenticate(call, keyText ?? (await readFields(request, undefined)).writeKey);
+      await this.#authenticate(
+        call,
+        keyText ?? (await readFields(request, undefined, this.#services.clock)).writeKey,
+      );
     } catch {
       // The request is refused anyway. The key was needed only to list the refusal under it.
     }
@@ -187,7 +191,7 @@ class TrackingRoutes {
     const { request, keyText } = call;
     const early = keyText === undefined ? undefined : await this.#authenticate(call, keyText);
     if (early !== undefined) tracker.checkRate(early);
-    const body = await readFields(request, early);
+    const body = await readFields(request, early, this.#services.clock);
     // The key may have been revoked while the body arrived.
     const key = await (early === undefined
       ? this.#authenticate(call, body.writeKey)
