@@ -17,6 +17,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { Queue } from '../../lib/collections/queue.js';
 import { nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Lane } from '../../ports/scheduler.js';
 import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
 
@@ -74,6 +75,7 @@ interface Running {
 /** Starts the calls of one kind, oldest first. */
 export class AdmissionQueue {
   readonly #clock: Clock;
+  readonly #lane: Lane;
   readonly #places: number;
   readonly #itemsMax: number;
   /** The errors are made once, because a burst may need thousands. */
@@ -89,9 +91,10 @@ export class AdmissionQueue {
   #isStartDue = false;
   #isClosed = false;
 
-  /** @param what names the calls in errors */
+  /** @param what names the calls in errors and logs */
   constructor(clock: Clock, what: string, places: number, itemsMax: number) {
     this.#clock = clock;
+    this.#lane = clock.scheduler.lane(what);
     this.#places = places;
     this.#itemsMax = itemsMax;
     const overloaded = (cause: string) =>
@@ -213,11 +216,11 @@ export class AdmissionQueue {
     else reject(this.#refuse(refusal));
   }
 
-  /** Defers the starts. Otherwise calls that need no disk would start each other, all in one turn of the event loop. */
+  /** Starts each call in a step of the scheduler, so that a long queue does not hold up lookups. */
   #requestStarts(): void {
     if (this.#isStartDue || this.#waiting.size === 0) return;
     this.#isStartDue = true;
-    this.#clock.defer(() => {
+    this.#clock.scheduler.add(this.#lane, () => {
       this.#isStartDue = false;
       this.#startOldest();
       this.#adjustTimer();
@@ -226,13 +229,10 @@ export class AdmissionQueue {
 
   #startOldest(): void {
     const nowMs = this.#clock.monotonicMs();
-    const itemsBefore = this.#runningItems;
-    while (this.#runningItems - itemsBefore < this.#places) {
-      const oldest = this.#waiting.first;
-      if (oldest === undefined || !this.#hasRoom(oldest.request, nowMs)) return;
-      this.#waiting.shift();
-      this.#endWait(oldest, this.#refusalOf(oldest.request, nowMs));
-    }
+    const oldest = this.#waiting.first;
+    if (oldest === undefined || !this.#hasRoom(oldest.request, nowMs)) return;
+    this.#waiting.shift();
+    this.#endWait(oldest, this.#refusalOf(oldest.request, nowMs));
     this.#requestStarts();
   }
 
