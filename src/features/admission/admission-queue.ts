@@ -3,7 +3,7 @@
  * together and all miss their deadlines. So each kind has a queue (docs/internals/decisions/0069-admission.md).
  *
  * The oldest call starts if one of a few places is free, or if the work in progress exceeds those places by less than
- * what has finished in the last second. The second rule keeps a slow disk or a cluster busy.
+ * the node finishes in one to three seconds. The second rule keeps a slow disk or a cluster busy.
  *
  * Invariants:
  * - A call waits once, on the node that received it. Its steps never wait here, so nodes cannot deadlock.
@@ -22,6 +22,8 @@ import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
 
 const REVIEW_INTERVAL_MS = 50;
+/** A call waits for at most this share of its time, because thousands of refusals take a while to reach their callers. */
+const WAITING_SHARE_MAX = 0.95;
 const RETRY_AFTER_MS = 1000;
 /** Roughly the memory of a waiting call, without its request. */
 const CALL_OVERHEAD_BYTES = 1024;
@@ -57,6 +59,7 @@ export interface AdmissionNumbers {
 interface Waiting {
   readonly request: AdmissionRequest;
   readonly sizeBytes: number;
+  readonly untilMs: number;
   start(call: Running): void;
   reject(error: RingfoldError): void;
 }
@@ -66,6 +69,7 @@ interface Running {
   readonly items: number;
   readonly places: number;
   readonly startedAtMs: number;
+  readonly runningItemsAtStart: number;
   state: 'placed' | 'stalled' | 'ended';
   reviewsSinceStep: number;
   idleMsSinceStep: number;
@@ -154,8 +158,11 @@ export class AdmissionQueue {
     return this.#hasRoom(request, nowMs) && this.#refusalOf(request, nowMs) === undefined;
   }
 
-  #hasRoom({ items = 1 }: AdmissionRequest, nowMs: number): boolean {
-    const itemsMax = Math.min(this.#itemsMax, this.#places + this.#pace.finishedItems(nowMs));
+  #hasRoom({ items = 1, deadlineMs }: AdmissionRequest, nowMs: number): boolean {
+    const itemsMax = Math.min(
+      this.#itemsMax,
+      this.#places + this.#pace.affordableItems(deadlineMs - nowMs, nowMs),
+    );
     return this.#takenPlaces < this.#places || this.#runningItems + items <= itemsMax;
   }
 
@@ -176,14 +183,18 @@ export class AdmissionQueue {
   // ---- calls that wait
 
   #wait(request: AdmissionRequest): Promise<Running> {
-    const refusal = this.#refusalOf(request, this.#clock.monotonicMs());
+    const nowMs = this.#clock.monotonicMs();
+    const refusal = this.#refusalOf(request, nowMs);
     if (refusal !== undefined) throw this.#refuse(refusal);
     const sizeBytes = CALL_OVERHEAD_BYTES + request.sizeBytes();
     if (request.isRefusedLast && !this.#fits(sizeBytes))
-      this.#refuseWaiting((other) => (other.isRefusedLast || this.#fits(sizeBytes) ? undefined : 'full'));
+      this.#refuseWaiting((other) =>
+        other.request.isRefusedLast || this.#fits(sizeBytes) ? undefined : 'full',
+      );
     if (!this.#fits(sizeBytes)) throw this.#refuse('full');
+    const untilMs = nowMs + (request.isRefusedLast ? 1 : WAITING_SHARE_MAX) * (request.deadlineMs - nowMs);
     return new Promise((start, reject) => {
-      this.#waiting.push({ request, sizeBytes, start, reject });
+      this.#waiting.push({ request, sizeBytes, untilMs, start, reject });
       this.#waitingBytes += sizeBytes;
       this.#adjustTimer();
     });
@@ -196,14 +207,17 @@ export class AdmissionQueue {
 
   #refuseHopeless(): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#refuseWaiting((request) => this.#refusalOf(request, nowMs));
+    this.#refuseWaiting(
+      ({ request, untilMs }) =>
+        this.#refusalOf(request, nowMs) ?? (nowMs >= untilMs ? 'deadline' : undefined),
+    );
   }
 
   /** Goes from the newest call to the oldest. */
-  #refuseWaiting(refusalOf: (request: AdmissionRequest) => Refusal | undefined): void {
+  #refuseWaiting(refusalOf: (waiting: Waiting) => Refusal | undefined): void {
     const kept: Waiting[] = [];
     for (const waiting of this.#waiting.slice().reverse()) {
-      const refusal = refusalOf(waiting.request);
+      const refusal = refusalOf(waiting);
       if (refusal === undefined) kept.push(waiting);
       else this.#endWait(waiting, refusal);
     }
@@ -280,6 +294,7 @@ export class AdmissionQueue {
       items,
       places: Math.min(items, Math.ceil(this.#places * BATCH_SHARE_MAX)),
       startedAtMs: this.#clock.monotonicMs(),
+      runningItemsAtStart: this.#runningItems + items,
       state: 'placed',
       reviewsSinceStep: 0,
       idleMsSinceStep: 0,
@@ -321,7 +336,8 @@ export class AdmissionQueue {
     const wasTooSlow = call.state === 'placed' && nowMs + REVIEW_INTERVAL_MS >= deadlineMs;
     if ((hasSucceeded || wasTooSlow) && !call.hasWaitedForCustomer)
       this.#pace.recordRound(durationMs / rounds);
-    if (hasSucceeded) this.#pace.recordFinished(call.items, durationMs, nowMs);
+    const runningItems = Math.max(call.runningItemsAtStart, this.#runningItems);
+    if (hasSucceeded) this.#pace.recordFinished(call.items, runningItems, durationMs, nowMs);
     this.#giveUpPlace(call);
     call.state = 'ended';
     this.#running.delete(call);

@@ -108,6 +108,21 @@ it.each([20, 100, 400])(
   },
 );
 
+it('a busy node with a very slow disk runs far more calls than it has places', async () => {
+  const { clock, results, sendOne, inSteps } = open(new BusyClock());
+  const repeat = (): Promise<void> => sendOne(inSteps(() => 450)).then(repeat);
+  for (let caller = 0; caller < 128; caller++) void repeat();
+  await clock.advance(6 * STEPS * 450);
+  expect(results.stored).toBeGreaterThan(2 * 6 * callsMin);
+});
+
+it('a call is refused well before its deadline, even without an estimate', async () => {
+  const { clock, results, send } = open();
+  send(2000, forever);
+  await clock.advance(9500);
+  expect(results.RESOURCE_EXHAUSTED).toBeGreaterThan(0);
+});
+
 it('a lone call starts at once, without a timer and without being measured', () => {
   const { clock, queue, send } = open();
   send(1, forever, { sizeBytes: () => expect.unreachable() });

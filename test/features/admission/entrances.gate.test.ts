@@ -79,7 +79,9 @@ it('a report that is refused or cancelled in the queue stores nothing', async ()
 });
 
 it("a busy customer's reports do not hold up another's", async () => {
-  const node = await open();
+  await using cluster = await MemoryCluster.start({ nodes: 1, model, settings: { partitions: 1 } });
+  const { node } = cluster.running[0]!;
+  await cluster.patiently(() => order(node, 'first'));
   let storedCount = 0;
   const busy = range(3 * callsMin).map((at) => order(node, 'first', `o-${at}`).then(() => storedCount++));
   await order(node, 'other');
