@@ -50,6 +50,7 @@ function markOutdated({ bytes }: PackedMemory, start: number): void {
 
 /** The recently used folded states of all partitions on a node, bounded by bytes. */
 export class FoldCache extends ChunkPool {
+  readonly aggregateTypes = new NameNumbers();
   hits = 0;
   misses = 0;
 }
@@ -58,7 +59,6 @@ export class FoldCache extends ChunkPool {
 export class CopyFoldCache {
   readonly #shared: FoldCache;
   readonly #states: PackedCache<CachedState>;
-  readonly #aggregateTypes = new NameNumbers();
 
   constructor(shared: FoldCache) {
     this.#shared = shared;
@@ -109,7 +109,7 @@ export class CopyFoldCache {
   }
 
   #kindOf(aggregateType: string): number {
-    return this.#aggregateTypes.numberOf(aggregateType);
+    return this.#shared.aggregateTypes.numberOf(aggregateType);
   }
 }
 

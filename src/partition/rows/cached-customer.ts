@@ -62,14 +62,15 @@ export class CustomerPacking implements Packing<CachedCustomer> {
     let at = digestStart + bytes[start + HEADER.digestSize]!;
     const digest = at === digestStart ? undefined : bytes.toString('latin1', digestStart, at);
     if (bytes[start + HEADER.hasRow] === 0) return { record: undefined, digest };
-    const streams: StreamHead[] = [];
-    for (let left = view.getUint32(start + HEADER.streams, true); left > 0; left--) {
-      streams.push({
+    // An array that grows by `push` reserves room for 17 items.
+    const streams = new Array<StreamHead>(view.getUint32(start + HEADER.streams, true));
+    for (let place = 0; place < streams.length; place++) {
+      streams[place] = {
         aggregateType: this.#aggregateTypes.nameOf(view.getUint32(at + STREAM.type, true)),
         firstRevision: view.getFloat64(at + STREAM.firstRevision, true),
         lastRevision: view.getFloat64(at + STREAM.lastRevision, true),
         lastRecordedAtMs: view.getFloat64(at + STREAM.lastRecordedAt, true),
-      });
+      };
       at += STREAM.end;
     }
     const values: ValueHead[] = [];

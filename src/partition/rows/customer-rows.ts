@@ -39,6 +39,8 @@ interface StagedCustomer {
 
 /** The cache has only one kind of entry. */
 const ROW = 0;
+/** All copies share it, so that it stays in the processor's cache. */
+const PACKING = new CustomerPacking();
 
 /** A pass over many customers only peeks into a cache. Filling it would displace the customers that callers ask for. */
 export type CacheUse = 'fill' | 'peek';
@@ -112,7 +114,7 @@ export class CustomerRows {
     this.storage = storage;
     this.keys = keys;
     this.digest = digest;
-    this.cache = new PackedCache(cachePool, new CustomerPacking());
+    this.cache = new PackedCache(cachePool, PACKING);
     this.versions = new ValueVersions(storage, keys);
   }
 
