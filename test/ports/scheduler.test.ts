@@ -6,7 +6,7 @@ import { Scheduler } from '../../src/ports/scheduler.js';
 import { TimeSlice } from '../../src/ports/time-slice.js';
 
 /** Each item of work takes this long, so the smallest budget has room for eight. */
-const ITEM_MS = 1 / 8;
+const ITEM_MS = 1 / 4;
 
 let nowMs: number;
 let clock: Clock;
@@ -59,8 +59,8 @@ describe('the scheduler', () => {
   it('lets a short call run at once, ahead of all that waits', () => {
     void loop('fold');
     done = [];
-    void loop('fold', undefined, 7);
-    expect(done).toHaveLength(7);
+    void loop('fold', undefined, 3);
+    expect(done).toHaveLength(3);
   });
 
   it('gives background work half of the time, and shares each half among its kinds', async () => {
@@ -90,8 +90,8 @@ describe('the scheduler', () => {
 
   it('raises the budget on a busy node, up to a bound', async () => {
     job('views');
-    expect(await runTurns(1, 3)).toEqual({ views: 24 });
-    expect(await runTurns(1, 100)).toEqual({ views: 40 });
+    expect(await runTurns(1, 3)).toEqual({ views: 12 });
+    expect(await runTurns(1, 100)).toEqual({ views: 20 });
   });
 });
 
@@ -125,6 +125,6 @@ describe('a time slice', () => {
   ])('ends its work with %s', async (code, context) => {
     const slice = new TimeSlice(clock, 'list', { principal: '', ...context });
     await expect(loop('list', slice)).rejects.toMatchObject({ code });
-    expect(done).toHaveLength(8);
+    expect(done).toHaveLength(4);
   });
 });

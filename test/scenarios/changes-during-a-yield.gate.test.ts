@@ -3,7 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES, parseJsonBytes } from '../../src/lib/binary/bytes.js';
-import { appendBatch, batchEnvironment, batchGet } from '../../src/server/grpc/batch-calls.js';
+import {
+  APPENDS_PER_STEP,
+  appendBatch,
+  batchEnvironment,
+  batchGet,
+} from '../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 import { aGet, anAppend, anOrder, eventsOf, orderIdsOf } from '../support/store-requests.js';
@@ -100,7 +105,7 @@ describe.each(Object.keys(CHANGES))('a %s', (change) => {
   ])(
     'while %s has yielded gives the right result, and leaves no state behind',
     async (work, earlierCount) => {
-      const cluster = new Cluster({ model: builtInModel, settings: ERASE_SOON, stepsPerMs: 1 });
+      const cluster = new Cluster({ model: builtInModel, settings: ERASE_SOON, stepsPerMs: 0.5 });
       await cluster.start('a', 'b', 'c');
       const [leader, other] = await nodesByRole(cluster);
       await cluster.run(Promise.all(CUSTOMERS.map((id) => register(leader, id, emailOf(id)))));
@@ -131,7 +136,7 @@ describe('entries that are applied in steps', () => {
   const storedOrders = async ({ node }: StoryNode) => orderIdsOf(await eventsOf(node.store, ADA));
 
   test('share one slow sync on an only voter, and are neither answered nor shown before it', async () => {
-    const cluster = new Cluster({ stepsPerMs: 1 });
+    const cluster = new Cluster({ stepsPerMs: 0.5 });
     const [a] = await cluster.start('a');
     a.disk.writeMs = 20;
     await cluster.run(placeOrders(a, 'bob', 'first'));
@@ -155,7 +160,7 @@ describe('entries that are applied in steps', () => {
   });
 
   test('reach the new replica of an only voter', async () => {
-    const cluster = new Cluster({ settings: { replicationFactor: 1 }, stepsPerMs: 1 });
+    const cluster = new Cluster({ settings: { replicationFactor: 1 }, stepsPerMs: 0.5 });
     await cluster.start('a', 'b', 'c');
     const [from, to] = await nodesByRole(cluster);
     await cluster.run(moveReplica(from, { from, to }));
@@ -171,7 +176,7 @@ describe('entries that are applied in steps', () => {
   });
 
   test('are answered by a leader that hands over before it has applied them', async () => {
-    const cluster = new Cluster({ stepsPerMs: 1 });
+    const cluster = new Cluster({ stepsPerMs: 0.5 });
     await cluster.start('a', 'b', 'c');
     const [leader, other] = await nodesByRole(cluster);
     const held = leader.holdYield('apply');
@@ -203,6 +208,25 @@ describe("a customer's appends in batches", () => {
     held.end();
     const own = (await cluster.run(results)).filter((_, at) => appends[at]!.customerId === ADA);
     expect(own).toMatchObject([{ code: 'RESOURCE_EXHAUSTED' }, { code: 'RESOURCE_EXHAUSTED' }]);
+  });
+
+  test("wait neither for another connection's batch nor for a cancelled one", async () => {
+    const cluster = new Cluster();
+    const [a] = await cluster.start('a');
+    let startedCount = 0;
+    const append: typeof a.node.store.append = (...call) => {
+      startedCount++;
+      return a.node.store.append(...call);
+    };
+    const batches = batchEnvironment(dispatcherOf({ append }), { clock: a.clock, logger: silentLogger });
+    const bulkCall = { ...anyCall, isCancelled: false, room: { check() {}, claim() {} } };
+    const held = a.holdYield('AppendBatch');
+    const bulk = appendBatch(batches, others, bulkCall);
+    await cluster.run(appendBatch(batches, [order('first')], anyCall));
+    bulkCall.isCancelled = true;
+    held.end();
+    expect((await cluster.run(bulk)).at(-1)).toMatchObject({ code: 'CANCELLED' });
+    expect(startedCount).toBe(APPENDS_PER_STEP + 1);
   });
 
   test('do not overtake those of an earlier batch', async () => {

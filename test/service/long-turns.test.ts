@@ -1,6 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import type { AnyCall } from '../../src/api/call.js';
 import { CALLS } from '../../src/api/calls.js';
 import { ReturnedReply } from '../../src/lib/async/reply.js';
 import type { Clock } from '../../src/ports/clock.js';
@@ -46,7 +47,7 @@ test('a long step of a job is named', async () => {
 });
 
 test('a call is named, and not the stream that has started it', () => {
-  const append = new CallMeters(metrics, clock).meter(CALLS.append, () => block(200));
+  const append = new CallMeters(metrics, clock).meter(CALLS.append as AnyCall, () => block(200));
   clock.scheduler.record('Exchange', () => {
     block(2);
     append({}, anyCall, new ReturnedReply());

@@ -16,9 +16,9 @@ import { SimStore } from './sim-store.js';
 
 /** Each run of a process has one of these. A yield takes time, so that messages and faults can fall into it. */
 const PACES = [
-  { stepsPerMs: 1, yieldMs: 0.2 },
-  { stepsPerMs: 4, yieldMs: 1 },
-  { stepsPerMs: 32, yieldMs: 2 },
+  { stepsPerMs: 0.5, yieldMs: 0.2 },
+  { stepsPerMs: 2, yieldMs: 1 },
+  { stepsPerMs: 16, yieldMs: 2 },
 ];
 
 /** What all machines of a simulation share. */

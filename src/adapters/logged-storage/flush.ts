@@ -50,6 +50,8 @@ export async function flush(
         if (batch.rowCount < BATCH_ROWS_MAX && batch.sizeBytes < BATCH_SIZE_BYTES_MAX) continue;
         await writing;
         writing = store.commit(batch);
+        // It can fail during a yield, before it is awaited. Without a handler, that would end the process.
+        writing.catch(() => undefined);
         batch = store.batch();
       }
     }

@@ -16,7 +16,7 @@ import type { AdmissionPlace } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Queue } from '../../lib/collections/queue.js';
 import { nodeIsStopping } from '../../ports/call-checks.js';
-import type { Cancel, Clock } from '../../ports/clock.js';
+import { type Cancel, type Clock, sleep } from '../../ports/clock.js';
 import type { Lane } from '../../ports/scheduler.js';
 import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
@@ -149,6 +149,14 @@ export class AdmissionQueue {
     this.#isClosed = true;
     this.#refuseHopeless();
     this.#adjustTimer();
+  }
+
+  /** After `close`: waits a while for the calls that have stayed. Returns how many are left. */
+  async drain(): Promise<number> {
+    const leftCount = () => this.#waiting.size + this.#running.size;
+    const endMs = this.#clock.monotonicMs() + ADMISSION_LIMITS.drainingMsMax;
+    while (leftCount() > 0 && this.#clock.monotonicMs() < endMs) await sleep(this.#clock, REVIEW_INTERVAL_MS);
+    return leftCount();
   }
 
   #startsAtOnce(request: AdmissionRequest): boolean {

@@ -24,19 +24,29 @@ import { unary } from './unary.js';
 /** Appends that start in one step of the scheduler. Those of a step reach their partition together, which costs less. */
 export const APPENDS_PER_STEP = 64;
 
+/** A cancelled batch is dropped quickly, because the memory budget no longer counts it. */
+const CANCELLED = new RingfoldError('CANCELLED', 'the caller has gone');
+
 interface BatchEnvironment {
   dispatcher: Dispatcher;
   logger: Logger;
   clock: Clock;
-  /** Starts the appends of all batches, so that a later batch never overtakes an earlier one. */
-  backlog: Backlog;
+  /** The batches of one connection start one after the other. Connections take turns. */
+  backlogOf(context: CallContext): Backlog;
 }
 
 export function batchEnvironment(
   dispatcher: Dispatcher,
   { logger, clock }: Pick<CallEnvironment, 'logger' | 'clock'>,
 ): BatchEnvironment {
-  return { dispatcher, logger, clock, backlog: new Backlog(clock, 'AppendBatch') };
+  const backlogs = new WeakMap<object, Backlog>();
+  const backlogOf = ({ room }: CallContext) => {
+    // All calls of a connection have the same room.
+    const connection = room ?? dispatcher;
+    if (!backlogs.has(connection)) backlogs.set(connection, new Backlog(clock, 'AppendBatch'));
+    return backlogs.get(connection)!;
+  };
+  return { dispatcher, logger, clock, backlogOf };
 }
 
 export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
@@ -62,7 +72,7 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
 
 /** Returns one outcome per append, in order. */
 export function appendBatch(
-  { dispatcher, logger, backlog }: BatchEnvironment,
+  { dispatcher, logger, backlogOf }: BatchEnvironment,
   appends: readonly OrError<AppendRequest>[],
   context: CallContext,
 ): Promise<OrError<AppendResult>[]> {
@@ -71,7 +81,7 @@ export function appendBatch(
   return new Promise((resolve) => {
     if (openCount === 0) resolve(outcomes);
     const start = (at: number) => {
-      const request = appends[at]!;
+      const request = context.isCancelled ? CANCELLED : appends[at]!;
       const settle = (outcome: OrError<AppendResult>) => {
         outcomes[at] = outcome;
         if (--openCount === 0) resolve(outcomes);
@@ -83,7 +93,7 @@ export function appendBatch(
           reject: (thrown) => settle(failureOf(thrown, logger)),
         });
     };
-    backlog.add(stepsOf(appends), (places) => places.forEach(start), 1);
+    backlogOf(context).add(stepsOf(appends), (places) => places.forEach(start), 1);
   });
 }
 

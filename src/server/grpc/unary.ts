@@ -1,6 +1,7 @@
 import type { Metadata, status } from '@grpc/grpc-js';
 import type { AnyCall, Handler } from '../../api/call.js';
 import { ANONYMOUS, type Gate } from '../../core/access/authentication-gate.js';
+import { RingfoldError } from '../../core/errors.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
@@ -53,7 +54,10 @@ export function unary<Request>(
       const { context } = watched;
       context.trace = trace;
       const toDecode = beforeCoding(clock, call.request.sizeBytes);
-      if (toDecode !== undefined) await toDecode;
+      if (toDecode !== undefined) {
+        await toDecode;
+        if (context.isCancelled) throw new RingfoldError('CANCELLED', 'the caller has gone');
+      }
       const [request, requestBytes] = takeRequest(call);
       memory.addWorking(requestBytes);
       const buildBytes = buildBytesOf(kind, request);

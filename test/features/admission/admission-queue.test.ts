@@ -207,3 +207,13 @@ it('a cancelled call leaves the queue, and a stop keeps only those that are neve
   await clock.advance(stalledMsMax);
   expect([results, clock.timersLeft]).toEqual([{ CANCELLED: 1, UNAVAILABLE: 2, stored: 1 }, 0]);
 });
+
+it('a stop waits for the calls that are never repeated, and counts those that it must leave', async () => {
+  const { clock, queue, results, send, costing } = open();
+  send(1, forever);
+  send(100, costing(80), { isRefusedLast: true });
+  queue.close();
+  const drained = queue.drain();
+  await clock.advance(ADMISSION_LIMITS.drainingMsMax);
+  expect([await drained, results]).toEqual([1, { stored: 100 }]);
+});
