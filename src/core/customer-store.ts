@@ -8,6 +8,7 @@
 
 import type { CancelSignal } from '../lib/async/cancellation.js';
 import type { RequestTrace } from '../lib/async/request-trace.js';
+import type { Semaphore } from '../lib/async/semaphore.js';
 import type { Redaction } from './redaction.js';
 import type { Budgeted } from './retry-budget.js';
 import type { RemovalGuarded } from './stream/removal-guard.js';
@@ -107,6 +108,8 @@ export interface AnswerRoom {
   /** Call this before building an answer, so that no work is wasted on a caller who was just refused another one. */
   check(): void;
   claim(sizeBytes: number): void;
+  /** Bounds the caller's folds that have yielded. Each holds a state whose size is not known yet. */
+  readonly folds?: Semaphore;
 }
 
 /** The events to append to one stream. */

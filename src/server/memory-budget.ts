@@ -9,6 +9,7 @@
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { Semaphore } from '../lib/async/semaphore.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 
@@ -49,6 +50,8 @@ const OPEN_CALLS_MAX =
   OPEN_CALLS_PER_GIB * Math.max(1, Math.round(getHeapStatistics().heap_size_limit / 2 ** 30));
 const OWN_CALLS = 4;
 const RETRY_MS = 50;
+/** @limit node Long folds of one connection at a time, on LevelDB. Its other uncached lookups wait. */
+const LONG_FOLDS_MAX = 32;
 
 /** What an answer of unknown size is expected to take while it is built. */
 export const BUILD_BYTES = 1024 * 1024;
@@ -178,6 +181,7 @@ export class MemoryBudget {
 export class ConnectionMemory implements AnswerRoom {
   readonly transport: Transport;
   readonly budget: MemoryBudget;
+  readonly folds = new Semaphore(LONG_FOLDS_MAX);
   private readonly own = new Usage();
   private readonly all: Usage;
   /**

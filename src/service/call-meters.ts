@@ -56,9 +56,15 @@ export class CallMeters {
   meter({ methodName, metric }: AnyCall, next: Submit): Submit {
     const { clock } = this;
     const metering = metric && { metric, meter: this.meters.get(metric.name)!, clock };
+    const metered: Submit =
+      metering === undefined
+        ? next
+        : (request, context, reply) => next(request, context, new MeteredReply(metering, reply));
+    // A cached lookup is too cheap for two more readings of the clock, and a fold records itself.
+    if (metric?.name === 'lookups') return metered;
     return (request, context, reply) => {
       const mark = clock.scheduler.mark();
-      next(request, context, metering === undefined ? reply : new MeteredReply(metering, reply));
+      metered(request, context, reply);
       clock.scheduler.recordSince(methodName, mark);
     };
   }

@@ -242,6 +242,7 @@ onEmbeddedEngine(() => {
       const partition = node.partitions[0]!;
       let scans = 0;
       const scope = new PartitionScope(partition.copy, {
+        name: 'erasure',
         signal: partition.copy.signal,
         ignoresRestore: true,
         nextRound: async () => undefined,

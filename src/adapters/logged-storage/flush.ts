@@ -28,7 +28,7 @@ export function decodeFlushMark(row: Uint8Array): FlushMark {
 }
 
 /**
- * Writes a table's rows to the store in key order, which makes LevelDB's inserts cheap. The mark comes last. If a
+ * Writes a table's rows to the store in sorted runs, which makes LevelDB's inserts cheap. The mark comes last. If a
  * crash comes first, the log still has all rows, and writing some of them twice does no harm.
  * @param mark undefined deletes the mark, so that the store no longer depends on a log
  */

@@ -8,8 +8,8 @@ const CACHE_LINE_BYTES = 64;
 const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
-/** Sorting or merging this many rows takes about a millisecond. */
-const UNSORTED_ROWS_MAX = 2048;
+/** Sorting or merging this many rows takes a few milliseconds. */
+const UNSORTED_ROWS_MAX = 8192;
 const MERGED_ROWS_MAX = 20_000;
 const PREFETCHED_ROWS = 64;
 
@@ -110,16 +110,17 @@ export class RowTable {
     return this.#view(at + ROW_HEADER_BYTES + keySizeAt(this.#bytes, at), valueSize);
   }
 
-  /** Yields the latest row of every key, deleted ones included, in key order and a few at a time. */
+  /** Yields the latest row of every key, deleted ones included, a few at a time. Each run is in key order. */
   *latestRows(): Generator<number[]> {
     this.#sortNewRows();
-    const parts = this.#runs.map((run) => ({ run, at: 0, end: run.length }));
-    for (let row = this.#nextOf(parts, 1, this.rowCount); row !== NO_ROW; ) {
-      const rows: number[] = [];
-      for (; row !== NO_ROW && rows.length < PREFETCHED_ROWS; row = this.#nextOf(parts, 1, this.rowCount))
-        rows.push(row);
-      this.#prefetch(rows);
-      yield rows;
+    for (const run of this.#runs) {
+      for (let at = 0; at < run.length; ) {
+        const rows: number[] = [];
+        for (; at < run.length && rows.length < PREFETCHED_ROWS; at++)
+          if (!this.#isReplaced(run[at]!, this.rowCount)) rows.push(run[at]!);
+        this.#prefetch(rows);
+        yield rows;
+      }
     }
   }
 

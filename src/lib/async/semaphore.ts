@@ -7,6 +7,10 @@ export class Semaphore {
     this.free = permits;
   }
 
+  get isFull(): boolean {
+    return this.free === 0;
+  }
+
   async run<Result>(task: () => Promise<Result>): Promise<Result> {
     if (this.free > 0) this.free--;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));

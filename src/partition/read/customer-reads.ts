@@ -291,7 +291,26 @@ export class CustomerReads {
     const cached = asOf === undefined ? this.lookups.cache.get(customerId, aggregateType) : undefined;
     return cached?.current
       ? this.stateResult(request, hash, cached, context?.room)
-      : this.fold(request, aggregate, hash, context);
+      : this.#foldWhenAllowed(request, aggregate, hash, context);
+  }
+
+  #foldWhenAllowed(
+    request: PlacedRead<GetRequest>,
+    aggregate: Aggregate,
+    hash: number,
+    context: ReadContext | undefined,
+  ): GetResult | Promise<GetResult> {
+    // On a remote store most folds wait for their rows, and many must share one query.
+    const folds = this.copy.remote === undefined ? context?.room?.folds : undefined;
+    if (!folds?.isFull) {
+      const result = this.fold(request, aggregate, hash, context);
+      return folds !== undefined && result instanceof Promise ? folds.run(() => result) : result;
+    }
+    const scope = new PartitionScope(this.copy);
+    return folds.run(async () => {
+      await scope.nextSlice();
+      return await this.fold(request, aggregate, hash, context);
+    });
   }
 
   private fold(

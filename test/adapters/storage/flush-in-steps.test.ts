@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { flush } from '../../../src/adapters/logged-storage/flush.js';
-import { RowTable } from '../../../src/adapters/logged-storage/row-table.js';
+import { NO_ROW, RowTable } from '../../../src/adapters/logged-storage/row-table.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { PackedRows } from '../../../src/lib/binary/packed-rows.js';
 import { Prng } from '../../../src/lib/numbers/prng.js';
@@ -43,11 +43,20 @@ async function flushInSteps(table: RowTable, commit: () => Promise<void>) {
   return turns;
 }
 
-test('a flush writes the latest row of each key in order, a few in each turn', async () => {
+test('a flush writes the latest row of each key once, a few in each turn', async () => {
   const { table, latest } = filledTable();
   const turns = await flushInSteps(table, async () => undefined);
-  expect(turns.flat()).toEqual([...latest.keys()].sort().map((key) => `${key} = ${latest.get(key)}`));
+  expect(turns.flat().sort()).toEqual([...latest].map(([key, value]) => `${key} = ${value}`).sort());
   expect(Math.max(...turns.map(({ length }) => length))).toBeLessThanOrEqual(256);
+});
+
+test('a scan merges the sorted runs', () => {
+  const { table, latest } = filledTable();
+  const cursor = table.cursor({ start: Buffer.from('0'), end: Buffer.from('z') }, false)!;
+  const values: string[] = [];
+  for (let row = cursor.next(); row !== NO_ROW; row = cursor.next())
+    values.push(`${Buffer.from(table.valueAt(row)!)}`);
+  expect(values).toEqual([...latest.keys()].sort().map((key) => latest.get(key)));
 });
 
 test('a write that fails during a yield fails the flush, and does not end the process', async () => {

@@ -191,13 +191,15 @@ export class GroupCommit {
   }
 
   private async run(): Promise<void> {
-    const { frames } = this.options;
+    const { frames, clock } = this.options;
     while (this.failure === undefined && this.due.size > 0) {
       await this.commitOne();
       if (this.due.size === 0 && !this.isUnderLoad) break;
       // Requests that arrived meanwhile join the next batch, and acknowledgements share a frame with its entries.
       frames.hold();
       await this.nextTurn();
+      // A backlog of calls starts only a few in each turn, and a commit costs as much as several appends.
+      if (clock.scheduler.isBusy) await this.nextTurn();
     }
     frames.flush();
     this.isScheduled = false;
