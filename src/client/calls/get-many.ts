@@ -16,6 +16,8 @@ import { lookup } from './results.js';
 
 /** The most requests that one `getMany` has in flight to one node. */
 const REQUESTS_AT_ONCE_MAX = 4;
+/** With small requests, the client parses some states while the node finds the next. */
+const LOOKUPS_PER_REQUEST_MAX = 256;
 
 /** Looks up in batches, each at the node that owns its customers. An invalid id fails alone. */
 export async function getMany<State>(
@@ -51,7 +53,7 @@ export async function getMany<State>(
   };
   const lookUp = async (places: readonly number[]) => {
     const permits = new Semaphore(REQUESTS_AT_ONCE_MAX);
-    const batches = [...batchesOf(encodedItems(places))];
+    const batches = [...batchesOf(encodedItems(places), LOOKUPS_PER_REQUEST_MAX)];
     await Promise.all(batches.map((batch) => permits.run(() => sendBatch(call, batch))));
   };
   // An id that is not a string fails later, so any node will do.

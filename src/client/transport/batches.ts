@@ -21,15 +21,15 @@ export interface BatchItem {
 }
 
 /** Groups items in order, up to the size of a request. It reads the items lazily. */
-export function* batchesOf(items: Iterable<BatchItem>): Generator<BatchItem[]> {
+export function* batchesOf(
+  items: Iterable<BatchItem>,
+  itemsMax = ITEMS_PER_REQUEST_MAX,
+): Generator<BatchItem[]> {
   let batch: BatchItem[] = [];
   let batchBytes = 0;
   for (const item of items) {
     const itemBytes = sizeInBatchBytes(item.encoded);
-    if (
-      batch.length === ITEMS_PER_REQUEST_MAX ||
-      (batch.length > 0 && batchBytes + itemBytes > LIMITS.requestBytesMax)
-    ) {
+    if (batch.length === itemsMax || (batch.length > 0 && batchBytes + itemBytes > LIMITS.requestBytesMax)) {
       yield batch;
       batch = [];
       batchBytes = 0;

@@ -2,6 +2,9 @@ import { Queue } from '../../lib/collections/queue.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 
+/** Reading the clock for each item would add a few percent to a cached lookup. */
+const ITEMS_PER_CHECK = 4;
+
 /** Items that arrived together. */
 interface Arrival {
   readonly items: readonly unknown[];
@@ -49,7 +52,7 @@ export class Backlog {
   #step(slice: TimeSlice): void {
     for (let left = this.#arrivals.first?.stepItemsMax ?? 0; left > 0 && this.waitingCount > 0; left--) {
       this.#startNext();
-      if (slice.isOver) break;
+      if (left % ITEMS_PER_CHECK === 0 && slice.isOver) break;
     }
     this.#isStepPlanned = this.waitingCount > 0;
     if (!this.#isStepPlanned) return;

@@ -151,8 +151,7 @@ class Exchange {
     const callBytes = CALL_OVERHEAD_BYTES + Math.ceil(sizeBytes / Math.max(1, frame.calls.length));
     this.addWorking(calls.length * callBytes);
     const arrival = { exchange: this, principal, nowMs, room: this.memory.connection, callBytes };
-    const stepCallsMax = calls[0]?.kind === 'append' ? APPENDS_PER_STEP : CALLS_PER_STEP_MAX;
-    this.backlog.add(calls, (call) => this.start(call, arrival), stepCallsMax);
+    this.backlog.add(calls, (call) => this.start(call, arrival), stepSizeOf(calls));
     this.refuseExcess(frame.excess ?? []);
     this.adjustFlow();
   }
@@ -440,6 +439,13 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
     const { exchange } = this.arrival;
     exchange.settle(this, exchange.errorAnswer(this.id, error));
   }
+}
+
+function stepSizeOf(calls: readonly ExchangeCall[]): number {
+  if (calls[0]?.kind === 'append') return APPENDS_PER_STEP;
+  // Each step sends a message, which costs as much as several lookups. Their cost shows at once, so time bounds them.
+  const areLookups = calls.length > CALLS_PER_STEP_MAX && calls.every(({ kind }) => kind === 'get');
+  return areLookups ? Math.max(2 * CALLS_PER_STEP_MAX, Math.ceil(calls.length / 4)) : CALLS_PER_STEP_MAX;
 }
 
 function sizeBytesOf(answer: ExchangeAnswer): number {
