@@ -24,8 +24,10 @@ export async function listBusiestCustomers(
   const asked = await askMembers(members, ({ nodeId }) =>
     admin.describeNode({ ...options, nodeId, withBusiest: true }),
   );
-  for (const { member, node, error } of asked) {
-    if (member.status === 'removed' || node?.busiest !== undefined) continue;
+  const missing = asked.filter(
+    ({ member, node }) => member.status !== 'removed' && node?.busiest === undefined,
+  );
+  for (const { member, error } of missing) {
     const cause = error?.message ?? 'it or the asked node runs an earlier version; upgrade them';
     await session.notes.prose(
       printable(`warning: the customers of node ${member.nodeId} are missing: ${cause}`),
@@ -38,7 +40,7 @@ export async function listBusiestCustomers(
     appends.toLocaleString('en-US'),
   ]);
   if (settings.json) for (const customer of customers) await out.line(JSON.stringify(customer));
-  else if (rows.length === 0) await out.prose('No customer has been unusually busy in the last minutes.');
-  else await out.line(renderTable(COLUMNS, rows, { colours }));
+  else if (rows.length > 0) await out.line(renderTable(COLUMNS, rows, { colours }));
+  else if (missing.length === 0) await out.prose('No customer has been unusually busy in the last minutes.');
   return EXIT.ok;
 }

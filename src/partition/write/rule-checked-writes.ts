@@ -11,6 +11,7 @@ import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { guardFailure } from '../erasure/check-removal-guard.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerReads } from '../read/customer-reads.js';
@@ -106,7 +107,9 @@ export class RuleCheckedWrites {
         ? aggregate.initial
         : parseJsonBytes(read.state);
     const allowedIds = new Set<string>();
+    const slice = new TimeSlice(copy.clock, 'rules');
     for (const entry of entries) {
+      if (slice.isOver) await slice.next();
       const [stream] = entry.streams;
       // Filters may have dropped all events, and a second use of an id stores nothing.
       if (stream === undefined || allowedIds.has(latin1Text(entry.appendId))) continue;
@@ -145,7 +148,8 @@ export class RuleCheckedWrites {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const { tenure } = copy.log;
       const states = await this.#statesOf(entry, call.hash, call.context.trace);
-      const decided = await withRows(copy, () => copy.guard(() => this.#decide(entry, address, states)));
+      const decide = () => copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states));
+      const decided = await withRows(copy, () => copy.guard(decide));
       // Try again if the state is outdated or the leadership has changed. Another leader may have redacted an event,
       // which changes the state and keeps the revision.
       if (decided === undefined || copy.log.tenure !== tenure) continue;
