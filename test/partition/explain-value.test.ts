@@ -5,6 +5,7 @@ import { LIMITS } from '../../src/core/limits.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ExplainedStore, explainValue } from '../../src/partition/read/explain-value.js';
+import { countingScheduler } from '../support/counting-scheduler.js';
 
 const counter = defineAggregate({
   type: 'counter',
@@ -80,7 +81,7 @@ describe('the explanation of a value', () => {
       ...systemClock,
       // Every look at the clock takes a millisecond.
       monotonicMs: () => ++slices,
-      defer: (task: () => void) => systemClock.defer(task),
+      scheduler: countingScheduler(1),
     };
     await expect(explain(storeOf(1000), 'sum', { ...anyCall, deadlineMs: 20 }, clock)).rejects.toMatchObject({
       code: 'DEADLINE_EXCEEDED',

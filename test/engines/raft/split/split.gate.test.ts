@@ -10,6 +10,7 @@ import type { Partition } from '../../../../src/partition/partition.js';
 import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import { HASHED_KINDS } from '../../../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
+import { countingScheduler } from '../../../support/counting-scheduler.js';
 import * as jobs from '../../../support/job-rounds.js';
 import { onceBuilt } from '../../../support/once-built.js';
 import { anyCall, openTestNode } from '../../../support/open-node.js';
@@ -281,14 +282,13 @@ describe('what is derived of a split partition', () => {
   it('is no reason to suspect damage when a customer leaves in the middle of a step', async () => {
     let [aheadMs, isPausing] = [0, false];
     let resume: (() => void) | undefined;
-    const clock = {
-      ...systemClock,
-      monotonicMs: () => systemClock.monotonicMs() + aheadMs,
-      defer(callback: () => void) {
-        if (isPausing) [isPausing, resume] = [false, callback];
-        else systemClock.defer(callback);
-      },
+    const scheduler = countingScheduler(1, { workMs: () => aheadMs });
+    const addStep = scheduler.add.bind(scheduler);
+    scheduler.add = (lane, step) => {
+      if (isPausing) [isPausing, resume] = [false, () => addStep(lane, step)];
+      else addStep(lane, step);
     };
+    const clock = { ...systemClock, scheduler };
     // The first customer uses up the step's time slice, and the next slice begins after the split.
     const slow = defineIndex({
       name: 'slow',
