@@ -194,6 +194,7 @@ export class ConnectionMemory implements AnswerRoom {
   private pendingBytes = 0;
   private measured = { movedBytes: 0, pendingBytes: 0 };
   private reservationRound = 0;
+  #refusedBytes = 0;
   private wasRefusedInTurn = false;
 
   constructor(budget: MemoryBudget, transport: Transport) {
@@ -253,6 +254,9 @@ export class ConnectionMemory implements AnswerRoom {
 
   check(): void {
     if (this.wasRefusedInTurn) throw NO_ROOM;
+    // Long folds span turns, so a refusal lasts until they have ended or there is room again.
+    if (this.folds.isIdle) this.#refusedBytes = 0;
+    if (this.#refusedBytes > 0 && !this.hasRoom(this.#refusedBytes)) throw NO_ROOM;
   }
 
   claim(sizeBytes: number): void {
@@ -261,6 +265,7 @@ export class ConnectionMemory implements AnswerRoom {
     this.budget.resetAfterTurn(this);
     if (!this.hasRoom(sizeBytes) || !fits(sizeBytes, own.builtBytes, all.builtBytes)) {
       this.wasRefusedInTurn = true;
+      this.#refusedBytes = sizeBytes;
       throw NO_ROOM;
     }
     own.builtBytes += sizeBytes;

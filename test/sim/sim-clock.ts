@@ -113,7 +113,7 @@ export interface SimClockOptions {
   rate?: number;
   /** Of the process whose clock it is. */
   gate?: ProcessGate;
-  /** How many steps of work the scheduler takes for a millisecond. With 0.5, every loop yields at every item. */
+  /** How many steps of work the scheduler takes for a millisecond. With 0.5, loops yield after an item or two. */
   stepsPerMs?: number;
   /** The time until work that has yielded goes on. Default: that of `defer`. */
   yieldMs?: number;

@@ -1,10 +1,16 @@
 /** Lets at most `permits` tasks run at once; the others wait in order. */
 export class Semaphore {
+  private readonly permits: number;
   private free: number;
   private readonly waiting: (() => void)[] = [];
 
   constructor(permits: number) {
+    this.permits = permits;
     this.free = permits;
+  }
+
+  get isIdle(): boolean {
+    return this.free === this.permits;
   }
 
   get isFull(): boolean {
