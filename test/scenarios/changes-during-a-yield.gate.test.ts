@@ -99,7 +99,7 @@ describe.each(Object.keys(CHANGES))('a %s', (change) => {
     ['BatchGet', 3],
     ['fold', 2],
     ['AppendBatch', 1],
-    ['tracking', 9],
+    ['tracking', 20],
     ['views', 3],
     ['scan', 1],
   ])(

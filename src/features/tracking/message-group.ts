@@ -4,7 +4,6 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
-import { batchesOf } from '../../lib/async/batches.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';
@@ -29,9 +28,6 @@ import {
   type TrackedMessage,
 } from './tracked-message.js';
 import type { Warning } from './warnings.js';
-
-/** Senders that start together cost less each. This many take a few milliseconds. */
-const SENDERS_PER_STEP = 8;
 
 /** `suppressed`: the message belongs to a removed person. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | Rejection;
@@ -135,8 +131,7 @@ export class MessageGroup {
 
   #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<unknown> {
     const lists = [...groups.values()];
-    if (lists.length <= SENDERS_PER_STEP) return all(lists.map(work));
-    return this.#slice.map([...batchesOf(lists, SENDERS_PER_STEP)], (some) => all(some.map(work)));
+    return lists.length === 1 ? work(lists[0]!) : this.#slice.map(lists, work);
   }
 
   #isOpen({ tracked, index }: Item): boolean {
