@@ -1,7 +1,7 @@
 export const ADMISSION_LIMITS = {
   /** @limit node Reports that can always run at a time, and likewise webhooks. More run if they finish quickly. The others wait. */
   callsMin: 32,
-  /** @limit node Reports that run at a time, and likewise webhooks, besides those that wait for a partition or a customer. The others wait. */
+  /** @limit node Concurrent reports, or concurrent webhooks, not counting calls that wait for a partition or a customer. The others wait. */
   callsMax: 512,
   /** @limit node Tracked messages that can always run at a time. More run if they finish quickly. The other requests wait. */
   messagesMin: 256,
