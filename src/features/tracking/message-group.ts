@@ -257,7 +257,7 @@ export class MessageGroup {
       if (items.length === 0) return;
       const isFromBrowser =
         this.#isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
-      const { sender, context } = items[0]!;
+      const { context } = items[0]!;
       const admitted = await round.admit({ ...requestOf(items), isFromBrowser }, context);
       if (admitted === 'suppressed') {
         for (const { index } of items) this.#outcomes[index] = admitted;
@@ -270,14 +270,23 @@ export class MessageGroup {
         else item.recipient = admitted.recipient;
         item.isAddressRefused = refusals.some(({ kind }) => kind === EMAIL);
       }
-      this.#parts.senders.add(
-        sender,
-        admitted.recipient,
-        Math.max(this.#envelope.receivedAtMs, removedAtMs + 1),
-      );
+      this.#remember(items[0]!, admitted.recipient, removedAtMs);
     } catch (thrown) {
       for (const item of sent) this.#fail(item, asRejection(thrown, 'no-identity'));
     }
+  }
+
+  #remember({ sender, tracked }: Item, recipient: Recipient, removedAtMs: number): void {
+    const { receivedAtMs } = this.#envelope;
+    // Older messages, such as the rest of this batch, may use the recipient only if its guard detects every later
+    // removal. It misses the removal of a guest's device (see `#screenByDevice`).
+    const isGuarded = recipient.notRemovedAfter !== undefined && !tracked.isFromContext;
+    const checkedAtMs = isGuarded ? Math.min(tracked.earliestAtMs, receivedAtMs) : receivedAtMs;
+    this.#parts.senders.add(sender, {
+      recipient,
+      identifiedAtMs: receivedAtMs,
+      messageAtMsMin: Math.max(checkedAtMs, removedAtMs + 1),
+    });
   }
 
   /** Writes one customer's messages in their order. Only a message that reads first makes the next one wait. */

@@ -1,11 +1,13 @@
 /** What tracking costs, and what happens between the writes for a new user. */
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { digestKeys, identity } from '../../../src/features/identity/aggregates.js';
 import { anyCall } from '../../support/open-node.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anIdentify, orderOnDay } from '../../support/people.js';
+import { eventsOf } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
 import { openFeatureNode } from '../feature-node.js';
 
@@ -13,6 +15,8 @@ const KEY = { name: 'shop', digest: '', key: '', isBrowser: false, rate: 1000, c
 const VIEW = { type: 'page', userId: 'ada', anonymousId: 'phone' };
 const DEVICE = { anonymous: 'phone' };
 const ADA = { customerId: 'ada', ...DEVICE };
+
+const viewOn = (day: number) => ({ ...VIEW, timestamp: `2020-01-0${day}T00:00:00Z` });
 
 async function open() {
   const opened = await openFeatureNode(builtInModel);
@@ -74,6 +78,14 @@ describe('the steps of', () => {
     const tracker = newTracker();
     await stepsOf(VIEW, true, tracker);
     expect(await stepsOf({ ...VIEW, messageId: 'next' }, true, tracker)).toEqual({ entries: 1, gets: 2 });
+  });
+
+  it('a delayed page view, unless it is older than the one that has identified its sender', async () => {
+    const { stepsOf, newTracker } = await open();
+    const tracker = newTracker();
+    await stepsOf(viewOn(2), false, tracker);
+    expect(await stepsOf(viewOn(3), false, tracker)).toEqual({ entries: 1, gets: 0 });
+    expect(await stepsOf(viewOn(1), false, tracker)).toEqual({ entries: 1, gets: 4 });
   });
 
   it("a server's identify", async () => {
@@ -191,6 +203,31 @@ describe.each([0, 1, 2])('before entry %i for a new user with an address and a k
     expect(
       await people.services.claims.lookUp({ kind: 'email', value: ADDRESS.email }, anyCall).claim(),
     ).toBeUndefined();
+  });
+});
+
+describe('a delayed page view of a cached sender stays out', () => {
+  it.each([7, FEATURE_LEVEL])('after the person was removed and has returned, at level %i', async (level) => {
+    const { stepsOf, newTracker, node, clock, removePerson, identify } = await open();
+    stayAtFeatureLevel(level, node);
+    const tracker = newTracker();
+    await stepsOf(viewOn(1), false, tracker);
+    await removePerson('ada');
+    clock.jump(1000);
+    await identify(ADA);
+    await stepsOf({ ...VIEW, messageId: 'new' });
+    await stepsOf(viewOn(2), false, tracker);
+    expect(await eventsOf(node.store, 'ada', { aggregateType: 'activity' })).toHaveLength(1);
+  });
+
+  it("after the owner of a guest's device was removed", async () => {
+    const { stepsOf, newTracker, removePerson } = await open();
+    const tracker = newTracker();
+    const guest = { userId: undefined, context: { traits: { email: 'guest@example.com' } } };
+    await stepsOf(VIEW);
+    await stepsOf({ ...viewOn(1), ...guest }, false, tracker);
+    await removePerson('ada');
+    expect((await stepsOf({ ...viewOn(2), ...guest }, false, tracker)).entries).toBe(0);
   });
 });
 
