@@ -25,7 +25,8 @@ process.exitCode = await runCommandLine(
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
     loadSegmentCheck: async () => (await import('./features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
-    limitGarbage: () => process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=50'),
+    setHeapGrowth: (percent) =>
+      process.getBuiltinModule('node:v8').setFlagsFromString(`--heap-growing-percent=${percent}`),
     recover: async (options) => (await import('./wiring/recovery.js')).recover(options),
     postgresSchema: async (name, isForCitus) =>
       (await import('./engines/postgres/schema.js')).schemaScript(name, isForCitus),

@@ -29,8 +29,8 @@ export interface ProgramParts {
   loadSegmentCheck(): Promise<SegmentCheck>;
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
-  /** Makes this process collect garbage early. By default, V8 lets a busy heap grow to four times its live data. */
-  limitGarbage(): void;
+  /** Sets how far the heap may outgrow its live data before a full collection. By default, V8 chooses 10 to 300 %. */
+  setHeapGrowth(percent: number): void;
   recover: Recover;
   /** The SQL that creates the schema with this name. */
   postgresSchema(name: string, isForCitus: boolean): Promise<string>;

@@ -54,9 +54,11 @@ class StrictReader extends protobuf.BufferReader {
     const start = this.pos;
     const end = start + length;
     if (end > this.len) throw new RangeError(`index out of range: ${end} > ${this.len}`);
+    if (length === 0) return '';
     this.pos = end;
     const buffer = this.buf as Buffer;
-    const text = buffer.toString('utf8', start, end);
+    // UTF-8 is the default. Naming it would cost a search among the encodings.
+    const text = buffer.toString(undefined, start, end);
     // Invalid UTF-8 decodes to a replacement character. Valid text may contain one too, so then check the bytes.
     if (text.includes('�') && !isUtf8(buffer.subarray(start, end))) {
       throw new RangeError('a string is not valid UTF-8');

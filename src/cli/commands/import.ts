@@ -65,7 +65,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     )
     .addHelpText('after', EXAMPLES);
   setAction<ImportOptions, [string]>(command, parts, async (session, options, file) => {
-    parts.limitGarbage();
+    parts.setHeapGrowth(HEAP_GROWTH_PERCENT);
     // Loaded lazily, because other commands do not need the file readers.
     const { importAndPrint } = await import('../output/print-import.js');
     return await importAndPrint(session, options, file);
@@ -92,6 +92,9 @@ function parseTimeZone(name: string): TimeZone {
     throw new InvalidArgumentError('It must be a time zone like Europe/Berlin, UTC or +02:00.');
   return zone;
 }
+
+/** Collecting early keeps the memory of a long import small. */
+const HEAP_GROWTH_PERCENT = 50;
 
 const EXAMPLES = `
 Examples:

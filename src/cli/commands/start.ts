@@ -20,6 +20,12 @@ import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
 import type { ProgramParts, RunningNode } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
+/**
+ * V8 counts the short-lived buffers of answers as growth. With its own choice, a node that mostly answers lookups can run
+ * a full collection after every few thousand of them, which doubles their cost.
+ */
+const HEAP_GROWTH_PERCENT = 100;
+
 export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('start')
@@ -101,7 +107,7 @@ async function start(
 async function serve(
   session: Session,
   { watch, ...flags }: Readonly<Record<string, unknown>>,
-  { startNode, startWatchedNode, areFree }: ProgramParts,
+  { startNode, startWatchedNode, areFree, setHeapGrowth }: ProgramParts,
   stopped: AbortSignal,
 ): Promise<ExitCode> {
   const { settings, terminal, out } = session;
@@ -109,6 +115,7 @@ async function serve(
   refuseFlagOfOtherEngine(config, flags);
   if (watch === true && config.model.length === 0)
     throw new RingfoldError('INVALID_CONFIGURATION', '--watch needs a file to watch: add --model FILE');
+  setHeapGrowth(HEAP_GROWTH_PERCENT);
   const watched = watch === true ? await startWatchedNode(config) : undefined;
   const node = watched?.node ?? (await startNode(config));
   const announce = async () => {

@@ -2,7 +2,7 @@ import type { Scratch } from './scratch-buffer.js';
 
 /** Decodes UTF-8. Invalid bytes become replacement characters. */
 export function utf8Text(bytes: Uint8Array): string {
-  return asBuffer(bytes).toString('utf8');
+  return asBuffer(bytes).toString();
 }
 
 /**

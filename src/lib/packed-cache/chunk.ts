@@ -17,8 +17,10 @@ export function entrySizeBytes(id: string, valueBytes: number): number {
   return Math.ceil((ID + 2 * id.length + valueBytes) / SIZE_STEP_BYTES) * SIZE_STEP_BYTES;
 }
 
-/** Two views of the same memory. */
+/** Memory, and two views of it. */
 export interface PackedMemory {
+  /** Equals `bytes.buffer`, which is slow to read. */
+  readonly memory: ArrayBuffer;
   readonly bytes: Buffer;
   readonly view: DataView;
 }
@@ -26,6 +28,7 @@ export interface PackedMemory {
 /** A buffer of entries, one after the other. Methods name an entry by its offset. An erased entry keeps only its size. */
 export class Chunk implements PackedMemory {
   readonly number: number;
+  readonly memory: ArrayBuffer;
   readonly bytes: Buffer;
   readonly view: DataView;
   /** The offset after the last entry. */
@@ -35,6 +38,7 @@ export class Chunk implements PackedMemory {
   constructor(number: number, sizeBytes: number) {
     const memory = new ArrayBuffer(sizeBytes);
     this.number = number;
+    this.memory = memory;
     this.bytes = Buffer.from(memory);
     this.view = new DataView(memory);
   }

@@ -30,9 +30,9 @@ const STATE_PACKING: Packing<CachedState> = {
     bytes[start + CURRENT] = Number(cached.current);
     bytes.set(cached.state, start + STATE);
   },
-  read({ bytes, view }, start) {
+  read({ memory, bytes, view }, start) {
     const state = Buffer.allocUnsafe(view.getUint32(start + STATE_SIZE, true));
-    bytes.copy(state, 0, start + STATE, start + STATE + state.length);
+    state.set(new Uint8Array(memory, start + STATE, state.length));
     return {
       revision: view.getFloat64(start + REVISION, true),
       stateVersion: view.getFloat64(start + STATE_VERSION, true),
