@@ -1,11 +1,12 @@
 /** The refusals of `PartitionLog` that are the same on every engine. */
 import { RingfoldError } from '../core/errors.js';
+import { isCancelled } from '../ports/call-checks.js';
 import { type ProposeOptions, RETRY_WHEN_FULL_MS } from '../ports/partition-log.js';
 
 const RETRY_NOT_REACHED_MS = 50;
 
 export function whyNotToExecute(options: ProposeOptions, nowMs: number): RingfoldError | undefined {
-  if (options.isCancelled ?? options.signal?.aborted)
+  if (isCancelled(options))
     return new RingfoldError('CANCELLED', 'the caller cancelled before the request was started');
   if (options.deadlineMs > nowMs) return undefined;
   return new RingfoldError(

@@ -2,19 +2,30 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Clock } from './clock.js';
 
+type Cancellable = Pick<CallContext, 'signal' | 'isCancelled'>;
+
 /**
  * Call before each step of a long call.
  * @throws UNAVAILABLE when the node is stopping, CANCELLED, DEADLINE_EXCEEDED
  */
 export function checkStillWanted(
-  { signal, deadlineMs }: Pick<CallContext, 'signal' | 'deadlineMs'>,
+  context: Cancellable & Pick<CallContext, 'deadlineMs'>,
   clock: Clock,
-  stopping: AbortSignal,
+  stopping?: AbortSignal,
 ): void {
-  if (stopping.aborted) throw nodeIsStopping();
-  if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
-  if (clock.monotonicMs() >= deadlineMs)
+  if (stopping?.aborted) throw nodeIsStopping();
+  if (isCancelled(context)) throw callerCancelled();
+  if (clock.monotonicMs() >= context.deadlineMs)
     throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before it was done');
+}
+
+/** Reads `signal` only if it must, because some contexts create theirs on demand. */
+export function isCancelled(context: Cancellable): boolean {
+  return context.isCancelled ?? context.signal?.aborted ?? false;
+}
+
+export function callerCancelled(): RingfoldError {
+  return new RingfoldError('CANCELLED', 'the caller cancelled');
 }
 
 export function nodeIsStopping(): RingfoldError {

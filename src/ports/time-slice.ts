@@ -1,6 +1,6 @@
 import type { CallContext } from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
 import type { Steps } from '../core/model/partial-fold.js';
+import { checkStillWanted } from './call-checks.js';
 import type { Clock } from './clock.js';
 import type { Lane, Scheduler } from './scheduler.js';
 
@@ -47,7 +47,7 @@ export class TimeSlice {
    */
   next(): Promise<void> {
     return new Promise((resolve) => {
-      this.#checkCaller();
+      if (this.#context !== undefined) checkStillWanted(this.#context, this.#clock);
       this.later(resolve);
     });
   }
@@ -93,14 +93,5 @@ export class TimeSlice {
     } finally {
       trace?.end('folding');
     }
-  }
-
-  #checkCaller(): void {
-    const context = this.#context;
-    if (context === undefined) return;
-    if (context.isCancelled ?? context.signal?.aborted)
-      throw new RingfoldError('CANCELLED', 'the caller has gone');
-    if (this.#clock.monotonicMs() >= context.deadlineMs)
-      throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the answer was complete');
   }
 }

@@ -10,6 +10,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { Semaphore } from '../lib/async/semaphore.js';
+import { callerCancelled } from '../ports/call-checks.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 
@@ -229,7 +230,7 @@ export class ConnectionMemory implements AnswerRoom {
     for (const build of this.builds) {
       if (build.call !== call) continue;
       this.builds.delete(build);
-      build.reject(callClosed());
+      build.reject(callerCancelled());
     }
   }
 
@@ -382,7 +383,7 @@ export class CallMemory {
         }
         end();
       };
-      if (this.isClosed) reject(callClosed());
+      if (this.isClosed) reject(callerCancelled());
       else this.connection.queueBuild({ call: this, sizeBytes, start, reject });
     });
   }
@@ -403,10 +404,6 @@ function fits(
 ): boolean {
   if (sizeBytes <= SMALL_BYTES) return ownBytes < SMALL_BYTES || ownBytes + allBytes < CALLER_BYTES_MAX;
   return ownBytes + allBytes < sharedBytesMax || (ownBytes < LITTLE_BYTES && allBytes < LARGE_BYTES_MAX);
-}
-
-function callClosed(): RingfoldError {
-  return new RingfoldError('CANCELLED', 'the caller has left');
 }
 
 // Made once: refusals come by the thousand, and a stack trace costs more than a lookup.

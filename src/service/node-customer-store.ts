@@ -45,6 +45,7 @@ import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
 import { checkAppends } from '../partition/write/check-appends.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
+import { checkStillWanted } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { Intake, type IntakeNumbers } from './intake/intake.js';
@@ -163,7 +164,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     for await (const batch of partition.reads.read(this.placed(request, partition), hash, context.trace)) {
-      this.checkWanted(context);
+      checkStillWanted(context, this.options.clock);
       yield batch;
     }
   }
@@ -176,7 +177,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
   async *storedStream(request: GetRequest, context: CallContext): AsyncIterable<StoredStreamPart> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     for await (const part of partition.reads.storedStream(this.placed(request, partition), hash)) {
-      this.checkWanted(context);
+      checkStillWanted(context, this.options.clock);
       yield part;
     }
   }
@@ -211,7 +212,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
         ? this.options.directory.partition(number)
         : this.partitions.placeOf(customerId).partition;
     for await (const chunk of partition.histories.export(request)) {
-      this.checkWanted(context);
+      checkStillWanted(context, this.options.clock);
       yield chunk;
     }
   }
@@ -282,13 +283,5 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
 
   private hasSameRange(token: SessionToken, { range }: Partition): boolean {
     return isSameRange(range, token.range ?? this.options.directory.map.foundedRange(token.partition));
-  }
-
-  private checkWanted(context: CallContext): void {
-    if (context.isCancelled ?? context.signal?.aborted)
-      throw new RingfoldError('CANCELLED', 'the caller cancelled');
-    if (this.options.clock.monotonicMs() >= context.deadlineMs) {
-      throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before all events were read');
-    }
   }
 }

@@ -69,6 +69,10 @@ export const OTHER_PROMISES: Guards = {
     ['sim/liveness/liveness', 'and names the node'],
     ['scenarios/sick-nodes', 'hands over, frees its callers'],
   ],
+  'Bulk work yields to lookups, and keeps its order': [
+    ['scenarios/changes-during-a-yield', 'has yielded gives the right result'],
+    ['server/grpc/command-order', 'but no read and no other connection'],
+  ],
   'Nodes can keep the data in PostgreSQL': [
     ['engines/postgres/contract', 'through pgbouncer'],
     ['engines/postgres/tenures', 'cannot write'],

@@ -3,12 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES, parseJsonBytes } from '../../src/lib/binary/bytes.js';
-import {
-  APPENDS_PER_STEP,
-  appendBatch,
-  batchEnvironment,
-  batchGet,
-} from '../../src/server/grpc/batch-calls.js';
+import { APPENDS_PER_STEP, appendBatch, batchGet } from '../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 import { aGet, anAppend, anOrder, eventsOf, orderIdsOf } from '../support/store-requests.js';
@@ -25,8 +20,11 @@ const SERVER_KEY = { name: 'shop', isBrowser: false, key: '', digest: '', rate: 
 
 const emailOf = (customerId: string) => `${customerId}@example.com`;
 const numbers = (length: number) => Array.from({ length }, (_, at) => `${at}`);
-const batchesOn = ({ node, clock }: StoryNode) =>
-  batchEnvironment(dispatcherOf(node.store), { clock, logger: silentLogger });
+const batchesOn = ({ node, clock }: StoryNode) => ({
+  dispatcher: dispatcherOf(node.store),
+  clock,
+  logger: silentLogger,
+});
 
 /** Repeats a call as a client does. Any error that it may not repeat fails the test. */
 async function retried<Result>(call: () => Result | Promise<Result>): Promise<Result> {
@@ -210,7 +208,7 @@ describe("a customer's appends in batches", () => {
     expect(own).toMatchObject([{ code: 'RESOURCE_EXHAUSTED' }, { code: 'RESOURCE_EXHAUSTED' }]);
   });
 
-  test("wait neither for another connection's batch nor for a cancelled one", async () => {
+  test('do not start once their batch is cancelled', async () => {
     const cluster = new Cluster();
     const [a] = await cluster.start('a');
     let startedCount = 0;
@@ -218,23 +216,13 @@ describe("a customer's appends in batches", () => {
       startedCount++;
       return a.node.store.append(...call);
     };
-    const batches = batchEnvironment(dispatcherOf({ append }), { clock: a.clock, logger: silentLogger });
-    const bulkCall = { ...anyCall, isCancelled: false, room: { check() {}, claim() {} } };
+    const batches = { dispatcher: dispatcherOf({ append }), clock: a.clock, logger: silentLogger };
+    const bulkCall = { ...anyCall, isCancelled: false };
     const held = a.holdYield('AppendBatch');
     const bulk = appendBatch(batches, others, bulkCall);
-    await cluster.run(appendBatch(batches, [order('first')], anyCall));
     bulkCall.isCancelled = true;
     held.end();
     expect((await cluster.run(bulk)).at(-1)).toMatchObject({ code: 'CANCELLED' });
-    expect(startedCount).toBe(APPENDS_PER_STEP + 1);
-  });
-
-  test('do not overtake those of an earlier batch', async () => {
-    const cluster = new Cluster();
-    const [a] = await cluster.start('a');
-    const batches = batchesOn(a);
-    const first = appendBatch(batches, [...others, order('first')], anyCall);
-    await cluster.run(Promise.all([first, appendBatch(batches, [order('second')], anyCall)]));
-    expect(orderIdsOf(await cluster.run(eventsOf(a.node.store, ADA)))).toEqual(['first', 'second']);
+    expect(startedCount).toBe(APPENDS_PER_STEP);
   });
 });

@@ -15,7 +15,7 @@
 import type { AdmissionPlace } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Queue } from '../../lib/collections/queue.js';
-import { nodeIsStopping } from '../../ports/call-checks.js';
+import { callerCancelled, nodeIsStopping } from '../../ports/call-checks.js';
 import { type Cancel, type Clock, sleep } from '../../ports/clock.js';
 import type { Lane } from '../../ports/scheduler.js';
 import { ADMISSION_LIMITS } from './limits.js';
@@ -108,7 +108,7 @@ export class AdmissionQueue {
     this.#errors = {
       deadline: overloaded(`the node has too many ${what} to store this one before its deadline`),
       full: overloaded(`the node's queue of ${what} is full`),
-      cancelled: new RingfoldError('CANCELLED', 'the caller cancelled'),
+      cancelled: callerCancelled(),
       stopping: nodeIsStopping(),
     };
   }

@@ -23,6 +23,7 @@ import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { reportOf } from '../../core/shop/sales/report-request.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
+import { isCancelled } from '../../ports/call-checks.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { buyerAddressOf } from '../identity/node-people.js';
 import { recordNamedSale } from '../identity/related-customers.js';
@@ -72,7 +73,7 @@ export class Reporter {
       {
         deadlineMs: caller.deadlineMs,
         sizeBytes: () => JSON.stringify(report ?? null).length,
-        isCancelled: () => caller.isCancelled ?? caller.signal?.aborted ?? false,
+        isCancelled: () => isCancelled(caller),
       },
       (place) => this.#store(report, receivedAtMs, new InnerContext(caller, place)),
     );

@@ -23,7 +23,7 @@ export class Backlog {
   #isStepPlanned = false;
 
   /** @param onStep called after each step */
-  constructor(clock: Clock, name: string, onStep: () => void = () => undefined) {
+  constructor(clock: Clock, name: string, onStep: () => void) {
     this.#clock = clock;
     this.#name = name;
     this.#onStep = onStep;

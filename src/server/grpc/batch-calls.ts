@@ -12,45 +12,30 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { groupBy } from '../../lib/collections/group-by.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import type { CallEnvironment } from '../call-environment.js';
-import { Backlog } from './backlog.js';
+import { CommandOrder } from './command-order.js';
 import { unary } from './unary.js';
 
 /** Appends that start in one step of the scheduler. Those of a step reach their partition together, which costs less. */
 export const APPENDS_PER_STEP = 64;
 
 /** A cancelled batch is dropped quickly, because the memory budget no longer counts it. */
-const CANCELLED = new RingfoldError('CANCELLED', 'the caller has gone');
+const CANCELLED = callerCancelled();
 
 interface BatchEnvironment {
   dispatcher: Dispatcher;
   logger: Logger;
   clock: Clock;
-  /** The batches of one connection start one after the other. Connections take turns. */
-  backlogOf(context: CallContext): Backlog;
-}
-
-export function batchEnvironment(
-  dispatcher: Dispatcher,
-  { logger, clock }: Pick<CallEnvironment, 'logger' | 'clock'>,
-): BatchEnvironment {
-  const backlogs = new WeakMap<object, Backlog>();
-  const backlogOf = ({ room }: CallContext) => {
-    // All calls of a connection have the same room.
-    const connection = room ?? dispatcher;
-    if (!backlogs.has(connection)) backlogs.set(connection, new Backlog(clock, 'AppendBatch'));
-    return backlogs.get(connection)!;
-  };
-  return { dispatcher, logger, clock, backlogOf };
 }
 
 export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
-  const batch = batchEnvironment(dispatcher, environment);
+  const batch = { dispatcher, logger: environment.logger, clock: environment.clock };
   return {
     appendBatch: unary(
       environment,
@@ -72,7 +57,7 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
 
 /** Returns one outcome per append, in order. */
 export function appendBatch(
-  { dispatcher, logger, backlogOf }: BatchEnvironment,
+  { dispatcher, logger, clock }: BatchEnvironment,
   appends: readonly OrError<AppendRequest>[],
   context: CallContext,
 ): Promise<OrError<AppendResult>[]> {
@@ -93,7 +78,17 @@ export function appendBatch(
           reject: (thrown) => settle(failureOf(thrown, logger)),
         });
     };
-    backlogOf(context).add(stepsOf(appends), (places) => places.forEach(start), 1);
+    // All calls of a connection have the same room.
+    const order = context.room && CommandOrder.of(context.room, clock.scheduler);
+    const slice = new TimeSlice(clock, 'AppendBatch');
+    const steps = stepsOf(appends);
+    const startStep = () => {
+      steps.shift()!.forEach(start);
+      if (steps.length > 0) slice.later(startStep);
+      else order?.release();
+    };
+    order?.hold();
+    startStep();
   });
 }
 

@@ -4,6 +4,7 @@ import { TOO_LARGE_FOR_EXCHANGE } from '../../api/exchange.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import { answerSizeBytes } from '../answer-size.js';
 
 /**
@@ -21,7 +22,7 @@ export async function buildAnswer(
   context: CallContext,
 ): Promise<unknown> {
   // The caller may have left while the call waited for memory.
-  if (context.isCancelled) throw new RingfoldError('CANCELLED', 'the caller has left');
+  if (context.isCancelled) throw callerCancelled();
   const result = handler(request, context);
   const answer = await (call.responseStream ? onlyResponse(call, result as AsyncIterable<unknown>) : result);
   // Pages have no such limit: older clients request them on this stream, and would not fall back to a separate call.

@@ -1,14 +1,15 @@
 import type { Metadata, status } from '@grpc/grpc-js';
 import type { AnyCall, Handler } from '../../api/call.js';
 import { ANONYMOUS, type Gate } from '../../core/access/authentication-gate.js';
-import { RingfoldError } from '../../core/errors.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
+import { checkStillWanted } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import { beforeCoding } from '../before-coding.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { errorToStatus } from '../error-mapping.js';
-import { NO_ROOM } from '../memory-budget.js';
+import { type CallMemory, NO_ROOM } from '../memory-budget.js';
 import {
   admit,
   requestIdOf,
@@ -18,6 +19,7 @@ import {
   watchCall,
 } from './call-context.js';
 import { meterOf } from './call-meter.js';
+import { CommandOrder } from './command-order.js';
 import type { EncodedRequest } from './encoded-request.js';
 
 /** A call of grpc-js, or a `DirectCall`. */
@@ -42,6 +44,28 @@ export function unary<Request>(
 ): UnaryHandler<Request> {
   const { gate, clock, openCalls, logger } = environment;
   const slowRequests = kind === 'long_poll' ? undefined : environment.slowRequests;
+
+  /** A small call starts synchronously, unless an earlier command is still starting. */
+  async function start(call: UnaryCall<Request>, context: CallContext, memory: CallMemory): Promise<unknown> {
+    const order = kind === 'command' ? CommandOrder.of(memory.connection, clock.scheduler) : undefined;
+    const earlier = order?.acquire();
+    try {
+      if (earlier !== undefined) await earlier;
+      const toDecode = beforeCoding(clock, call.request.sizeBytes);
+      if (toDecode !== undefined) await toDecode;
+      if (earlier !== undefined || toDecode !== undefined) checkStillWanted(context, clock);
+      const [request, requestBytes] = takeRequest(call);
+      memory.addWorking(requestBytes);
+      const buildBytes = buildBytesOf(kind, request);
+      // Do not await the answer here, because the next command waits only for this one's start.
+      return buildBytes === undefined
+        ? answer(request, context)
+        : memory.build(() => answer(request, context), buildBytes);
+    } finally {
+      order?.release();
+    }
+  }
+
   return async (call, respond) => {
     let watched: WatchedCall | undefined;
     let failure: unknown;
@@ -53,17 +77,7 @@ export function unary<Request>(
       watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
       context.trace = trace;
-      const toDecode = beforeCoding(clock, call.request.sizeBytes);
-      if (toDecode !== undefined) {
-        await toDecode;
-        if (context.isCancelled) throw new RingfoldError('CANCELLED', 'the caller has gone');
-      }
-      const [request, requestBytes] = takeRequest(call);
-      memory.addWorking(requestBytes);
-      const buildBytes = buildBytesOf(kind, request);
-      const response = await (buildBytes === undefined
-        ? answer(request, context)
-        : memory.build(() => answer(request, context), buildBytes));
+      const response = await start(call, context, memory);
       // The token may have expired or been replaced while the call waited.
       if (kind === 'long_poll') admit(call, gate);
       const sizeBytes = answerSizeBytes(response);

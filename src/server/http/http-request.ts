@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { RingfoldError } from '../../core/errors.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import { type CallMemory, NO_ROOM, SMALL_BYTES, TOO_MANY_CALLS } from '../memory-budget.js';
 import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
 import type { HttpConnection } from './http-connection.js';
@@ -47,7 +48,7 @@ export class HttpRequest {
   /** Counts the request in the node's memory budget, until `release`. @throws RESOURCE_EXHAUSTED, CANCELLED */
   admit(): void {
     const { memory } = this.connection;
-    if (memory === undefined) throw new RingfoldError('CANCELLED', 'the caller has left');
+    if (memory === undefined) throw callerCancelled();
     if (!memory.hasRoomForCall) throw TOO_MANY_CALLS;
     if (!memory.hasRoom(SMALL_BYTES)) throw NO_ROOM;
     const { url = '', rawHeaders } = this.incoming;

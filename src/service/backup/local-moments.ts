@@ -7,7 +7,7 @@ import { PartitionSnapshot } from '../../partition/backup/partition-snapshot.js'
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import { type ExpectRows, withRows } from '../../partition/rows/prefetch-rows.js';
-import { nodeIsStopping } from '../../ports/call-checks.js';
+import { callerCancelled, nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 
@@ -87,7 +87,7 @@ export class LocalMoments {
       for await (const item of part.read(request.since, moment.digestsOnly)) {
         this.keep(momentId);
         yield item;
-        if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
+        if (signal?.aborted) throw callerCancelled();
         if (this.options.clock.monotonicMs() >= deadlineMs)
           throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the part was read');
       }

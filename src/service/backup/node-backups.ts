@@ -28,7 +28,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
 import { asBuffer, hexText } from '../../lib/binary/bytes.js';
-import { nodeIsJoining } from '../../ports/call-checks.js';
+import { callerCancelled, nodeIsJoining } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
@@ -154,7 +154,7 @@ export class NodeBackups implements BackupAdmin {
         this.ask(nodeId, step.step === 'hold' ? { ...step, partitions } : step, principal),
       ),
     );
-    if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
+    if (signal?.aborted) throw callerCancelled();
     const errors = answers.flatMap((one) =>
       one.status === 'rejected' ? RingfoldError.from(one.reason) : [],
     );

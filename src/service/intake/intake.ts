@@ -23,6 +23,7 @@ import { promised, relay } from '../../lib/async/reply.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/write-for-stages.js';
+import { isCancelled } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
@@ -221,7 +222,7 @@ export class Intake {
   }
 
   private whyNotWanted(context: CallContext): RingfoldError | undefined {
-    if (context.isCancelled ?? context.signal?.aborted)
+    if (isCancelled(context))
       return new RingfoldError('CANCELLED', 'the caller cancelled while the request was in the stages');
     if (this.options.clock.monotonicMs() >= context.deadlineMs)
       return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed in the stages; nothing was stored');

@@ -16,6 +16,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { OMITTED_MARK } from '../../core/stream/term-marks.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 
@@ -104,11 +105,7 @@ export async function latestEvents(
 
 async function firstCheckpoint(steps: AsyncIterable<SubscriptionStep>): Promise<string> {
   for await (const { checkpoint } of steps) return checkpoint;
-  throw callerHasGone();
-}
-
-function callerHasGone(): RingfoldError {
-  return new RingfoldError('CANCELLED', 'the caller has gone');
+  throw callerCancelled();
 }
 
 /** Reads the last entries of every partition, and keeps the newest matching events. */
@@ -160,7 +157,7 @@ class Round {
       }
       if (slices.isOver) await slices.next();
     }
-    throw callerHasGone();
+    throw callerCancelled();
   }
 
   /**

@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { CustomerHistory, RestoreResult } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { hexText } from '../../../src/lib/binary/bytes.js';
-import { batchEnvironment, restoreAll } from '../../../src/server/grpc/batch-calls.js';
+import { restoreAll } from '../../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { aHistory, aStoredEvent } from '../../support/histories.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
@@ -51,7 +51,7 @@ describe('the histories of one request', () => {
         events[0]!.revision === 1 ? new RingfoldError(code, 'no') : undefined,
       );
       const results = await restoreAll(
-        batchEnvironment(dispatcherOf(store), { logger: silentLogger, clock: systemClock }),
+        { dispatcher: dispatcherOf(store), logger: silentLogger, clock: systemClock },
         pieces,
         anyCall,
       );
@@ -64,7 +64,7 @@ describe('the histories of one request', () => {
     const { store, stored } = aStore(() => undefined);
     expect(
       await restoreAll(
-        batchEnvironment(dispatcherOf(store), { logger: silentLogger, clock: systemClock }),
+        { dispatcher: dispatcherOf(store), logger: silentLogger, clock: systemClock },
         pieces,
         anyCall,
       ),

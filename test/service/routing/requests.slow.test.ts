@@ -3,7 +3,7 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import { decodeSessionToken } from '../../../src/codec/session-token.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
-import { appendBatch, batchEnvironment, batchGet } from '../../../src/server/grpc/batch-calls.js';
+import { appendBatch, batchGet } from '../../../src/server/grpc/batch-calls.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
@@ -154,7 +154,7 @@ describe('requests to any node of a cluster', () => {
 
   it('in batches are answered one by one, whoever owns them, and what is wrong with one is not the others’', async () => {
     const { store } = cluster.nodes[4]!.node;
-    const environment = batchEnvironment(dispatcherOf(store), { logger: silentLogger, clock: systemClock });
+    const environment = { dispatcher: dispatcherOf(store), logger: silentLogger, clock: systemClock };
     const wrong = anAppend(customers[0]!, [anOrder('x')], { expected: { kind: 'no_stream' } });
     const appends = [...customers.map((customer) => anAppend(customer, [anOrder('batch')])), wrong];
     const appended = await appendBatch(environment, appends, anyCall);
