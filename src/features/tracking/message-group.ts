@@ -80,7 +80,7 @@ export class MessageGroup {
   readonly #faults = new Map<number, RingfoldError>();
   /** Messages that have failed, and are left to the sender's retry. */
   readonly #failed = new PostponedMessages();
-  /** Messages whose customer was removed during this round. They wait for the next one. */
+  /** Messages whose customer was removed during this round, or has no activity to add to. They wait for the next round. */
   #overtaken = new PostponedMessages();
   /** The first failure that is no message's fault. */
   #failure: unknown;
@@ -289,10 +289,12 @@ export class MessageGroup {
     });
   }
 
-  /** Writes one customer's messages in their order. Only a message that reads first makes the next one wait. */
+  /** Writes one customer's messages in their order. Plain activity usually makes no later message wait. */
   async #write(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const writes: Promise<void>[] = [];
-    for (const item of items) {
+    for (const [at, item] of items.entries()) {
+      // A presumed recipient may have no activity yet. Its messages then wait for the next round, and so must this one.
+      if (!item.isPresumed && items[at - 1]?.isPresumed) await all(writes.splice(0));
       if (!this.#isOpen(item) || this.#overtaken.holdsBack(item.tracked)) continue;
       const write = this.#writeOne(round, item, item.recipient!);
       if (isActivity(item.tracked)) writes.push(write);
@@ -313,7 +315,7 @@ export class MessageGroup {
         this.#outcomes[index] = receipt;
         return;
       }
-      if (receipt.written === 'no-stream') return;
+      if (receipt.written === 'no-stream') return this.#overtaken.add(tracked);
       this.#outcomes[index] = receipt.written;
       if (tracked.order?.action === 'completed' && !item.isAddressRefused)
         await this.#parts.people.completeProfile(sender, recipient, context);

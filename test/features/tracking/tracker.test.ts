@@ -185,6 +185,13 @@ it('stores the first activity of a sender that it knows from an order', async ()
   expect(await stored()).toHaveLength(1);
 });
 
+it('keeps that first activity before a later identify of its batch', async () => {
+  const { send, stored } = await openTracker();
+  await send(PLACED);
+  await send({ ...PAGE, name: 'A' }, { type: 'identify', userId: 'ana' }, { ...PAGE, type: 'screen' });
+  expect((await stored()).map(({ type }) => type)).toEqual(['page', 'identify', 'screen']);
+});
+
 it('searches for retries only on a device with recent activity', async () => {
   const { store, clock, send } = await openTracker(true);
   const [get, read] = [vi.spyOn(store, 'get'), vi.spyOn(store, 'read')];
