@@ -11,6 +11,7 @@ import type { CallBounds } from '../../src/client/transport/call-bounds.js';
 import {
   type ExchangeRequest,
   ExchangeStream,
+  FRAME_CALLS_MAX,
   UNDER_WAY_MAX,
 } from '../../src/client/transport/exchange-stream.js';
 import { RingfoldError } from '../../src/core/errors.js';
@@ -22,10 +23,12 @@ import { waitUntil } from '../support/wait-until.js';
 class NodeSide extends EventEmitter {
   readonly ids: number[] = [];
   readonly cancelledIds: number[] = [];
+  readonly callCounts: number[] = [];
   isCancelled = false;
 
   write({ calls, cancelled }: EncodedExchangeFrame, onTaken: () => void): void {
     this.ids.push(...calls.map(({ id }) => id));
+    this.callCounts.push(calls.length);
     this.cancelledIds.push(...cancelled);
     setImmediate(onTaken);
   }
@@ -90,6 +93,14 @@ const get = async (signal?: AbortSignal) => {
   const result = await send(request, bounds);
   return result.status === 'found' ? Buffer.from(result.state).toString() : result.status;
 };
+
+it('sends a burst in several messages', async () => {
+  const all = Array.from({ length: 2 * FRAME_CALLS_MAX + 1 }, () => get());
+  await waitUntil(() => nodeSides[0]?.ids.length === all.length, 'all are sent');
+  expect(nodeSides[0]!.callCounts).toEqual([FRAME_CALLS_MAX, FRAME_CALLS_MAX, 1]);
+  nodeSides[0]!.answerAll();
+  expect(await Promise.all(all)).toEqual(all.map((_, at) => `of ${at + 1}`));
+});
 
 describe('a call that was given up', () => {
   it('keeps its id until the node has answered it, so that nobody else takes the answer', async () => {

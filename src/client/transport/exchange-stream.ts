@@ -33,6 +33,11 @@ export const EXCHANGE_BYTES_MAX = 256 * 1024 * 1024;
 /** Messages that the transport has not taken yet. Beyond this, calls collect into larger messages. */
 const UNTAKEN_FRAMES_MAX = 2;
 const FRAME_BYTES_MAX = 1024 * 1024;
+/**
+ * A node decodes a whole message before it starts any call, and counts their deadlines from then. With thousands of
+ * calls, that would stop its other work, and its refusals would come too late.
+ */
+export const FRAME_CALLS_MAX = 256;
 /** The fewest answers delivered per turn of the event loop. Their callers' next calls leave during later slices. */
 const ANSWERS_PER_TURN_MIN = 32;
 /**
@@ -308,7 +313,7 @@ export class ExchangeStream {
     const taken: EncodedCall[] = [];
     let sizeBytes = 0;
     let at = 0;
-    for (; at < this.queue.length && this.sent.size < UNDER_WAY_MAX; at++) {
+    for (; at < this.queue.length && this.sent.size < UNDER_WAY_MAX && taken.length < FRAME_CALLS_MAX; at++) {
       const call = this.queue[at]!;
       // Skip a call that was abandoned while it was queued.
       if (call.isOver) continue;

@@ -22,6 +22,8 @@ import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
 
 const REVIEW_INTERVAL_MS = 50;
+/** The waiting calls that a review checks on average. Checking thousands each time would slow the running calls down. */
+const CHECKS_PER_REVIEW = 512;
 /** A call waits for at most this share of its time, because thousands of refusals take a while to reach their callers. */
 const WAITING_SHARE_MAX = 0.95;
 const RETRY_AFTER_MS = 1000;
@@ -92,6 +94,7 @@ export class AdmissionQueue {
   #runningItems = 0;
   #takenPlaces = 0;
   #cancelReview: Cancel | undefined;
+  #reviewsSinceFullCheck = 0;
   #isStartDue = false;
   #isClosed = false;
 
@@ -213,12 +216,24 @@ export class AdmissionQueue {
     return this.#waitingBytes === 0 || this.#waitingBytes + sizeBytes <= ADMISSION_LIMITS.waitingBytesMax;
   }
 
+  #whyHopeless({ request, untilMs }: Waiting, nowMs: number): Refusal | undefined {
+    return this.#refusalOf(request, nowMs) ?? (nowMs >= untilMs ? 'deadline' : undefined);
+  }
+
   #refuseHopeless(): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#refuseWaiting(
-      ({ request, untilMs }) =>
-        this.#refusalOf(request, nowMs) ?? (nowMs >= untilMs ? 'deadline' : undefined),
-    );
+    this.#reviewsSinceFullCheck = 0;
+    this.#refuseWaiting((waiting) => this.#whyHopeless(waiting, nowMs));
+  }
+
+  /** Stops at the first call that may stay, because later calls usually have later deadlines. */
+  #refuseOldestHopeless(): void {
+    const nowMs = this.#clock.monotonicMs();
+    while (this.#waiting.size > 0) {
+      const refusal = this.#whyHopeless(this.#waiting.first!, nowMs);
+      if (refusal === undefined) return;
+      this.#endWait(this.#waiting.shift()!, refusal);
+    }
   }
 
   /** Goes from the newest call to the oldest. */
@@ -288,7 +303,8 @@ export class AdmissionQueue {
       const isOverdue = call.reviewsSinceStep * REVIEW_INTERVAL_MS >= this.#pace.stalledStepMs;
       if (isOverdue || call.idleMsSinceStep >= ADMISSION_LIMITS.stalledMsMax) this.#giveUpPlace(call);
     }
-    this.#refuseHopeless();
+    if (++this.#reviewsSinceFullCheck * CHECKS_PER_REVIEW >= this.#waiting.size) this.#refuseHopeless();
+    else this.#refuseOldestHopeless();
     this.#requestStarts();
     this.#adjustTimer();
   }

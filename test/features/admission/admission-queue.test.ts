@@ -73,6 +73,22 @@ it.each([
   },
 );
 
+it('checks a long queue less often, but refuses its oldest calls in time', async () => {
+  const { clock, results, send } = open(new BusyClock());
+  let checkCount = 0;
+  let hasLeft = false;
+  send(callsMin, forever);
+  send(10, instant, { deadlineMs: clock.monotonicMs() + 200 });
+  send(5000, instant, { isCancelled: () => ++checkCount < 0 });
+  send(1, instant, { isCancelled: () => hasLeft });
+  hasLeft = true;
+  await clock.advance(199);
+  expect(results).toEqual({ RESOURCE_EXHAUSTED: 10 });
+  await clock.advance(500);
+  expect(results.CANCELLED).toBe(1);
+  expect(checkCount).toBeLessThan(3 * 5000);
+});
+
 it('slow steps on a busy node are not taken for stalls', async () => {
   const { clock, results, send, costing } = open(new BusyClock());
   send(4 * 150, costing(10_000 / 150));
