@@ -136,10 +136,7 @@ export class PersonCount {
   }
 
   private async run(source: IdSource): Promise<void> {
-    const slice = new TimeSlice(this.parts.clock, 'personCount', {
-      ...this.context(),
-      deadlineMs: Number.POSITIVE_INFINITY,
-    });
+    const slice = new TimeSlice(this.parts.clock, 'personCount', this.context(Number.POSITIVE_INFINITY));
     const idCount = await this.listIds(source, slice);
     let readCount = this.persons.length;
     while (this.pending.length > 0) {
@@ -237,11 +234,11 @@ export class PersonCount {
     }
   }
 
-  private context(): CallContext {
+  private context(durationMs = CALL_MS_MAX): CallContext {
     const { signal } = this.stopping;
     return {
       principal: '',
-      deadlineMs: this.parts.clock.monotonicMs() + CALL_MS_MAX,
+      deadlineMs: this.parts.clock.monotonicMs() + durationMs,
       get isCancelled() {
         return signal.aborted;
       },
