@@ -78,17 +78,9 @@ export function appendBatch(
           reject: (thrown) => settle(failureOf(thrown, logger)),
         });
     };
-    // All calls of a connection have the same room.
-    const order = context.room && CommandOrder.of(context.room, clock.scheduler);
-    const slice = new TimeSlice(clock, 'AppendBatch');
-    const steps = stepsOf(appends);
-    const startStep = () => {
-      steps.shift()!.forEach(start);
-      if (steps.length > 0) slice.later(startStep);
-      else order?.release();
-    };
-    order?.hold();
-    startStep();
+    CommandOrder.of(context, clock).startInSteps('AppendBatch', stepsOf(appends), (places) =>
+      places.forEach(start),
+    );
   });
 }
 
@@ -198,7 +190,12 @@ export async function restoreAll(
   };
   const restoreOne = (history: CustomerHistory) =>
     outcomeOf(dispatcher.calls.restore, history, context, logger);
-  await new TimeSlice(clock, 'Restore').map([...places.values()], restoreHash);
+  const starts: (() => void)[] = [];
+  const restoring = [...places.values()].map(
+    (own) => new Promise((resolve) => starts.push(() => resolve(restoreHash(own)))),
+  );
+  CommandOrder.of(context, clock).startInSteps('Restore', starts, (start) => start());
+  await Promise.all(restoring);
   return results;
 }
 

@@ -1,5 +1,7 @@
-import { Queue } from '../../lib/collections/queue.js';
-import type { Scheduler } from '../../ports/scheduler.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { callerCancelled } from '../../ports/call-checks.js';
+import type { Clock } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 
 const ORDERS = new WeakMap<object, CommandOrder>();
 
@@ -8,34 +10,62 @@ const ORDERS = new WeakMap<object, CommandOrder>();
  * started, and a small one would otherwise overtake it. Reads and other connections do not wait.
  */
 export class CommandOrder {
-  readonly #scheduler: Scheduler;
-  readonly #waiting = new Queue<() => void>();
+  readonly #clock: Clock;
+  readonly #waiting = new Set<() => void>();
   #holdCount = 0;
 
-  private constructor(scheduler: Scheduler) {
-    this.#scheduler = scheduler;
+  private constructor(clock: Clock) {
+    this.#clock = clock;
   }
 
-  static of(connection: object, scheduler: Scheduler): CommandOrder {
-    if (!ORDERS.has(connection)) ORDERS.set(connection, new CommandOrder(scheduler));
+  static of(context: CallContext, clock: Clock): CommandOrder {
+    // All calls of a connection have the same room.
+    const connection = context.room ?? context;
+    if (!ORDERS.has(connection)) ORDERS.set(connection, new CommandOrder(clock));
     return ORDERS.get(connection)!;
   }
 
-  /** Returns what the command must wait for, if anything. After that wait, it holds later commands back. */
-  acquire(): Promise<void> | undefined {
-    if (this.#holdCount > 0) return new Promise((resolve) => this.#waiting.push(resolve));
-    this.hold();
-    return undefined;
+  /**
+   * Returns what the command must wait for, if anything. After that wait, it holds later commands back until `release`.
+   * A cancelled command leaves the queue with an error at once, because the memory budget no longer counts its request.
+   */
+  acquire({ cancellation }: CallContext): Promise<void> | undefined {
+    if (this.#holdCount === 0) {
+      this.#holdCount++;
+      return undefined;
+    }
+    return new Promise((resolve, reject) => {
+      this.#waiting.add(resolve);
+      cancellation?.addEventListener('abort', () => {
+        if (this.#waiting.delete(resolve)) reject(callerCancelled());
+      });
+    });
   }
 
-  /** Holds later commands back until one more `release`. */
-  hold(): void {
+  /**
+   * Starts the first part of a command now, and each other part in a step of the scheduler. Later commands wait for that.
+   * @param start must not throw
+   */
+  startInSteps<Part>(name: string, parts: readonly Part[], start: (part: Part) => void): void {
+    if (parts.length === 0) return;
+    const slice = new TimeSlice(this.#clock, name);
+    let next = 0;
+    const step = () => {
+      start(parts[next++]!);
+      if (next < parts.length) slice.later(step);
+      else this.release();
+    };
     this.#holdCount++;
+    step();
   }
 
   release(): void {
-    const next = this.#holdCount === 1 ? this.#waiting.shift() : undefined;
-    if (next === undefined) this.#holdCount--;
-    else this.#scheduler.add(this.#scheduler.lane('queuedCommand'), next);
+    const [next] = this.#waiting;
+    if (this.#holdCount > 1 || next === undefined) {
+      this.#holdCount--;
+      return;
+    }
+    this.#waiting.delete(next);
+    new TimeSlice(this.#clock, 'queuedCommand').later(next);
   }
 }

@@ -47,10 +47,10 @@ export function unary<Request>(
 
   /** A small call starts synchronously, unless an earlier command is still starting. */
   async function start(call: UnaryCall<Request>, context: CallContext, memory: CallMemory): Promise<unknown> {
-    const order = kind === 'command' ? CommandOrder.of(memory.connection, clock.scheduler) : undefined;
-    const earlier = order?.acquire();
+    const order = kind === 'command' ? CommandOrder.of(context, clock) : undefined;
+    const earlier = order?.acquire(context);
+    if (earlier !== undefined) await earlier;
     try {
-      if (earlier !== undefined) await earlier;
       const toDecode = beforeCoding(clock, call.request.sizeBytes);
       if (toDecode !== undefined) await toDecode;
       if (earlier !== undefined || toDecode !== undefined) checkStillWanted(context, clock);

@@ -4,6 +4,7 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
+import { SlowRequests } from '../../../src/service/slow-requests.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { silentLogger } from '../../support/open-node.js';
@@ -17,6 +18,8 @@ const batchFor = (ids: string[]) => ids.map(appendTo).map(CUSTOMER_STORE_SERVICE
 /** Starts a server that only records whose commands start. Work that has yielded stays there until `resume`. */
 async function start() {
   const started: string[] = [];
+  const endedCalls: string[] = [];
+  const logger = { ...silentLogger, info: (line: object) => endedCalls.push(Object(line).call) };
   const record = ({ customerId }: { customerId: string }) => {
     started.push(customerId);
     throw new RingfoldError('RULE_REFUSED', 'only recorded');
@@ -27,10 +30,11 @@ async function start() {
   });
   const scheduler = countingScheduler(128, { defer: (task) => void resumed.then(() => setImmediate(task)) });
   const server = await startGrpcServer({
-    dispatcher: dispatcherOf({ append: record, remove: record }),
+    dispatcher: dispatcherOf({ append: record, remove: record, restore: record }),
     listen: '127.0.0.1:0',
     clock: { ...systemClock, scheduler },
     logger: silentLogger,
+    slowRequests: new SlowRequests(systemClock, logger, 0),
   });
   onTestFinished(() => server.close(0));
 
@@ -39,11 +43,15 @@ async function start() {
       'grpc.use_local_subchannel_pool': 1,
     });
     onTestFinished(() => client.close());
-    return (method: string, request: object, options = {}) =>
-      new Promise((resolve) => client[method]!(request, options, resolve));
+    return (method: string, request: object, signal?: AbortSignal) =>
+      new Promise((resolve) => {
+        const call = client[method]!(request, resolve);
+        signal?.addEventListener('abort', () => call.cancel());
+      });
   }
   return {
     started,
+    endedCalls,
     resume,
     connect,
     yielded: () => waitUntil(() => scheduler.isBusy, 'the batch has yielded'),
@@ -75,12 +83,16 @@ describe.each([
     expect(started).toEqual([...ids, 'second', 'third', 'fourth']);
   });
 
-  it('is not followed by a command that has expired meanwhile', async () => {
-    const { started, resume, connect, yielded } = await start();
+  it('is not followed by a command that was cancelled meanwhile, which leaves the queue at once', async () => {
+    const { started, endedCalls, resume, connect, yielded } = await start();
     const call = connect();
     const batch = call('appendBatch', batchFor(ids));
     await yielded();
-    await call('append', appendTo('expired'), { deadline: Date.now() + 50 });
+    const cancelled = new AbortController();
+    void call('append', appendTo('cancelled'), cancelled.signal);
+    await call('get', aGet('ada'));
+    cancelled.abort();
+    await waitUntil(() => endedCalls.includes('Append'), 'the node has dropped it');
     const last = call('append', appendTo('last'));
     await call('get', aGet('ada'));
 
@@ -88,4 +100,23 @@ describe.each([
     await Promise.all([batch, last]);
     expect(started).toEqual([...ids, 'last']);
   });
+});
+
+it('a removal does not overtake a restore', async () => {
+  const { started, resume, connect, yielded } = await start();
+  const call = connect();
+  const histories = ['first', 'second'].map((customerId) => ({
+    customerId,
+    customerHash: 0,
+    events: [],
+    removals: [],
+  }));
+  const restore = call('restore', histories);
+  await yielded();
+  const removal = call('remove', { customerId: 'third' });
+  await call('get', aGet('ada'));
+
+  resume();
+  await Promise.all([restore, removal]);
+  expect(started).toEqual(['first', 'second', 'third']);
 });
