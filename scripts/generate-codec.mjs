@@ -19,13 +19,20 @@ const PBJS_FLAGS = [
   ...['--no-create', '--no-verify', '--no-convert', '--no-delimited', '--no-typeurl', '--no-service'],
 ];
 
+/** Where the generated code reads or writes a string that keeps recurring. Lookups share their partition's token. */
+const RECURRING = [
+  /(message\.(?:type|aggregateType) = reader)\.string(\()/g,
+  /(\bGetResponse\.encode = .*?)\.string(\(message\.sessionToken)/s,
+];
+
 export function generateCodec(target) {
   mkdirSync(target, { recursive: true });
   const messages = join(target, 'messages.js');
   runTool('pbjs', [...PBJS_FLAGS, ...protosIn('.', 'proto'), '--out', messages]);
   runTool('pbts', ['--out', join(target, 'messages.d.ts'), messages]);
   // Only pbts needs the comments. They are half of the code, which every node and command parses when it starts.
-  writeFileSync(messages, readFileSync(messages, 'utf8').replace(/^ *\/\*\*.*?\*\/\n/gms, ''));
+  const bare = readFileSync(messages, 'utf8').replace(/^ *\/\*\*.*?\*\/\n/gms, '');
+  writeFileSync(messages, RECURRING.reduce(withNameCalls, bare));
 
   const { code, declarations } = plainMessages('proto', protosIn('proto', 'ringfold'));
   writeFileSync(join(target, 'plain.js'), code);
@@ -38,6 +45,12 @@ export function generateCodec(target) {
   });
   writeFileSync(join(target, 'descriptors.js'), `export const fileDescriptors = [\n${lines.join('')}];\n`);
   writeFileSync(join(target, 'descriptors.d.ts'), 'export const fileDescriptors: readonly string[];\n');
+}
+
+function withNameCalls(code, pattern) {
+  const changed = code.replace(pattern, '$1.name$2');
+  if (changed === code) throw new Error(`the output of pbjs does not match ${pattern}; adjust RECURRING`);
+  return changed;
 }
 
 /** Sorted, so that the result does not depend on the order in which a file system lists them. */

@@ -113,6 +113,8 @@ function callFromWire(message: CallMessage): ExchangeCall {
 function answerToWire(answer: ExchangeAnswer): object {
   const { id } = answer;
   switch (answer.kind) {
+    case 'get':
+      return { id, get: DATA_CALLS.get.codec.response.toWire(answer.result) };
     case 'watch': {
       const { found, epoch } = answer.result;
       return { id, get: DATA_CALLS.get.codec.response.toWire(found), epoch: epoch || undefined };

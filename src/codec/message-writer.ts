@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../lib/binary/bytes.js';
 import type { Scratch } from '../lib/binary/scratch-buffer.js';
 
 /** A buffer that grew beyond this size is not reused. */
@@ -8,12 +9,14 @@ const FIRST_BYTES = 4096;
  */
 const SHORT_TEXT_MAX = 64;
 const SHORT_BYTES_MAX = 24;
-/** `copy` allocates a view of its source, so messages up to this size are copied by a loop. */
-const SHORT_MESSAGE_MAX = 160;
+/** `copy` allocates a view of its source, so the views for messages up to this size are cached. */
+const SHORT_MESSAGE_MAX = 1024;
 const ONE_BYTE_MAX = 0x7f;
 const VARINT_BYTES_MAX = 10;
 const WIRE_VARINT = 0;
 const WIRE_LENGTH = 2;
+const RECENT_NAMES_MAX = 512;
+const recentNames = new Map<string, Uint8Array>();
 
 /**
  * Writes protobuf messages front to back into one reused buffer. protobufjs allocates an object for every field, which
@@ -27,6 +30,10 @@ export class MessageWriter {
   private at = 0;
   /** The positions of the length prefixes of open nested messages. */
   private readonly forks: number[] = [];
+  /** For each depth, the bytes that `fork` reserves. That is what the last message needed, since most resemble it. */
+  readonly #prefixBytes: number[] = [];
+  /** Views of the buffer's beginning, by their size. */
+  readonly #views = new Array<Buffer | undefined>(SHORT_MESSAGE_MAX + 1).fill(undefined);
 
   static create(): MessageWriter {
     const writer = MessageWriter.idle ?? new MessageWriter();
@@ -39,7 +46,10 @@ export class MessageWriter {
     const { buffer, at } = this;
     const message = scratch?.take(at) ?? Buffer.allocUnsafe(at);
     if (at > SHORT_MESSAGE_MAX) buffer.copy(message, 0, 0, at);
-    else for (let index = 0; index < at; index++) message[index] = buffer[index]!;
+    else {
+      this.#views[at] ??= buffer.subarray(0, at);
+      message.set(this.#views[at]);
+    }
     if (buffer.length <= KEPT_BYTES_MAX) {
       this.at = 0;
       MessageWriter.idle = this;
@@ -102,6 +112,17 @@ export class MessageWriter {
     return this;
   }
 
+  /** Writes a short string that keeps recurring. It usually copies the bytes of an earlier call. */
+  name(value: string): this {
+    let encoded = recentNames.get(value);
+    if (encoded === undefined) {
+      if (recentNames.size === RECENT_NAMES_MAX) recentNames.clear();
+      encoded = utf8Bytes(value);
+      recentNames.set(value, encoded);
+    }
+    return this.bytes(encoded);
+  }
+
   bytes(value: Uint8Array): this {
     const { length } = value;
     this.uint32(length).reserve(length);
@@ -114,24 +135,25 @@ export class MessageWriter {
 
   /** Begins a nested message. */
   fork(): this {
-    this.reserve(1);
-    this.forks.push(this.at);
-    this.at++;
+    const depth = this.forks.push(this.at) - 1;
+    if (depth === this.#prefixBytes.length) this.#prefixBytes.push(1);
+    this.reserve(VARINT_BYTES_MAX);
+    this.at += this.#prefixBytes[depth]!;
     return this;
   }
 
-  /** Ends a nested message. If its length needs more than the one reserved byte, the content is moved. */
+  /** Ends a nested message. If its length needs more or fewer bytes than were reserved, the content is moved. */
   ldelim(): this {
     const lengthAt = this.forks.pop()!;
-    const start = lengthAt + 1;
+    const depth = this.forks.length;
+    const start = lengthAt + this.#prefixBytes[depth]!;
     const length = this.at - start;
-    if (length <= ONE_BYTE_MAX) {
-      this.buffer[lengthAt] = length;
-      return this;
+    const prefixBytes = uint32Bytes(length);
+    if (lengthAt + prefixBytes !== start) {
+      this.reserve(prefixBytes);
+      this.buffer.copyWithin(lengthAt + prefixBytes, start, this.at);
+      this.#prefixBytes[depth] = prefixBytes;
     }
-    const moreBytes = uint32Bytes(length) - 1;
-    this.reserve(moreBytes);
-    this.buffer.copyWithin(start + moreBytes, start, this.at);
     this.at = lengthAt;
     this.putUint32(length);
     this.at += length;
@@ -186,6 +208,7 @@ export class MessageWriter {
     const larger = Buffer.allocUnsafeSlow(Math.max(neededBytes, 2 * this.buffer.length));
     this.buffer.copy(larger, 0, 0, this.at);
     this.buffer = larger;
+    this.#views.fill(undefined);
   }
 }
 

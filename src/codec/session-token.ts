@@ -28,7 +28,7 @@ export function encodeSessionToken(token: SessionToken): string {
   const { clusterId, partition, generation, index, mark, range } = token;
   // Every append gets a token, so it is written field by field, like the rows of an append (rows.ts).
   const writer = MessageWriter.create();
-  writer.lengthField(1).string(clusterId);
+  writer.lengthField(1).name(clusterId);
   writer.varintField(2).uint32(partition);
   writer.varintField(3).uint32(generation);
   writer.varintField(4).uint64(index);

@@ -66,6 +66,15 @@ describe('a message', () => {
     );
   });
 
+  it('has the same bytes for a recurring string, whether or not that is cached', () => {
+    const names = Array.from({ length: 1200 }, (_, at) => `näme-${at % 600}`);
+    for (const value of names) {
+      const field = { kind: 'string', value } as const;
+      const written = MessageWriter.create().name(value).name(value).finish();
+      expect(Buffer.compare(written, byProtobufjs([field, field]))).toBe(0);
+    }
+  });
+
   it.each([127, 128, 16_383, 16_384, 300_000])('may hold others of %i bytes', (sizeBytes) => {
     const whole: Field[] = [
       { kind: 'message', value: [{ kind: 'bytes', value: Buffer.alloc(sizeBytes, 7) }] },

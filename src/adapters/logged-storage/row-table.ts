@@ -9,7 +9,7 @@ const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
 /** Sorting or merging this many rows takes a few milliseconds. */
-const UNSORTED_ROWS_MAX = 4096;
+const UNSORTED_ROWS_MAX = 8192;
 const MERGED_ROWS_MAX = 10_000;
 const PREFETCHED_ROWS = 64;
 

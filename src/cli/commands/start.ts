@@ -22,9 +22,9 @@ import { setAction } from '../session.js';
 
 /**
  * V8 counts the short-lived buffers of answers as growth. With its own choice, a node that mostly answers lookups can run
- * a full collection after every few thousand of them, which doubles their cost.
+ * a full collection after every few thousand of them, which doubles their cost. Half this value slows appends down.
  */
-const HEAP_GROWTH_PERCENT = 100;
+const HEAP_GROWTH_PERCENT = 200;
 
 export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program

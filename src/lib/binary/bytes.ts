@@ -45,11 +45,17 @@ export function writeLatin1(target: Uint8Array, start: number, text: string): vo
 /** Like `Buffer.concat`, but also takes texts, as UTF-8. The result is valid until the scratch is used again. */
 export function joinBytes(parts: readonly (string | Uint8Array)[], scratch: Scratch): Buffer {
   let sizeBytes = 0;
-  for (const part of parts) sizeBytes += typeof part === 'string' ? utf8SizeBytes(part) : part.length;
+  let isAscii = true;
+  for (const part of parts) {
+    const partBytes = typeof part === 'string' ? utf8SizeBytes(part) : part.length;
+    sizeBytes += partBytes;
+    isAscii &&= partBytes === part.length;
+  }
   const joined = scratch.take(sizeBytes);
   let at = 0;
   for (const part of parts) {
-    if (typeof part === 'string') at = writeUtf8(joined, at, part, utf8SizeBytes(part));
+    if (typeof part === 'string')
+      at = writeUtf8(joined, at, part, isAscii ? part.length : utf8SizeBytes(part));
     else if (part.length > 0) {
       joined.set(part, at);
       at += part.length;

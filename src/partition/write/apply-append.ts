@@ -308,7 +308,7 @@ export function advance(
   commits: readonly NewCommit[],
   values = customer?.values ?? NO_VALUES,
 ): CustomerRecord {
-  let streams = customer?.streams ?? [];
+  const streams = customer?.streams.slice() ?? [];
   for (const commit of commits) {
     const before = headOf({ streams }, commit.aggregateType);
     const head: StreamHead = {
@@ -317,8 +317,8 @@ export function advance(
       lastRevision: lastRevisionOf(commit),
       lastRecordedAtMs: commit.commit.recordedAtMs,
     };
-    // The record is cached, and these calls leave no spare room in the array.
-    streams = before === undefined ? streams.concat(head) : streams.with(streams.indexOf(before), head);
+    if (before === undefined) streams.push(head);
+    else streams[streams.indexOf(before)] = head;
   }
   const hasTombstone = customer?.hasTombstone === true || tombstone !== undefined;
   return { streams, values, hasTombstone };
