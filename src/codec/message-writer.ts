@@ -117,7 +117,8 @@ export class MessageWriter {
     let encoded = recentNames.get(value);
     if (encoded === undefined) {
       if (recentNames.size === RECENT_NAMES_MAX) recentNames.clear();
-      encoded = utf8Bytes(value);
+      // A Buffer would keep the rest of Node's pool alive.
+      encoded = new Uint8Array(utf8Bytes(value));
       recentNames.set(value, encoded);
     }
     return this.bytes(encoded);

@@ -50,3 +50,8 @@ export function within<Result>(
     work.finally(cancel).then(resolve, reject);
   });
 }
+
+/** A clock that does not measure idle time counts as always idle. */
+export function idleMsOf(clock: Clock): number {
+  return clock.idleMs?.() ?? clock.monotonicMs();
+}

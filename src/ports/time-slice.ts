@@ -37,6 +37,11 @@ export class TimeSlice {
     return new TimeSlice(clock, name);
   }
 
+  /** Whether a call waits for this kind of background work (see `Scheduler.forCall`). */
+  get isAwaited(): boolean {
+    return this.#lane.callerCount > 0;
+  }
+
   get isOver(): boolean {
     return this.#scheduler.workMs() >= Math.max(this.#headStartEndsAtMs, this.#scheduler.endsAtMs);
   }

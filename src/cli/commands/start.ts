@@ -22,7 +22,7 @@ import { setAction } from '../session.js';
 
 /**
  * V8 counts the short-lived buffers of answers as growth. With its own choice, a node that mostly answers lookups can run
- * a full collection after every few thousand of them, which doubles their cost. Half this value slows appends down.
+ * a full collection after every few thousand of them, which doubles their cost. At 100, appends cost more.
  */
 const HEAP_GROWTH_PERCENT = 200;
 

@@ -142,7 +142,7 @@ class Call implements EncodedCall {
 const NOT_SENT = 0;
 
 /**
- * Carries many calls over one stream to one node. The calls of one turn of the event loop leave in one message. The
+ * Carries many calls over one stream to one node. The calls of one turn of the event loop share messages. The
  * stream opens on first use, and again after a break.
  */
 export class ExchangeStream {

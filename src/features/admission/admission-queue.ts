@@ -16,7 +16,7 @@ import type { AdmissionPlace } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Queue } from '../../lib/collections/queue.js';
 import { callerCancelled, nodeIsStopping } from '../../ports/call-checks.js';
-import { type Cancel, type Clock, sleep } from '../../ports/clock.js';
+import { type Cancel, type Clock, idleMsOf, sleep } from '../../ports/clock.js';
 import type { Lane } from '../../ports/scheduler.js';
 import { ADMISSION_LIMITS } from './limits.js';
 import { RecentPace } from './recent-pace.js';
@@ -284,10 +284,9 @@ export class AdmissionQueue {
 
   #scheduleReview(): Cancel {
     const clock = this.#clock;
-    const idleMs = () => clock.idleMs?.() ?? clock.monotonicMs();
-    const beforeMs = idleMs();
+    const beforeMs = idleMsOf(clock);
     return clock.schedule(REVIEW_INTERVAL_MS, () =>
-      this.#review(Math.min(idleMs() - beforeMs, REVIEW_INTERVAL_MS)),
+      this.#review(Math.min(idleMsOf(clock) - beforeMs, REVIEW_INTERVAL_MS)),
     );
   }
 

@@ -17,7 +17,7 @@ import { Pacer } from '../../partition/consumers/loop-pacer.js';
 import { Feed } from '../../partition/feed/feed.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
 import type { ViewsJob } from '../../partition/views/views-job.js';
-import { sleep } from '../../ports/clock.js';
+import { idleMsOf, sleep } from '../../ports/clock.js';
 import { buildBackfill, buildReport, withFinishedBuild, withNeededBuild } from './builds.js';
 import { type EvaluationParts, Evaluations, failed } from './evaluations.js';
 import { ScannedBuild } from './scanned-build.js';
@@ -36,6 +36,10 @@ export interface SegmentEnvironment extends EvaluationParts {
 
 /** New events gather for this time, so that a burst of one customer costs one evaluation. */
 const GATHER_MS = 50;
+/** A busy node gathers for up to this time, because each evaluation then delays its calls. */
+const BUSY_GATHER_MS_MAX = 1000;
+/** A node is busy if its main thread is idle for less than this share of the time. */
+const BUSY_IDLE_SHARE = 0.2;
 const IDLE_MS = 1000;
 const SAVE_MS = 1000;
 /** The interval of saves while no event is relevant. */
@@ -180,7 +184,19 @@ export class PartitionSegments implements Home {
   private async rest(): Promise<void> {
     const dueInMs = this.duePass === undefined ? this.nextDueMs - this.scope.clock.nowMs() : NEVER;
     await this.pacer.nextRound(Math.min(IDLE_MS, dueInMs));
-    await this.scope.nextRound(GATHER_MS);
+    await this.#gather();
+  }
+
+  async #gather(): Promise<void> {
+    const { clock } = this.scope;
+    const beganAtMs = clock.monotonicMs();
+    const idleBeforeMs = idleMsOf(clock);
+    for (;;) {
+      await this.scope.nextRound(GATHER_MS);
+      const gatheredMs = clock.monotonicMs() - beganAtMs;
+      const isBusy = idleMsOf(clock) - idleBeforeMs < BUSY_IDLE_SHARE * gatheredMs;
+      if (!isBusy || gatheredMs >= BUSY_GATHER_MS_MAX || this.scope.slice.isAwaited) return;
+    }
   }
 
   private async round(feed: Feed): Promise<'read_on' | 'rest' | 'end'> {
