@@ -18,11 +18,11 @@ export class CommandOrder {
     this.#clock = clock;
   }
 
-  static of(context: CallContext, clock: Clock): CommandOrder {
+  static of({ room }: CallContext, clock: Clock): CommandOrder {
     // All calls of a connection have the same room.
-    const connection = context.room ?? context;
-    if (!ORDERS.has(connection)) ORDERS.set(connection, new CommandOrder(clock));
-    return ORDERS.get(connection)!;
+    if (room === undefined) return new CommandOrder(clock);
+    if (!ORDERS.has(room)) ORDERS.set(room, new CommandOrder(clock));
+    return ORDERS.get(room)!;
   }
 
   /**
