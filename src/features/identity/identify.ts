@@ -58,6 +58,8 @@ export class Identification {
   readonly joinedIds = new Set<string>();
   /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
+  /** A removal has kept one of the request's names from the customer. The same request may attach it later. */
+  hasSkippedName = false;
   private readonly services: IdentityServices;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -491,14 +493,16 @@ export class Identification {
   /** Gives an identifier to the subject, or links the subject to the identifier's holder. */
   private async attach(subject: CustomerIdentity, identifier: Usable): Promise<void> {
     const { kind, removedAtMs } = identifier;
-    if (!this.isAfter(removedAtMs)) return;
     const staysFree = removedAtMs > subject.removedAtMs && this.request.isPassive;
+    if (!this.isAfter(removedAtMs) || (staysFree && (await identifier.lookup.holder()) === undefined)) {
+      this.hasSkippedName = true;
+      return;
+    }
     // A device always has a customer of its own, so that unlinking it takes its events along.
     if (kind === ANONYMOUS && !staysFree)
       return await this.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
     let holder = await identifier.lookup.holder();
     if (holder === undefined) {
-      if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.#refusals.add(identifier, 'too-many-identifiers');
       holder = await this.take(identifier, { customerId: subject.customerId });

@@ -46,15 +46,19 @@ export class GuardedRound {
     this.#guards = guards;
   }
 
-  /** Identifies a sender. Its recipient may be kept for later calls, because any later removal fails that guard. */
+  /**
+   * Identifies a sender. Its recipient may be kept for later calls, because any later removal fails that guard. It is not
+   * reusable if a later call may attach a name that this one has skipped.
+   */
   async admit(
     sender: IdentifyRequest,
     context: CallContext,
-  ): Promise<{ recipient: Recipient; identified: IdentifyResult } | 'suppressed'> {
-    const { identified, aloneAt } = await this.#people.admit(sender, context);
+  ): Promise<{ recipient: Recipient; identified: IdentifyResult; isReusable: boolean } | 'suppressed'> {
+    const { identified, aloneAt, hasSkippedName } = await this.#people.admit(sender, context);
     const { status, customerId } = identified;
     if (status === 'suppressed') return status;
-    return { recipient: { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt }, identified };
+    const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt };
+    return { recipient, identified, isReusable: !hasSkippedName };
   }
 
   /** Returns undefined if the guard has refused a write. The next round must then admit the sender again. */

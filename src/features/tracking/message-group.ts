@@ -270,7 +270,7 @@ export class MessageGroup {
         else item.recipient = admitted.recipient;
         item.isAddressRefused = refusals.some(({ kind }) => kind === EMAIL);
       }
-      this.#remember(items[0]!, admitted.recipient, removedAtMs);
+      if (admitted.isReusable) this.#remember(items[0]!, admitted.recipient, removedAtMs);
     } catch (thrown) {
       for (const item of sent) this.#fail(item, asRejection(thrown, 'no-identity'));
     }

@@ -231,6 +231,36 @@ describe('a delayed page view of a cached sender stays out', () => {
   });
 });
 
+describe("a user's next page view links a removed person's device that is in use again,", () => {
+  async function removeOwner() {
+    const opened = await open();
+    await opened.identify({ ...DEVICE, customerId: 'bob' });
+    await opened.removePerson('bob');
+    opened.clock.jump(1000);
+    const tracker = opened.newTracker();
+    return { ...opened, track: (message: object) => opened.stepsOf(message, false, tracker) };
+  }
+
+  it('after a view from before the removal', async () => {
+    const { identify, track, person } = await removeOwner();
+    await identify(DEVICE);
+    await track(viewOn(1));
+    expect((await person('ada')).ids).toEqual(['ada']);
+    await track(VIEW);
+    expect((await person(DEVICE)).personId).toBe('ada');
+    expect(await track(VIEW)).toEqual({ entries: 1, gets: 0 });
+  });
+
+  it('after a view that has left the device free', async () => {
+    const { identify, track, person } = await removeOwner();
+    await track(VIEW);
+    expect((await person(DEVICE)).ids).toEqual([]);
+    await identify(DEVICE);
+    await track(VIEW);
+    expect((await person(DEVICE)).personId).toBe('ada');
+  });
+});
+
 it('a claim begins no named customer while older nodes may complete it', async () => {
   const { stepsOf, node } = await open();
   stayAtFeatureLevel(8, node);
