@@ -309,13 +309,15 @@ it('a customer for whom a fold or a definition fails is left out, and hurts nobo
   await set('ada', 1);
   await set('bob', 2);
   expect(await find('by-value')).toEqual(['ada', 'bob']);
-  await set('ada', 13);
+  // The projection fails first, so the status below is not in the order of the failures.
   await set('bob', -1);
+  expect(await find('by-value')).toEqual(['ada']);
+  await set('ada', 13);
   await set('cid', 3);
   expect(await find('by-value')).toEqual(['cid']);
   expect((await node.admin.describeNode(anyCall)).derived).toMatchObject([
-    { name: 'seen-after', failures: 1, countedPercent: 100, isChanged: false },
     { name: 'by-value', failures: 2, countedPercent: 100, isChanged: false },
+    { name: 'seen-after', failures: 1, countedPercent: 100, isChanged: false },
   ]);
   const { entries } = await onceBuilt(() =>
     node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall),

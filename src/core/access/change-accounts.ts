@@ -1,4 +1,5 @@
 import { utf8Bytes } from '../../lib/binary/bytes.js';
+import { byName } from '../../lib/collections/by-name.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { invalidArgument, RingfoldError } from '../errors.js';
 import type { AccessChange, AccessCommand, NewToken } from './access-admin.js';
@@ -45,7 +46,7 @@ export function changedAccounts(accounts: readonly Account[], command: AccessCom
   const after = changedAccount(before, change, atMs);
   if (after !== undefined) checkAccount(after, others);
   const all = after === undefined ? others : [...others, after];
-  if (all.some(canManageAccounts)) return all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (all.some(canManageAccounts)) return all.sort(byName);
   if (all.some(({ rights }) => rights.operate))
     throw invalidArgument(
       'one account with --operate needs a token or a certificate, because the console cannot manage accounts',
@@ -72,7 +73,7 @@ export function restoredAccounts(given: readonly Account[]): readonly Account[] 
     accounts.push(account);
   }
   if (!accounts.some(canManageAccounts)) throw invalidArgument('none of the accounts has --operate');
-  return accounts.sort((a, b) => (a.name < b.name ? -1 : 1));
+  return accounts.sort(byName);
 }
 
 function canManageAccounts(account: Account): boolean {

@@ -8,6 +8,7 @@ import { foldingFingerprint, outlineOf } from '../../core/model/model-outline.js
 import { stateOf } from '../../core/model/stored-json.js';
 import { newestShape } from '../../core/model/upcast.js';
 import { AttemptBudget, untilDecided } from '../../core/retry-budget.js';
+import { byName } from '../../lib/collections/by-name.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
@@ -214,7 +215,7 @@ export class DefinitionStore {
     const featureLevel = Math.max(catalog.featureLevel, isUpgraded ? FEATURE_LEVELS.segmentModels : 0);
     const segments = stored
       .map((one) => ({ ...one, ...fitOf(one, model, model.previous, featureLevel) }))
-      .sort((one, other) => (one.name < other.name ? -1 : 1));
+      .sort(byName);
     const modelFingerprint = modelFingerprintOf(model, featureLevel);
     const predicates = segments.flatMap(({ predicate }) =>
       predicate instanceof RingfoldError ? [] : predicate,

@@ -13,6 +13,7 @@ import {
   type WriteKeyAdmin,
 } from '../../core/write-keys.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
+import { byName } from '../../lib/collections/by-name.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
@@ -133,7 +134,7 @@ export class WriteKeys implements WriteKeyAdmin {
     const { keys } = (await this.#read(context)).state;
     return keys
       .map((key) => ({ ...shown(key), ...(key.webhook && { deliveries: this.deliveries.of(key) }) }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1));
+      .sort(byName);
   }
 
   async revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {

@@ -12,6 +12,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { CustomerRecord, StoredValue, ValueHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { byName } from '../../lib/collections/by-name.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
@@ -61,7 +62,7 @@ export function readValues(
     if (values.length > 0 && sizeBytes > LIMITS.valuesAnswerBytesMax) throw tooLarge();
     values.push({ name, value, version, expiresAtMs });
   }
-  return values.sort((a, b) => (a.name < b.name ? -1 : 1));
+  return values.sort(byName);
 }
 
 /** Prefetches the rows that `readValues` reads. It stops soon after it has enough values to fill an answer. */

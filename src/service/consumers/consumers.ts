@@ -22,6 +22,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
+import { byName } from '../../lib/collections/by-name.js';
 import { checkAlike, checkFilter } from '../../partition/consumers/consumer-checkpoints.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
@@ -387,8 +388,4 @@ function mergeViews(views: readonly ConsumerView[], limit: number): ConsumerView
     );
   }
   return [...merged.values()].sort(byName);
-}
-
-function byName(one: { name: string }, other: { name: string }): number {
-  return one.name < other.name ? -1 : 1;
 }

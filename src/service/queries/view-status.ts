@@ -1,4 +1,5 @@
 import type { DerivedStatus } from '../../core/cluster-admin.js';
+import { byName } from '../../lib/collections/by-name.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Derived } from '../../partition/views/derive-step.js';
 import type { ViewProblems } from '../../partition/views/view-problems.js';
@@ -21,7 +22,7 @@ export class ViewStatus {
     return this.clashes.refresh();
   }
 
-  /** The views that are being built, or have problems. */
+  /** The views that are being built, or have problems, by name. */
   status(): DerivedStatus[] {
     const { problems } = this;
     const clashes: ReadonlyMap<Derived, Clashes> = this.clashes.latest;
@@ -31,7 +32,8 @@ export class ViewStatus {
     for (const { views } of this.partitions.owned())
       for (const [view, share] of views.progress())
         progress.set(view, [...(progress.get(view) ?? []), share]);
-    return [...progress].flatMap(([view, shares]) => {
+    return [...progress.keys()].sort(byName).flatMap((view) => {
+      const shares = progress.get(view)!;
       const { kind, name, version } = view;
       const sum = shares.reduce((total, share) => total + share, 0);
       const countedPercent = shares.length === 0 ? 100 : Math.floor((sum / shares.length) * 100);

@@ -8,6 +8,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { RingfoldError } from '../../../core/errors.js';
+import { byName } from '../../../lib/collections/by-name.js';
 import { diskStore } from './disk-store.js';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from './file-store.js';
 import { isInS3 } from './locations.js';
@@ -49,7 +50,7 @@ async function openS3(signal: AbortSignal): Promise<FileStore> {
 /** Returns the entries by name; none if the directory is missing. */
 export async function list(directory: string): Promise<DirectoryEntry[]> {
   const entries = await (await storeOf(directory)).list(directory);
-  return entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+  return entries.sort(byName);
 }
 
 export async function kindOf(location: string): Promise<DirectoryEntry['kind'] | undefined> {
