@@ -58,8 +58,6 @@ export class Identification {
   readonly joinedIds = new Set<string>();
   /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
-  /** A removal has kept one of the request's names from the customer. The same request may attach it later. */
-  hasSkippedName = false;
   private readonly services: IdentityServices;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -85,6 +83,8 @@ export class Identification {
   #isSubjectStale = false;
   /** Another caller has completed the claim by which this attempt has created the subject. */
   #isCreator = false;
+  /** A removal has kept one of the request's names from the subject. */
+  #hasSkippedName = false;
   #named: ReturnType<CustomerIdentities['inspect']> | undefined;
 
   constructor(
@@ -103,6 +103,14 @@ export class Identification {
   /** The names in the request that a removal has suppressed, except for devices. */
   get removedNames(): readonly Identifier[] {
     return this.usable.filter(({ kind, removedAtMs }) => kind !== ANONYMOUS && removedAtMs > 0);
+  }
+
+  /** Whether the person has every name in the request, apart from junk and blocked ones. */
+  get hasAllNames(): boolean {
+    return (
+      !this.#hasSkippedName &&
+      this.#refusals.all.every(({ reason }) => reason === 'junk' || reason === 'blocked')
+    );
   }
 
   /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
@@ -495,7 +503,7 @@ export class Identification {
     const { kind, removedAtMs } = identifier;
     const staysFree = removedAtMs > subject.removedAtMs && this.request.isPassive;
     if (!this.isAfter(removedAtMs) || (staysFree && (await identifier.lookup.holder()) === undefined)) {
-      this.hasSkippedName = true;
+      this.#hasSkippedName = true;
       return;
     }
     // A device always has a customer of its own, so that unlinking it takes its events along.

@@ -121,7 +121,7 @@ export class NodePeople implements People {
   async admit(
     request: IdentifyRequest,
     caller: CallContext,
-  ): Promise<{ identified: IdentifyResult; hasSkippedName?: boolean } & Pick<Recipient, 'aloneAt'>> {
+  ): Promise<{ identified: IdentifyResult; hasAllNames?: boolean } & Pick<Recipient, 'aloneAt'>> {
     const context = await this.writing(caller);
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
       const identification = new Identification(this.services, request, guards, context);
@@ -144,8 +144,8 @@ export class NodePeople implements People {
         if (guards.record(customerId, thrown)) return undefined;
         throw thrown;
       }
-      const { aloneAt, hasSkippedName } = identification;
-      return { identified: result, aloneAt, hasSkippedName };
+      const { aloneAt, hasAllNames } = identification;
+      return { identified: result, aloneAt, hasAllNames };
     });
   }
 

@@ -47,18 +47,18 @@ export class GuardedRound {
   }
 
   /**
-   * Identifies a sender. Its recipient may be kept for later calls, because any later removal fails that guard. It is not
-   * reusable if a later call may attach a name that this one has skipped.
+   * Identifies a sender. If the person has all of the sender's names, the recipient may be kept for later calls, because
+   * any later removal fails that guard. The guard does not notice what happens to another person's name, or to a free one.
    */
   async admit(
     sender: IdentifyRequest,
     context: CallContext,
-  ): Promise<{ recipient: Recipient; identified: IdentifyResult; isReusable: boolean } | 'suppressed'> {
-    const { identified, aloneAt, hasSkippedName } = await this.#people.admit(sender, context);
+  ): Promise<{ recipient: Recipient; identified: IdentifyResult; hasAllNames?: boolean } | 'suppressed'> {
+    const { identified, aloneAt, hasAllNames } = await this.#people.admit(sender, context);
     const { status, customerId } = identified;
     if (status === 'suppressed') return status;
     const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt };
-    return { recipient, identified, isReusable: !hasSkippedName };
+    return { recipient, identified, hasAllNames };
   }
 
   /** Returns undefined if the guard has refused a write. The next round must then admit the sender again. */

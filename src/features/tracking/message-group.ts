@@ -270,7 +270,7 @@ export class MessageGroup {
         else item.recipient = admitted.recipient;
         item.isAddressRefused = refusals.some(({ kind }) => kind === EMAIL);
       }
-      if (admitted.isReusable) this.#remember(items[0]!, admitted.recipient, removedAtMs);
+      if (admitted.hasAllNames) this.#remember(items[0]!, admitted.recipient, removedAtMs);
     } catch (thrown) {
       for (const item of sent) this.#fail(item, asRejection(thrown, 'no-identity'));
     }
@@ -279,7 +279,7 @@ export class MessageGroup {
   #remember({ sender, tracked }: Item, recipient: Recipient, removedAtMs: number): void {
     const { receivedAtMs } = this.#envelope;
     // Older messages, such as the rest of this batch, may use the recipient only if its guard detects every later
-    // removal. It misses the removal of a guest's device (see `#screenByDevice`).
+    // removal. It misses the removal of a guest's device after an unlink (see `#screenByDevice`).
     const isGuarded = recipient.notRemovedAfter !== undefined && !tracked.isFromContext;
     const checkedAtMs = isGuarded ? Math.min(tracked.earliestAtMs, receivedAtMs) : receivedAtMs;
     this.#parts.senders.add(sender, {

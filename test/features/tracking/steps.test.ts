@@ -88,6 +88,25 @@ describe('the steps of', () => {
     expect(await stepsOf(viewOn(1), false, tracker)).toEqual({ entries: 1, gets: 4 });
   });
 
+  it("a user's next page view on another user's device", async () => {
+    const { stepsOf, newTracker, identify } = await open();
+    const tracker = newTracker();
+    await identify({ ...DEVICE, customerId: 'bob' });
+    await stepsOf(VIEW, false, tracker);
+    expect(await stepsOf(VIEW, false, tracker)).toEqual({ entries: 1, gets: 7 });
+  });
+
+  it.each(['null', 'phone'])(
+    "a user's next page view on the junk or blocked device '%s'",
+    async (anonymousId) => {
+      const { stepsOf, newTracker, change } = await open();
+      const tracker = newTracker();
+      await change('block', DEVICE);
+      await stepsOf({ ...VIEW, anonymousId }, false, tracker);
+      expect(await stepsOf({ ...VIEW, anonymousId }, false, tracker)).toEqual({ entries: 1, gets: 0 });
+    },
+  );
+
   it("a server's identify", async () => {
     const { stepsOf } = await open();
     const message = {
@@ -221,25 +240,37 @@ describe('a delayed page view of a cached sender stays out', () => {
   });
 
   it("after the owner of a guest's device was removed", async () => {
-    const { stepsOf, newTracker, removePerson } = await open();
+    const { stepsOf, newTracker, removePerson, clock } = await open();
     const tracker = newTracker();
     const guest = { userId: undefined, context: { traits: { email: 'guest@example.com' } } };
     await stepsOf(VIEW);
     await stepsOf({ ...viewOn(1), ...guest }, false, tracker);
+    const timestamp = new Date(clock.nowMs() + 1000).toISOString();
+    clock.jump(2000);
     await removePerson('ada');
-    expect((await stepsOf({ ...viewOn(2), ...guest }, false, tracker)).entries).toBe(0);
+    for (const view of [{ ...VIEW, timestamp }, viewOn(2)])
+      expect((await stepsOf({ ...view, ...guest }, false, tracker)).entries).toBe(0);
   });
 });
 
 describe("a user's next page view links a removed person's device that is in use again,", () => {
-  async function removeOwner() {
+  async function removeOwner(earlierView?: object) {
     const opened = await open();
     await opened.identify({ ...DEVICE, customerId: 'bob' });
+    const tracker = opened.newTracker();
+    const track = (message: object) => opened.stepsOf(message, false, tracker);
+    if (earlierView !== undefined) await track(earlierView);
     await opened.removePerson('bob');
     opened.clock.jump(1000);
-    const tracker = opened.newTracker();
-    return { ...opened, track: (message: object) => opened.stepsOf(message, false, tracker) };
+    return { ...opened, track };
   }
+
+  it('after a view while the device had its owner', async () => {
+    const { identify, track, person } = await removeOwner(VIEW);
+    await identify(DEVICE);
+    await track(VIEW);
+    expect((await person(DEVICE)).personId).toBe('ada');
+  });
 
   it('after a view from before the removal', async () => {
     const { identify, track, person } = await removeOwner();
