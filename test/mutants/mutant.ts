@@ -27,6 +27,10 @@ export function insertAfter(file: string, find: string, added: string): Patch {
   return { file, find, replace: `${find} ${added}` };
 }
 
+/** Code for a copy of `scope` that never ends. `Object.create` would not do, because the class has private members. */
+export const ENDLESS_SCOPE =
+  'Object.assign(new scope.constructor(scope.copy), scope, { signal: new AbortController().signal })';
+
 const GAP = String.raw`(?:\s|//[^\n]*\n|/\*(?:[^*]|\*(?!/))*\*/)*`;
 
 /**

@@ -1,5 +1,5 @@
 import type { RowKind } from '../../../src/partition/rows/keys.js';
-import { insertAfter, type Patch } from '../mutant.js';
+import { ENDLESS_SCOPE, insertAfter, type Patch } from '../mutant.js';
 import type { PlantedBug } from './planted-bug.js';
 
 /** Bugs that lose, duplicate or leave behind data when a partition is split. */
@@ -55,11 +55,7 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
   {
     name: 'a subscription misses the new partition of a split',
     patches: [
-      insertAfter(
-        'src/partition/feed/feed.ts',
-        'this.scope = scope;',
-        'this.scope = Object.assign(Object.create(scope), { signal: new AbortController().signal });',
-      ),
+      insertAfter('src/partition/feed/feed.ts', 'this.scope = scope;', `this.scope = ${ENDLESS_SCOPE};`),
     ],
     caughtBy: ['subscriptions'],
     world: 'subscribersAndPartitionSplits',

@@ -1,11 +1,11 @@
-import type { Patch, RevertedFix } from '../mutant.js';
+import { ENDLESS_SCOPE, type Patch, type RevertedFix } from '../mutant.js';
 
 /** The job goes on with a scope that the split has not ended. */
 const COPY_BEGUN_AFTER_SPLIT: Patch = {
   file: 'src/partition/split/copy-job.ts',
   find: 'const slot = await slots.allocate();',
   replace: `const slot = await slots.allocate();
-    scope = Object.assign(Object.create(scope), { signal: new AbortController().signal });`,
+    scope = ${ENDLESS_SCOPE};`,
 };
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
