@@ -173,6 +173,12 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
         find: 'this.keys.has(address.hash) ? this.copy.customers.published(address, cacheUse) : undefined',
         replace: 'this.copy.customers.published(address, cacheUse)',
       },
+      // A second defence hides the fault: a split empties the cache that has the customer's row.
+      {
+        file: 'src/partition/partition-copy.ts',
+        find: 'for (const cache of this.caches) cache.clear();',
+        replace: '',
+      },
     ],
   },
   {
