@@ -32,7 +32,12 @@ async function aNode({ knowsWatches = true } = {}) {
   };
   const watches = knowsWatches ? node.watches : undefined;
   const common = { listen: '127.0.0.1:0', logger: silentLogger, clock: systemClock };
-  const server = await startGrpcServer({ ...common, dispatcher: dispatcherOf(store), watches });
+  const server = await startGrpcServer({
+    ...common,
+    dispatcher: dispatcherOf(store),
+    watches,
+    catalog: node.engine.catalog,
+  });
   cleanUps.push(async () => {
     await server.close(0);
     await node.close();

@@ -119,6 +119,7 @@ async function clientOf({ node }: MemoryNode): Promise<Client> {
     ...common,
     dispatcher: dispatcherOf(node.store),
     watches: node.watches,
+    catalog: node.engine.catalog,
   });
   const client = connect({
     address: server.address,
