@@ -5,8 +5,11 @@ import { describe, expect, it } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { channelCredentials } from '../../src/client/transport/client-tls.js';
 import { Connection } from '../../src/client/transport/connection.js';
-import { EXCHANGE_BYTES_MAX, EXCHANGE_QUEUE_MAX } from '../../src/client/transport/exchange-stream.js';
-import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
+import {
+  EXCHANGE_BYTES_MAX,
+  EXCHANGE_QUEUE_MAX,
+  FRAME_CALLS_MAX,
+} from '../../src/client/transport/exchange-stream.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { parseHostPort } from '../../src/lib/network/host-port.js';
 import { startRingfold } from '../support/ringfold-process.js';
@@ -33,8 +36,8 @@ describe('calls that a node does not answer', () => {
     const connection = connectionTo(await silentNode('read'));
     const ask = (count: number) =>
       Array.from({ length: count }, () => codeOf(connection.exchange(lookup, FOR_EVER)));
-    const sent = ask(EXCHANGE_CALLS_MAX);
-    // They leave at the end of the turn, and are no more in the queue then.
+    const sent = ask(FRAME_CALLS_MAX);
+    // They leave in one message at the end of the turn, and then do not count as queued.
     await new Promise<void>((resolve) => setImmediate(resolve));
     const waiting = ask(EXCHANGE_QUEUE_MAX);
     expect(await codeOf(connection.exchange(lookup, FOR_EVER))).toBe('RESOURCE_EXHAUSTED');
