@@ -23,7 +23,15 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
   {
     name: 'a partition keeps its cache from one tenure to the next',
     caughtBy: 'forgets its cache before it owns the partition again',
-    patches: [replace(`${ENGINE}/owned-partitions.ts`, 'this.nextSlot++', 'taken.partition + 1')],
+    patches: [
+      replace(`${ENGINE}/owned-partitions.ts`, 'this.nextSlot++', 'taken.partition + 1'),
+      replace('src/partition/partition-copy.ts', 'for (const cache of this.caches) cache.close();', ''),
+      replace(
+        'src/partition/rows/customer-rows.ts',
+        'new PackedCache(cachePool, PACKING)',
+        'cachePool[keys.slot] ??= new PackedCache(cachePool, PACKING)',
+      ),
+    ],
   },
   {
     name: 'an owner serves reads without its lease',
