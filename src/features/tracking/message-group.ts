@@ -277,10 +277,11 @@ export class MessageGroup {
   }
 
   #remember({ sender, tracked }: Item, recipient: Recipient, removedAtMs: number): void {
+    // A guest's guard misses the removal of a device that was unlinked from it (see `#screenByDevice`).
+    if (tracked.isFromContext && tracked.message.anonymousId !== undefined) return;
     const { receivedAtMs } = this.#envelope;
-    // Older messages, such as the rest of this batch, may use the recipient only if its guard detects every later
-    // removal. It misses the removal of a guest's device after an unlink (see `#screenByDevice`).
-    const isGuarded = recipient.notRemovedAfter !== undefined && !tracked.isFromContext;
+    // Older messages, such as the rest of this batch, may use the recipient only if a guard detects later removals.
+    const isGuarded = recipient.notRemovedAfter !== undefined;
     const checkedAtMs = isGuarded ? Math.min(tracked.earliestAtMs, receivedAtMs) : receivedAtMs;
     this.#parts.senders.add(sender, {
       recipient,

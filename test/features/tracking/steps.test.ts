@@ -239,6 +239,19 @@ describe('a delayed page view of a cached sender stays out', () => {
     expect(await eventsOf(node.store, 'ada', { aggregateType: 'activity' })).toHaveLength(1);
   });
 
+  it("after a guest's device was unlinked and removed", async () => {
+    const { stepsOf, newTracker, person, unlink, removePerson, clock } = await open();
+    const tracker = newTracker();
+    const view = { ...VIEW, userId: undefined, context: { traits: { email: 'guest@example.com' } } };
+    await stepsOf(view, false, tracker);
+    const [guestId, deviceId] = (await person(DEVICE)).ids;
+    const timestamp = new Date(clock.nowMs() + 1000).toISOString();
+    clock.jump(2000);
+    await unlink(guestId!, deviceId!);
+    await removePerson(deviceId!);
+    expect((await stepsOf({ ...view, timestamp }, false, tracker)).entries).toBe(0);
+  });
+
   it("after the owner of a guest's device was removed", async () => {
     const { stepsOf, newTracker, removePerson, clock } = await open();
     const tracker = newTracker();
