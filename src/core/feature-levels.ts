@@ -112,6 +112,8 @@ export const FEATURE_LEVELS = {
   namedClaims: 9,
   /** An owner says what appends would do, without storing them. */
   appendChecks: 9,
+  /** A sale with unfinished steps is marked, and the leader of its partition finishes it. */
+  saleMarks: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
