@@ -1,4 +1,5 @@
 import type { CallContext } from './customer-store.js';
+import type { RingfoldError } from './errors.js';
 import type { Key, KeySelection } from './model/view-types.js';
 
 /** Asks for a page of an index, a projection or the list of customers. */
@@ -52,4 +53,10 @@ export interface ProjectionEntry {
 export interface CustomerQueries {
   find(request: FindRequest, context: CallContext): Promise<FindPage>;
   readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage>;
+}
+
+/** A page of the customers in the partitions that could be reached. */
+export interface ReachablePage extends FindPage {
+  /** The retryable failure of a partition that was left out. Undefined if the page is complete. */
+  readonly missing: RingfoldError | undefined;
 }

@@ -8,7 +8,7 @@
  */
 
 import type { Calls } from '../api/calls.js';
-import type { FindRequest, FoundCustomer } from '../core/customer-queries.js';
+import type { FindRequest, FoundCustomer, ReachablePage } from '../core/customer-queries.js';
 import { type CustomerReading, hasEvents, ofStream, type WantedCustomer } from '../core/customer-reading.js';
 import type { AppendRequest, CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
@@ -21,7 +21,14 @@ import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
-export type FeatureCalls = { -readonly [Name in FeatureCallName]: Calls[Name] };
+export type FeatureCalls = { -readonly [Name in FeatureCallName]: Calls[Name] } & {
+  /**
+   * As `find` in an index, but goes on without partitions that are down. It waits at most a second for one, and not at
+   * all if it is known to be down.
+   * @throws UNAVAILABLE while the index is being built, during a restore, and if no partition answers
+   */
+  findReachable(request: FindRequest, context: CallContext): Promise<ReachablePage>;
+};
 
 type FeatureCallName =
   | 'get'
@@ -49,6 +56,7 @@ export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
     explain: (request, context) => calls().explain(request, context),
     subscribe: (request, context) => calls().subscribe(request, context),
     find: (request, context) => calls().find(request, context),
+    findReachable: (request, context) => calls().findReachable(request, context),
   };
 }
 

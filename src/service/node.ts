@@ -25,7 +25,7 @@ import { listOrders } from '../features/reports/person-orders.js';
 import { Reporter } from '../features/reports/reporter.js';
 import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
-import { featureCalls } from '../features/reserved-streams.js';
+import { type FeatureCalls, featureCalls } from '../features/reserved-streams.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
@@ -129,7 +129,7 @@ export class RingfoldNode {
   /** Every call of the table, routed to its owner, without checks of rights. */
   readonly store: Calls;
   /** As `store`, for features: these calls may also change reserved aggregates and hidden customers. */
-  readonly ownCalls: Calls;
+  readonly ownCalls: Calls & FeatureCalls;
   /** Reads a customer at its owner. Other nodes know the call from feature level 9 on. */
   readonly readCustomer: CustomerReader['read'];
   /** Queries across all customers. */
@@ -257,7 +257,14 @@ export class RingfoldNode {
 
     // ---- views and consumers
 
-    const queries = new KeyQueries({ engine, partitions: local, ownerWatch, model: parts.model, clock });
+    const queries = new KeyQueries({
+      engine,
+      partitions: local,
+      ownerWatch,
+      model: parts.model,
+      clock,
+      stopping,
+    });
     this.queries = queries;
     local.addJob(new ExpirySweepJob(parts.model, clock, local, queries));
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
@@ -380,13 +387,17 @@ export class RingfoldNode {
     });
     this.slowRequests = new SlowRequests(clock, parts.logger, settings.slowMs ?? Number.POSITIVE_INFINITY);
     serveForwardedCalls(peers, { ...this.slowRequests.forPeers(unrouted), readCustomer }, clock);
-    this.ownCalls = new Dispatcher(ownHandlers, {
+    const routed = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
       catalog,
       router: this.router,
       fallback: this.fallback,
-    }).calls;
+    });
+    this.ownCalls = {
+      ...routed.calls,
+      findReachable: (request, context) => queries.findReachable(request, context),
+    };
     standIns.serve(this.ownCalls, parts.model);
     this.store = this.dispatcher({ access: undefined, meters: undefined }).calls;
 

@@ -43,7 +43,7 @@ function intercepted(before: (number: number) => Promise<void>, replaced: Partia
       return write;
     };
   const own = node.ownCalls;
-  const calls: Calls = {
+  const calls: typeof own = {
     ...own,
     append: wrap(own.append),
     write: wrap(own.write),

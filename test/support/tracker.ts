@@ -21,7 +21,7 @@ export function trackerOn(node: RingfoldNode, parts: Partial<TrackerParts> = {})
     digest: sha256Digest,
     ...parts,
   };
-  const calls = featureCalls(() => ({ ...store, ...parts.store }));
+  const calls = featureCalls(() => ({ ...node.ownCalls, ...store, ...parts.store }));
   const sales = parts.store ? new SaleWriter({ ...all, calls, model: people.services.model }) : node.sales;
   return new Tracker({ sales, ...all });
 }

@@ -2,16 +2,10 @@
  * Each partition keeps the views of its own customers, so a query asks the owners and merges their sorted pages. A page
  * never omits a partition: if one cannot answer, it is asked again or the query fails. Partitions answer at different
  * moments, so a page is not a snapshot of the cluster. All pages of a query come from the same version of its view.
+ *
+ * Only `findReachable`, which is no public call, omits partitions that are down, and it says so.
  */
-import {
-  decodeKeyPage,
-  decodeKeyQuery,
-  decodePageToken,
-  encodeKeyPage,
-  encodeKeyQuery,
-  encodePageToken,
-  tokenOfOthers,
-} from '../../codec/key-query.js';
+import { decodePageToken, encodePageToken, tokenOfOthers } from '../../codec/key-query.js';
 import type {
   CustomerQueries,
   FindPage,
@@ -19,15 +13,15 @@ import type {
   KeysRequest,
   ProjectionPage,
   ProjectionRequest,
+  ReachablePage,
 } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import { type KeyPage, type KeyPlace, type KeyRow, mergePages, NO_PAGE } from '../../core/key-pages.js';
+import type { KeyPage, KeyPlace, KeyRow } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { Model } from '../../core/model/model.js';
 import {
   decodeKey,
   isListKey,
@@ -39,69 +33,86 @@ import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../.
 import type { PartitionMap } from '../../core/partition-map.js';
 import { isReserved } from '../../core/reserved-names.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { similarName } from '../../lib/text/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
-import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
-import { type Clock, sleep } from '../../ports/clock.js';
-import type { Engine } from '../../ports/engine.js';
-import { damagedCopyError } from '../damaged-copy.js';
-import { whyCutOff } from '../routing/cut-off.js';
-import type { OwnerWatch } from '../routing/owner-watch.js';
-import { contextOfPeer } from '../routing/peer-context.js';
-import { liveTotals, mergeTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
+import { DownPartitions } from './down-partitions.js';
+import { type Coverage, Gathering, type GatheringParts } from './gathering.js';
+import { liveTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
+import { ViewOwners, type ViewOwnersOptions } from './view-owners.js';
 
-export interface KeyQueriesOptions {
-  model: Model;
-  clock: Clock;
-  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers' | 'health'>;
-  partitions: Pick<LocalPartitions, 'partition'>;
-  ownerWatch: Pick<OwnerWatch, 'answer'>;
+export interface KeyQueriesOptions extends ViewOwnersOptions {
+  stopping: AbortSignal;
 }
 
-/** The method of the call between nodes. */
-const KEY_QUESTION = 'KeyQuery';
-
-/** The pause and the time limit for asking again where a leader has just changed. */
-const RETRY_MS = 20;
-const RETRY_FOR_MS = 5000;
 /** How long a caller waits for a view that is being built, unless an older version can answer. */
 const BUILD_PATIENCE_MS = 2000;
+/** A search that skips silent partitions waits for a build in steps, so that a building owner is never silent for long. */
+const BUILD_STEP_MS = 250;
 const RUNS_DEADLINE_MS = 30_000;
+
+interface SearchedPage {
+  readonly page: KeyPage;
+  readonly missing: RingfoldError | undefined;
+}
 
 /** Queries across all customers. Asks each node for the partitions that it leads, and merges the pages. */
 export class KeyQueries implements CustomerQueries {
   private readonly options: KeyQueriesOptions;
   private readonly listKeyed = new Map<Derived, boolean>();
+  readonly #parts: GatheringParts;
 
   constructor(options: KeyQueriesOptions) {
     this.options = options;
-    options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) => {
-      const { partitions, rangeEnds, definition: id, ...asked } = decodeKeyQuery(request);
-      const query = { definition: id === '' ? undefined : this.definitionOf(id), ...asked };
-      return encodeKeyPage(await this.readHere(partitions, rangeEnds, query, contextOfPeer(peer, principal)));
-    });
+    const { clock, engine, stopping } = options;
+    this.#parts = {
+      clock,
+      engine,
+      owners: new ViewOwners(options),
+      down: new DownPartitions(clock, stopping),
+    };
   }
 
   async find(request: FindRequest, context: CallContext): Promise<FindPage> {
     if (request.index === undefined) return await this.list(request, context);
-    const versions = this.versionsOf('index', request.index);
-    const { rows, nextPageToken, definition } = await this.page(versions, request, context).catch(
-      this.refuse,
-    );
+    const { customers, nextPageToken } = await this.#findIn(request.index, request, 'complete', context);
+    return { customers, nextPageToken };
+  }
+
+  /** See `FeatureCalls.findReachable`. */
+  async findReachable(request: FindRequest, context: CallContext): Promise<ReachablePage> {
+    const { callGate } = this.options.engine;
+    if (callGate?.isOpen === false) await callGate.pass();
+    return await this.#findIn(request.index ?? '', request, 'reachable', context);
+  }
+
+  async #findIn(
+    index: string,
+    request: KeysRequest,
+    coverage: Coverage,
+    context: CallContext,
+  ): Promise<ReachablePage> {
+    const versions = this.versionsOf('index', index);
+    const { rows, nextPageToken, definition, missing } = await this.page(
+      versions,
+      request,
+      coverage,
+      context,
+    ).catch(this.refuse);
     const { shownKey = (stored: Key) => stored } = definition as Index;
     const customers = rows.map(({ key, who }) => ({
       customerId: customerOf(who),
       key: shownKey(decodeKey(key).key),
     }));
-    return { customers, nextPageToken };
+    return { customers, nextPageToken, missing };
   }
 
   async readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage> {
     const versions = this.versionsOf('projection', request.projection);
-    const { rows, nextPageToken } = await this.page(versions, request, context).catch(this.refuse);
+    const { rows, nextPageToken } = await this.page(versions, request, 'complete', context).catch(
+      this.refuse,
+    );
     return { entries: rows.map(({ key, value }) => ({ key: decodeKey(key).key, value })), nextPageToken };
   }
 
@@ -166,8 +177,14 @@ export class KeyQueries implements CustomerQueries {
   private async page(
     versions: readonly Derived[],
     request: KeysRequest,
+    coverage: Coverage,
     context: CallContext,
-  ): Promise<{ rows: readonly KeyRow[]; nextPageToken: string; definition: Derived }> {
+  ): Promise<{
+    rows: readonly KeyRow[];
+    nextPageToken: string;
+    definition: Derived;
+    missing: RingfoldError | undefined;
+  }> {
     this.checkJoined();
     checkFeatureLevel(
       this.options.engine.catalog.featureLevel,
@@ -190,25 +207,28 @@ export class KeyQueries implements CustomerQueries {
         const hasLists =
           mayHaveLists(definition) &&
           areListItems(keys) &&
-          (this.listKeyed.get(definition) ?? (await this.hasListKeys(definition, patienceMs, context)));
+          (this.listKeyed.get(definition) ??
+            (await this.hasListKeys(definition, patienceMs, coverage, context)));
         const range = hasLists ? withFirstItem(selected) : selected;
         const after = token?.last;
         if (after !== undefined && !isWithin(after.key, range)) throw tokenOfOthers();
         const equals = hasLists ? undefined : oneKeyOf(keys, range);
         const query = { definition, range, equals, after, limit, isDescending, patienceMs };
         const pageOf = (part: PagePart) => this.gather(ALL_HASHES, { ...query, ...part }, context);
+        const searched =
+          definition.kind === 'index' ? await this.#search(query, coverage, context) : undefined;
         const { rows, last } =
           definition.kind === 'index'
-            ? withLastPlace(await this.gather(ALL_HASHES, query, context))
+            ? withLastPlace(searched!.page)
             : await liveTotals(definition, { after, limit }, pageOf, this.options.clock);
         const nextPageToken = last === undefined ? '' : encodePageToken(idOf(definition), last);
-        return { rows, nextPageToken, definition };
+        return { rows, nextPageToken, definition, missing: searched?.missing };
       } catch (error) {
         if (!(error instanceof RingfoldError)) throw error;
         const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
         // A leader that has finished a rollout no longer has the stand-in, so the caller waits for the build after all.
         if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
-          return await this.page([beingBuilt], request, context);
+          return await this.page([beingBuilt], request, coverage, context);
         if (error.details.isBeingBuilt !== undefined) beingBuilt ??= definition;
         if (earlier === undefined) throw isUnknown ? unknownElsewhere(definition, error) : error;
         if (!isUnknown && !(hasStandIn && error.details.isBeingBuilt !== undefined)) throw error;
@@ -218,9 +238,14 @@ export class KeyQueries implements CustomerQueries {
   }
 
   /** Whether the keys of a definition are lists, judged by its first key. */
-  private async hasListKeys(definition: Derived, patienceMs: number, context: CallContext): Promise<boolean> {
-    const { rows } = await this.gather(ALL_HASHES, queryOfAll(definition, undefined, 1, patienceMs), context);
-    const [first] = rows;
+  private async hasListKeys(
+    definition: Derived,
+    patienceMs: number,
+    coverage: Coverage,
+    context: CallContext,
+  ): Promise<boolean> {
+    const { page } = await this.#search(queryOfAll(definition, undefined, 1, patienceMs), coverage, context);
+    const [first] = page.rows;
     if (first === undefined) return false;
     this.listKeyed.set(definition, isListKey(first.key));
     return isListKey(first.key);
@@ -243,107 +268,26 @@ export class KeyQueries implements CustomerQueries {
     });
   }
 
-  /** Asks the leaders of the partitions with these hashes, and asks again where a leader has just changed. */
   private async gather(hashes: KeyRange, query: ViewQuery, context: CallContext): Promise<KeyPage> {
-    const { clock, engine } = this.options;
-    const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + RETRY_FOR_MS);
-    const pages: KeyPage[] = [];
-    let left: readonly KeyRange[] = [hashes];
+    this.checkJoined();
+    const { pages } = await new Gathering(this.#parts, query, 'complete', context).run(hashes);
+    return this.#parts.owners.merge(pages, query);
+  }
+
+  async #search(query: ViewQuery, coverage: Coverage, context: CallContext): Promise<SearchedPage> {
+    const { clock, owners } = this.#parts;
+    const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + query.patienceMs);
+    const isInSteps = coverage === 'reachable' && query.patienceMs > BUILD_STEP_MS;
+    const asked = isInSteps ? { ...query, patienceMs: BUILD_STEP_MS } : query;
     for (;;) {
-      // A partition may have been split meanwhile. Its leader refuses a query that names the old range.
-      const { map } = this;
-      const partitions = left.length === 1 ? map.numbersIn(left[0]!) : numbersInAny(map, left);
-      const failed: KeyRange[] = [];
-      const answers: (KeyPage | Promise<KeyPage>)[] = [];
-      for (const [nodeId, own] of groupBy(partitions, (number) => engine.ownership.ownerOf(number))) {
-        const askLater = (thrown: unknown) => {
-          this.checkRetry(thrown, own, untilMs, context);
-          failed.push(...own.map((number) => map.ranges[number]!));
-          return NO_PAGE;
-        };
-        const answer = this.askOwner(nodeId, map, own, query, context);
-        answers.push(answer instanceof Promise ? answer.catch(askLater) : answer);
-      }
-      pages.push(...(areRead(answers) ? answers : await Promise.all(answers)));
-      if (failed.length === 0) return this.merge(pages, query);
-      left = failed;
-      await sleep(clock, RETRY_MS);
-    }
-  }
-
-  /** @throws the failure of these partitions, unless it is worth asking them again */
-  private checkRetry(thrown: unknown, partitions: number[], untilMs: number, context: CallContext): void {
-    const { clock, engine } = this.options;
-    const hasOtherCopies = () => partitions.every((number) => engine.ownership.hasOtherCopies(number));
-    const error = damagedCopyError(thrown, hasOtherCopies);
-    const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
-    const { isBeingBuilt, isBeingRestored } = error.details;
-    const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;
-    if (!error.retryable || takesLong || isOver) throw error;
-    const refusal = whyCutOff(engine, partitions);
-    if (refusal !== undefined) throw refusal;
-  }
-
-  /** Never throws: a failure is a rejected promise. */
-  private askOwner(
-    nodeId: string | undefined,
-    map: PartitionMap,
-    partitions: number[],
-    query: ViewQuery,
-    context: CallContext,
-  ): KeyPage | Promise<KeyPage> {
-    const { engine, ownerWatch } = this.options;
-    try {
-      if (nodeId === undefined)
-        throw new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment');
-      const rangeEnds = partitions.map((number) => map.ranges[number]!.end);
-      if (nodeId === engine.nodeId) return this.readHere(partitions, rangeEnds, query, context);
-      const definition = query.definition === undefined ? '' : idOf(query.definition);
-      const request = encodeKeyQuery({ partitions, rangeEnds, ...query, definition });
-      return ownerWatch
-        .answer(nodeId, map.ranges[partitions[0]!]!.start, context, (watched) =>
-          engine.peers.call(nodeId, KEY_QUESTION, request, watched),
-        )
-        .then(decodeKeyPage);
-    } catch (error) {
-      return Promise.reject(error);
-    }
-  }
-
-  /** Synchronous if no partition has to wait. */
-  private readHere(
-    partitions: readonly number[],
-    rangeEnds: readonly number[],
-    query: ViewQuery,
-    context: CallContext,
-  ): KeyPage | Promise<KeyPage> {
-    const pages = partitions.map((number, at) => {
       try {
-        const partition = this.options.partitions.partition(number);
-        if ((rangeEnds[at] ?? partition.range.end) !== partition.range.end) throw dividedOtherwise(number);
-        return partition.views.read(query, context);
-      } catch (error) {
-        // Throwing here would leave the rejections of earlier partitions unhandled.
-        return Promise.reject(error);
+        const { pages, missing } = await new Gathering(this.#parts, asked, coverage, context).run(ALL_HASHES);
+        return { page: owners.merge(pages, query), missing };
+      } catch (thrown) {
+        const { isBeingBuilt } = RingfoldError.from(thrown).details;
+        if (!isInSteps || isBeingBuilt === undefined || clock.monotonicMs() >= untilMs) throw thrown;
       }
-    });
-    return areRead(pages)
-      ? this.merge(pages, query)
-      : Promise.all(pages).then((all) => this.merge(all, query));
-  }
-
-  private merge(pages: readonly KeyPage[], query: ViewQuery): KeyPage {
-    const { definition } = query;
-    if (definition?.kind !== 'projection') return mergePages(pages, query, firstRow);
-    return mergePages(pages, query, (rows) => mergeTotals(definition, rows, this.options.clock.nowMs()));
-  }
-
-  private definitionOf(id: string): Derived {
-    const { model } = this.options;
-    const definition = [...model.indexes, ...model.projections].find((one) => idOf(one) === id);
-    if (definition !== undefined) return definition;
-    const message = `the node's model has no ${id.replaceAll('/', ' ')}: start it with the newest model file`;
-    throw new RingfoldError('MODEL_OUTDATED', message, { details: { definition: id } });
+    }
   }
 }
 
@@ -358,11 +302,6 @@ function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError
   if (version < BUILT_IN_STATE_VERSIONS_FROM) return error;
   const message = `another node lacks the built-in ${kind} '${name}': give all nodes the same release and model`;
   return new RingfoldError(error.code, message, { details: error.details, cause: error });
-}
-
-/** One of the two nodes has not heard of a split yet. */
-function dividedOtherwise(partition: number): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
 }
 
 /**
@@ -380,21 +319,6 @@ function areListItems(keys: KeySelection): boolean {
 }
 
 const CUSTOMERS = 'customers';
-
-/**
- * Keeps one of several equal rows. Each customer is in one partition, but one that has just moved may be found twice.
- */
-function firstRow(rows: readonly KeyRow[]): KeyRow {
-  return rows[0]!;
-}
-
-function areRead(pages: readonly (KeyPage | Promise<KeyPage>)[]): pages is readonly KeyPage[] {
-  return !pages.some((page) => page instanceof Promise);
-}
-
-function numbersInAny(map: PartitionMap, ranges: readonly KeyRange[]): Set<number> {
-  return new Set(ranges.flatMap((range) => map.numbersIn(range)));
-}
 
 /** A query for the next rows of a whole view, or of the list of customers. */
 function queryOfAll(

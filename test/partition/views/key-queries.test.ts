@@ -29,6 +29,7 @@ function find(options: { partitions: number; others: boolean; featureLevel?: num
   const queries = new KeyQueries({
     model: builtInModel,
     clock: systemClock,
+    stopping: new AbortController().signal,
     engine: { nodeId: 'n1', catalog, ownership, peers, health: { isSick: false } } as Engine,
     partitions: { partition: () => expect.unreachable('no partition is here') },
     ownerWatch: { answer: (_nodeId, _hash, context, ask) => ask(context) },
