@@ -3,6 +3,7 @@
  * docs/internals/decisions/0064-one-guarded-write.md.
  */
 
+import type { WantedCustomer } from './customer-reading.js';
 import { FEATURE_LEVELS } from './feature-levels.js';
 import { type Budgeted, untilDecided } from './retry-budget.js';
 import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from './stream/removal-guard.js';
@@ -15,6 +16,8 @@ export interface Recipient extends RemovalGuarded {
    * linked customer has a profile.
    */
   readonly aloneAt?: number | undefined;
+  /** Returns what a reading of the customer's person will probably ask for. A wrong guess costs only time. */
+  readonly likelyReads?: (() => readonly WantedCustomer[]) | undefined;
   /** Set if the cluster has no guards. The writer calls it for each stream that it has begun. */
   readonly onStreamBegun?: ((customerId: string, aggregateType: string) => void) | undefined;
 }

@@ -16,8 +16,8 @@ interface ClaimReader {
 export class ClaimLookup {
   /** The ids of the identifier's hidden customers, one for each digest key. */
   readonly hiddenIds: readonly string[];
-  /** Set once this call has found that no customer holds the email address by having it as its id. */
-  lacksHolderById = false;
+  /** Whether this call has found that no customer holds the email address by having it as its id. */
+  lacksHolderById: boolean | Promise<boolean> = false;
   readonly #reader: ClaimReader;
   #isFirst = true;
   #claim: Promise<StoredClaim | undefined> | undefined;

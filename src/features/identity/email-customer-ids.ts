@@ -47,9 +47,14 @@ export class EmailCustomerIds {
     context: CallContext,
     lookup: ClaimLookup,
   ): Promise<CustomerIdentity | undefined> {
-    const holder = lookup.lacksHolderById ? undefined : await this.holderById(address, context);
+    const holder = (await lookup.lacksHolderById) ? undefined : await this.holderById(address, context);
     lookup.lacksHolderById = holder === undefined;
     return holder;
+  }
+
+  /** Whether one read shows that `holderById` finds nobody. It never fails. */
+  async isSurelyNoId(address: string, context: CallContext): Promise<boolean> {
+    return !isAddressId(address) || !(await this.#profileAgrees(address, context).catch(() => true));
   }
 
   /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */

@@ -141,9 +141,16 @@ export class Claims {
 
   /** Recreates the missing claims for a customer's identifiers, for example after an import of this customer alone. */
   async restore(customer: CustomerIdentity, context: CallContext): Promise<void> {
+    const known = { customerId: customer.customerId, read: async () => customer };
     for (const { claimId, ...identifier } of customer.identifiers) {
-      const checked = await this.restrictionOf(identifier, context);
-      const holder = await this.take(identifier, checked, { customerId: customer.customerId }, context);
+      const { restriction: checked, lookup } = await this.inspect(identifier, context, known);
+      const holder = await this.take(
+        identifier,
+        checked,
+        { customerId: customer.customerId },
+        context,
+        lookup,
+      );
       if (holder.customerId !== customer.customerId)
         await this.releaseAt(customer.customerId, claimId, context);
     }

@@ -5,17 +5,17 @@ import type { RemovalGuards } from '../../core/guarded-write.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-link-evidence.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
+import { startedEarly } from '../../lib/async/started-early.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
-import { areLinked, type CustomerIdentities, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import type { CheckedRestriction, Claimant } from './identifier-claims.js';
 import {
   ANONYMOUS,
   CUSTOMER_ID,
   EMAIL,
   isAddressId,
-  isJunk,
   isSameIdentifier,
   nameOf,
   PHONE,
@@ -30,9 +30,11 @@ import {
   type JoinOutcome,
   type LinkRecord,
 } from './links.js';
+import { NameReads, type ReadName } from './name-reads.js';
 import { createCustomer, type Stake } from './new-customer.js';
 import { isKnown } from './person-graph.js';
-import { endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
+import { likelyReadsOf, storedPerson } from './person-reading.js';
+import { disprovedLinksOf, endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
 import { Refusals } from './refused-identifiers.js';
 import { recordNamedSale } from './related-customers.js';
 import { givenNames, namesNobody } from './requested-identifiers.js';
@@ -58,6 +60,8 @@ export class Identification {
   readonly joinedIds = new Set<string>();
   /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
+  /** The customer as this attempt has read or created it. Later steps may have changed it. */
+  subject: CustomerIdentity | undefined;
   private readonly services: IdentityServices;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -85,7 +89,9 @@ export class Identification {
   #isCreator = false;
   /** A removal has kept one of the request's names from the subject. */
   #hasSkippedName = false;
-  #named: ReturnType<CustomerIdentities['inspect']> | undefined;
+  #reads!: NameReads;
+  /** The final check for a removal, if it has begun. No write that needs it may follow. */
+  #finalCheck: Promise<Set<string> | false> | undefined;
 
   constructor(
     services: IdentityServices,
@@ -114,12 +120,12 @@ export class Identification {
   }
 
   /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
-  run(): Promise<IdentifyResult | undefined> {
-    const attempt = this.attempt().catch((thrown) => {
+  run(early?: NameReads): Promise<IdentifyResult | undefined> {
+    const attempt = this.attempt(early).catch((thrown) => {
       if (RingfoldError.from(thrown).code !== 'CUSTOMER_REMOVED') throw thrown;
       return undefined;
     });
-    return this.#takeBack.after(attempt, () => this.suppressedSince());
+    return this.#takeBack.after(attempt, () => this.#finalCheck ?? this.suppressedSince());
   }
 
   /** Returns the names that were suppressed after this attempt had checked them, if there are any. */
@@ -148,18 +154,17 @@ export class Identification {
     });
   }
 
-  private async attempt(): Promise<IdentifyResult | undefined> {
+  private async attempt(early: NameReads | undefined): Promise<IdentifyResult | undefined> {
     const { services, request, context } = this;
-    const { given, contact } = givenNames(request, this.marksLinks);
+    const names = givenNames(request, this.marksLinks);
+    const { given } = names;
     if (request.isDryRun) this.hasKeys = await services.hiddenIds.load(context);
     else await services.hiddenIds.loadOrCreate(context);
-    // Start reading the named customer now, in parallel with the restrictions. A failure is thrown only by a later step
-    // that needs the result.
-    if (given[0]?.kind === CUSTOMER_ID && !isJunk(given[0])) this.#readNamed().catch(() => undefined);
-    let usable = await this.screen(given);
+    this.#reads = early ?? new NameReads(services, request, names, context);
+    let usable = this.screen(await this.#reads.given);
     if (usable.length === 0) throw namesNobody(this.#refusals.all[0]);
     this.usable = usable;
-    if (contact !== undefined) [this.contact] = await this.screen([contact]);
+    if (this.#reads.contact !== undefined) [this.contact] = this.screen([await this.#reads.contact]);
     let found = await this.find(usable[0]!);
     // A caller may pass the id that it got for a visitor, together with what the visitor has revealed since.
     const visitor = usable[0]!.kind === CUSTOMER_ID && found?.kind === 'anonymous' ? found : undefined;
@@ -171,7 +176,7 @@ export class Identification {
     if (visitor === undefined && this.mayBeNew(naming, found)) {
       const created = await this.create(naming, others);
       if (created !== undefined) return created;
-      this.#named = undefined;
+      this.#reads.forgetNamed();
       found = await this.find(naming);
     }
     const isNew = found === undefined || (await services.identities.presence(found, context)) !== 'found';
@@ -190,6 +195,7 @@ export class Identification {
 
     const { subject, isCreated } = await this.establish(naming, found, removedAtMs, isNew);
     if (subject === undefined) return undefined;
+    this.subject = subject;
     if (isKnown(subject)) {
       await this.attachAll(subject, others);
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
@@ -227,15 +233,25 @@ export class Identification {
     const isNamed = naming.kind === CUSTOMER_ID;
     const claimant = isNamed ? this.#namedClaimant(naming) : this.newClaimant(naming);
     const { customerId, beginning } = claimant;
-    const isBlank = !isNamed || (await this.#readNamed()).isBlank;
+    const isBlank = !isNamed || (await this.#reads.named()).isBlank;
     if (isBlank === false) return undefined;
     // Any caller can complete a claim. So a claim may create a named customer only if that never had an event.
     const takesName = isBlank && services.catalog.featureLevel >= FEATURE_LEVELS.namedClaims;
     const name = isNamed ? others.find(({ kind }) => takesName && kind !== ANONYMOUS) : naming;
-    const stake = name && (await this.#stake(name, claimant));
-    if (!isNamed && stake === undefined) return undefined;
-    let rest = others.filter((one) => one !== stake?.identifier);
-    const partner = await this.#partnerAmong(rest, isBlank === true && !isAddressId(customerId));
+    const freeName = name && (await this.#isFree(name)) ? name : undefined;
+    if (!isNamed && freeName === undefined) return undefined;
+    let rest = others.filter((one) => one !== freeName);
+    const steps = [
+      freeName && this.#stake(freeName, claimant),
+      this.#partnerAmong(rest, isBlank === true && !isAddressId(customerId)),
+    ] as const;
+    // Wait for both even if one fails, because the check for a removal must follow every claim.
+    await Promise.allSettled(steps);
+    const [stake, partner] = await Promise.all(steps);
+    if (freeName !== undefined && stake === undefined) {
+      await this.#finish(partner?.stake);
+      return undefined;
+    }
     const isContact = partner !== undefined && partner.name === this.contact;
     const grounds = isContact ? CONTACT_GROUNDS : { by: ANONYMOUS, evidence: this.markOf({ links: [] }) };
     const record = services.links.recordOf(grounds, context);
@@ -251,6 +267,7 @@ export class Identification {
     }
     if (stake === undefined) this.markBegun(customerId);
     else name!.lookup.record(subject);
+    this.subject = subject;
     this.aloneAt = subject.revision;
     if (partner && (await this.#completeLink(subject, partner, record))) {
       rest = rest.filter((one) => one !== partner.name);
@@ -265,15 +282,33 @@ export class Identification {
     // Only the strongest name needs the final check for a removal. The other names were claimed under a guard, and a
     // new device was linked from the start, so a removal of this customer has suppressed this name too.
     if (rest.length === 0) this.usable = [naming];
-    await this.attachAll(subject, rest);
-    await this.#refusals.store(subject);
+    if (this.usesContact && rest.length + this.#refusals.all.length === 0) {
+      this.#finalCheck = startedEarly(this.suppressedSince());
+      if (await this.#hasDisprovedLink(subject)) await this.endDisproved(subject);
+    } else {
+      await this.attachAll(subject, rest);
+      await this.#refusals.store(subject);
+    }
     return this.result('created', customerId, 0);
   }
 
-  /** Makes the first write of a claim that begins its customer. Returns undefined unless the identifier was free. */
+  /** Makes the reads of `endDisproved` together. The walk is cached, which also shortens that of the sale's writer. */
+  #hasDisprovedLink(subject: CustomerIdentity): Promise<boolean> {
+    const { services } = this;
+    return services.readings.glance(this.context, async (reading) => {
+      reading.readAhead(likelyReadsOf(services.model, subject, []));
+      const { walked } = await storedPerson(services, subject.customerId, reading);
+      return (await disprovedLinksOf(services, walked, reading)).length > 0;
+    });
+  }
+
+  async #isFree(identifier: Usable): Promise<boolean> {
+    return (await identifier.lookup.claim()) === undefined && (await this.find(identifier)) === undefined;
+  }
+
+  /** Makes the first write of a claim that begins its customer. Returns undefined if the identifier is no longer free. */
   async #stake(identifier: Usable, claimant: Claimant): Promise<Stake | undefined> {
     const { lookup } = identifier;
-    if ((await lookup.claim()) !== undefined || (await this.find(identifier)) !== undefined) return undefined;
     lookup.invalidate();
     const claim = await this.services.claims.stake(lookup, identifier, claimant, this.context);
     if (claim !== undefined) this.markBegun(claimant.customerId);
@@ -295,6 +330,7 @@ export class Identification {
     const device = await name.lookup.holder();
     if (device !== undefined)
       return isFreeDevice(device) ? { name, customerId: device.customerId, device } : undefined;
+    if (!(await this.#isFree(name))) return undefined;
     const stake = await this.#stake(name, this.newClaimant(name));
     return stake && { name, customerId: stake.claim.state.customerId, stake };
   }
@@ -321,18 +357,9 @@ export class Identification {
   }
 
   /** Returns the identifiers that are neither junk nor blocked. */
-  private async screen(given: readonly Identifier[]): Promise<Usable[]> {
-    const { customerId } = this.request;
-    const named =
-      customerId === undefined
-        ? undefined
-        : { customerId, read: async () => (await this.#readNamed()).customer };
+  private screen(names: readonly ReadName[]): Usable[] {
     const usable: Usable[] = [];
-    const inspected = await Promise.all(
-      given.map((one) => (isJunk(one) ? undefined : this.services.claims.inspect(one, this.context, named))),
-    );
-    for (const [at, identifier] of given.entries()) {
-      const one = inspected[at];
+    for (const { identifier, stored: one } of names) {
       if (one === undefined || one.restriction.isBlocked)
         this.#refusals.add(identifier, one === undefined ? 'junk' : 'blocked');
       else
@@ -347,13 +374,8 @@ export class Identification {
   }
 
   private async find(identifier: Usable): Promise<CustomerIdentity | undefined> {
-    if (identifier.kind === CUSTOMER_ID) return (await this.#readNamed()).customer;
+    if (identifier.kind === CUSTOMER_ID) return (await this.#reads.named()).customer;
     return await this.services.addresses.holder(identifier, this.context, identifier.lookup);
-  }
-
-  #readNamed(): ReturnType<CustomerIdentities['inspect']> {
-    this.#named ??= this.services.identities.inspect(this.request.customerId!, this.context);
-    return this.#named;
   }
 
   /** Whether the customer has nothing but its name, as after a call that failed before it could link the customer. */

@@ -46,6 +46,7 @@ import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
 import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
 import { doubtfulLinks } from './doubtful-links.js';
+import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
 import type { Withdrawal } from './identifier-claims.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
@@ -53,10 +54,10 @@ import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { unconfirmedDeviceIds } from './link-evidence.js';
 import { isJoined, type JoinOutcome } from './links.js';
-import type { FirstWrite } from './own-email-addresses.js';
+import { claimedAddresses, type FirstWrite } from './own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
+import { customerIdOf, type LinkedCustomers, likelyReadsOf, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { findMentions, redactMentions } from './redact-mentions.js';
@@ -76,11 +77,13 @@ export class NodePeople implements People {
   readonly services: IdentityServices;
   readonly histories: PersonHistories;
   readonly profiles: ProfileWriter;
+  readonly earlyReads: EarlyNameReads;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
     this.services = identityServices(environment, catalog);
     this.catalog = catalog;
+    this.earlyReads = new EarlyNameReads(this.services);
     this.histories = new PersonHistories(this.services);
     const settleLinks = async (id: string, context: CallContext) => {
       const person = await readPerson(this.services, id, context);
@@ -93,7 +96,7 @@ export class NodePeople implements People {
       calls: this.services.readings.calls,
       catalog,
       updates: this.services.updates,
-      personOf: (id, context) => this.#profiledPerson(id, context),
+      personOf: (recipient, context) => this.#profiledPerson(recipient, context),
       settleLinks,
     });
   }
@@ -102,9 +105,10 @@ export class NodePeople implements People {
    * Finds the customers whose profiles make up the person's. The customers need not be read at one moment, because a
    * concurrent link restates the person's profile itself.
    */
-  #profiledPerson(customerId: string, context: CallContext): Promise<ProfiledPerson> {
+  #profiledPerson({ customerId, likelyReads }: Recipient, context: CallContext): Promise<ProfiledPerson> {
     return this.services.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
+      reading.readAhead(likelyReads?.());
       const customers = await this.identitiesOf(customerId, reading);
       const unconfirmedIds = new Set(unconfirmedDeviceIds(customers));
       const confirmed = customers.filter((customer) => !unconfirmedIds.has(customer.customerId));
@@ -121,12 +125,15 @@ export class NodePeople implements People {
   async admit(
     request: IdentifyRequest,
     caller: CallContext,
-  ): Promise<{ identified: IdentifyResult; hasAllNames?: boolean } & Pick<Recipient, 'aloneAt'>> {
+  ): Promise<
+    { identified: IdentifyResult; hasAllNames?: boolean } & Pick<Recipient, 'aloneAt' | 'likelyReads'>
+  > {
     const context = await this.writing(caller);
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
       const identification = new Identification(this.services, request, guards, context);
-      const result = await identification.run();
-      for (const id of identification.joinedIds) await this.profiles.restate(id, context, request.isImported);
+      const result = await identification.run(await this.earlyReads.take(request, context));
+      for (const id of identification.joinedIds)
+        await this.profiles.restate({ customerId: id }, context, request.isImported);
       if (result === undefined) return undefined;
       if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
       const { customerId } = result;
@@ -145,7 +152,12 @@ export class NodePeople implements People {
         throw thrown;
       }
       const { aloneAt, hasAllNames } = identification;
-      return { identified: result, aloneAt, hasAllNames };
+      const subject = identification.subject!;
+      const likelyReads = () => {
+        const contacts = result.usesContact ? [buyerAddressOf(request, result)!] : [];
+        return likelyReadsOf(this.services.model, subject, [...claimedAddresses(subject), ...contacts]);
+      };
+      return { identified: result, aloneAt, likelyReads, hasAllNames };
     });
   }
 
@@ -160,17 +172,24 @@ export class NodePeople implements People {
     const address = buyerAddressOf(request, identified);
     if (address === undefined) return;
     const isAdded = await this.services.ownAddresses.complete(customerId, address, context, { firstWrite });
-    if (isAdded && usesContact) await this.checkContact(customerId, address, context);
+    if (isAdded && usesContact) await this.checkContact({ customerId }, address, context);
   }
 
   /**
    * Takes a contact address out of the profile again if the link to its holder has ended since `identify`. Call it
    * after adding a contact to a profile.
    */
-  async checkContact(customerId: string, contact: string, context: CallContext): Promise<void> {
-    const { ownAddresses, addresses, identities } = this.services;
+  async checkContact(
+    { customerId, likelyReads }: Recipient,
+    contact: string,
+    context: CallContext,
+  ): Promise<void> {
+    const { ownAddresses, addresses, identities, readings } = this.services;
     const address = { kind: EMAIL, value: contact };
-    const person = await identities.walkKnown(await identities.read(customerId, context), context);
+    const person = await readings.glance(context, async (reading) => {
+      reading.readAhead(likelyReads?.().filter((one) => one.customerId !== contact));
+      return await identities.walkKnown(await identities.read(customerId, reading), reading);
+    });
     if (person.some(({ identifiers }) => identifiers.some((one) => isSameIdentifier(one, address)))) return;
     const holder = await addresses.holder(address, context);
     if (!person.some((customer) => customer.customerId === holder?.customerId))
@@ -253,7 +272,7 @@ export class NodePeople implements People {
     // Check the provisional links again, because the new link may bring in an email address that disproves one.
     if (provisionalLinksOf([...ofOne, ...ofOther]).length > 0)
       await endDisprovedLinks(this.services, first.customerId, context);
-    await this.profiles.restate(first.customerId, context);
+    await this.profiles.restate(first, context);
     const person = await this.identitiesOf(request.customerId, context);
     const doubts = await doubtfulLinks(this.services, person, context);
     const warnings = doubts.filter(({ reason }) => reason === 'different-addresses').map(differenceText);

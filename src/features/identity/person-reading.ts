@@ -1,11 +1,15 @@
 /** Finds the customers that make up a person, within a reading, and caches the result. */
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { WantedCustomer } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { PersonRequest } from '../../core/people.js';
+import { isProvisional } from '../../core/provisional-link-evidence.js';
 import type { Derivation, Reading } from '../reading/reading.js';
+import { identity } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { CUSTOMER_ID, normalized } from './identifiers.js';
+import { CUSTOMER_ID, isAddressId, normalized } from './identifiers.js';
 import { unconfirmedDeviceIds } from './link-evidence.js';
 import { inOrder, isKnown, outlineOf, type PersonOutline } from './person-graph.js';
 import { hasUnmatchedAddress, isAsStored, type PresumedPerson, withPresumedLinks } from './presumed-links.js';
@@ -81,6 +85,27 @@ export interface PersonReading extends PresumedPerson {
   readonly exists: boolean;
   /** The number of digest keys when the result was computed. Undefined if it does not depend on them. */
   readonly keyCount: number | undefined;
+}
+
+/**
+ * Returns what a walk from this customer reads first, if it has not changed. See `Reading.readAhead`.
+ * @param addresses the person's claimed addresses, if the walk follows presumed links too
+ */
+export function likelyReadsOf(
+  { aggregates }: Model,
+  { customerId, links }: CustomerIdentity,
+  addresses: readonly string[],
+): WantedCustomer[] {
+  const streams = [{ aggregateType: identity.type, withState: true }];
+  const needsProfile = links.some(isProvisional) && aggregates.some(({ type }) => type === CUSTOMER);
+  const otherIds = [...links.map((half) => half.customerId), ...addresses.filter(isAddressId)];
+  return [
+    {
+      customerId,
+      streams: needsProfile ? [...streams, { aggregateType: CUSTOMER, withState: true }] : streams,
+    },
+    ...otherIds.map((id) => ({ customerId: id, streams })),
+  ];
 }
 
 /** Returns the customers that stored links join to this one. */

@@ -9,14 +9,16 @@ import { shorten } from '../../lib/text/shorten.js';
 import { ANONYMOUS, byStrength, CUSTOMER_ID, EMAIL, normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
+export interface GivenNames {
+  readonly given: readonly Identifier[];
+  readonly contact?: Identifier;
+}
+
 /**
  * Returns the request's identifiers and its contact address. The contact is ignored if the request has an email
  * address. It becomes an ordinary identifier if the request names at most a device, or `marksLinks` is false.
  */
-export function givenNames(
-  request: IdentifyRequest,
-  marksLinks: boolean,
-): { given: Identifier[]; contact?: Identifier } {
+export function givenNames(request: IdentifyRequest, marksLinks: boolean): GivenNames {
   const { contact: value, namedSale } = request;
   if (namedSale && (namedSale.length > IDENTITY_LIMITS.identifierLengthMax || !isSaleName(namedSale)))
     throw invalidArgument('namedSale is no name of a sale: only `ringfold import` sets it');

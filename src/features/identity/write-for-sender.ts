@@ -54,10 +54,10 @@ export class GuardedRound {
     sender: IdentifyRequest,
     context: CallContext,
   ): Promise<{ recipient: Recipient; identified: IdentifyResult; hasAllNames?: boolean } | 'suppressed'> {
-    const { identified, aloneAt, hasAllNames } = await this.#people.admit(sender, context);
+    const { identified, aloneAt, likelyReads, hasAllNames } = await this.#people.admit(sender, context);
     const { status, customerId } = identified;
     if (status === 'suppressed') return status;
-    const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt };
+    const recipient = { customerId, notRemovedAfter: this.#guards.of(customerId), aloneAt, likelyReads };
     return { recipient, identified, hasAllNames };
   }
 

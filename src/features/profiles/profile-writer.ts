@@ -89,7 +89,7 @@ export interface ProfiledPerson {
 
 export interface WriterParts extends ProfileParts {
   readonly clock: Clock;
-  personOf(customerId: string, context: CallContext): Promise<ProfiledPerson>;
+  personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
   /**
    * Stores the links that are so far only inferred when the person is read. The counts and events of segments follow
    * only stored links.
@@ -115,7 +115,7 @@ export class ProfileWriter {
     const { customerId, isDryRun, isImported } = request;
     const outcome = await this.#writes.run(customerId, context, () => this.#store(request, context));
     // Do this for a repeated statement too, because its first attempt may have failed at this point.
-    if (!isDryRun) await this.restate(customerId, context, isImported);
+    if (!isDryRun) await this.restate(request, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
       await this.#parts.settleLinks(customerId, context);
     return outcome;
@@ -139,9 +139,9 @@ export class ProfileWriter {
   }
 
   /** As `ProfileStreams.restate`, for the person of a customer. */
-  async restate(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
+  async restate(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<void> {
     if (!this.streams.keepsTimes) return;
-    const { customerIds, profiledIds } = await this.#parts.personOf(customerId, context);
+    const { customerIds, profiledIds } = await this.#parts.personOf(recipient, context);
     // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
     if (profiledIds.length > 1) await this.streams.restate(customerIds, context, isImported);
   }
@@ -207,7 +207,7 @@ export class ProfileWriter {
    * revisions anyway. `restate` makes up for a concurrent change to them.
    */
   async #readInputs(
-    { customerId, statement, isAccount, isImported, message }: ProfileRequest,
+    { customerId, likelyReads, statement, isAccount, isImported, message }: ProfileRequest,
     { own, isAlone }: { own: ReadProfile; isAlone: boolean },
     reading: CallContext,
     context: CallContext,
@@ -217,7 +217,7 @@ export class ProfileWriter {
     let others: ReadProfile[] | undefined = isAlone ? [] : undefined;
     const readOthers = async () => {
       others ??= await streams.readAll(
-        (await personOf(customerId, context)).profiledIds.filter((id) => id !== customerId),
+        (await personOf({ customerId, likelyReads }, context)).profiledIds.filter((id) => id !== customerId),
         context,
       );
       return others;

@@ -4,6 +4,7 @@ import {
   hasEvents,
   LATEST_EVENTS_MAX,
   ofStream,
+  type WantedCustomer,
   type WantedStream,
 } from '../../core/customer-reading.js';
 import type {
@@ -88,6 +89,16 @@ export class Reading extends InnerContext {
   expect(customerId: string, aggregateType: string): void {
     const { streams } = this.#attempt;
     streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
+  }
+
+  /**
+   * Pins these customers together, where the work would find them one by one. A customer that the work does not use has
+   * no effect on its result, even if the read fails. An older cluster skips this, because it reads each stream alone.
+   */
+  readAhead(customers: readonly WantedCustomer[] = []): void {
+    const { streams } = this.#attempt;
+    if (!streams.heads.readsAllStreams) return;
+    for (const one of customers) streams.pin(streams.heads.unitOf(one.customerId, ''), one.streams);
   }
 
   /** Returns the stream's pinned head, or undefined if the stream has no events. */

@@ -2,13 +2,16 @@
  * Stores a new buyer's sale, email address and profile in one write:
  * docs/internals/decisions/0064-one-guarded-write.md.
  */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { Recipient } from '../../core/guarded-write.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
+import { startedEarly } from '../../lib/async/started-early.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { unchanged } from '../reserved-streams.js';
 import type { CheckedProfile } from './check-report.js';
@@ -25,9 +28,11 @@ const REFUSALS: readonly ErrorCode[] = [
 ];
 
 /** What a sale says of its buyer. */
-export interface BuyerDetails {
+export interface BuyerDetails extends Pick<Recipient, 'likelyReads'> {
   /** The email address by which the buyer was identified. */
   readonly address: string | undefined;
+  /** Whether that address is only the sale's contact. */
+  readonly isContact: boolean;
   /** The buyer's profile. It has no version, tags or consents, which `ProfileWriter.plan` cannot handle. */
   readonly profile: Pick<CheckedProfile, 'source' | 'statement'> | undefined;
 }
@@ -38,7 +43,9 @@ export interface BuyerDetails {
  */
 export class NewBuyerWrite {
   /** The details that were stored with the sale. Undefined until the write has succeeded. */
-  stored: { readonly address: string | undefined; readonly profile: ProfileDecision | undefined } | undefined;
+  stored: { readonly profile: ProfileDecision | undefined } | undefined;
+  /** The checks that must follow the write. They run beside the sale's further steps, and the caller must await them. */
+  checks: Promise<void> | undefined;
   readonly #parts: SalesParts;
   #details: BuyerDetails | undefined;
 
@@ -65,7 +72,7 @@ export class NewBuyerWrite {
   async append(sale: AppendRequest, context: CallContext): Promise<AppendResult | undefined> {
     const { calls, people } = this.#parts;
     const { customerId, appendId, notRemovedAfter } = sale;
-    const { address, profile } = this.#details!;
+    const { address, isContact, profile, likelyReads } = this.#details!;
     this.#details = undefined;
     const standIns =
       address === undefined || address === customerId
@@ -74,7 +81,13 @@ export class NewBuyerWrite {
     const planned =
       profile &&
       (await people.profiles.plan(
-        { customerId, statement: profile.statement, isAccount: false, metadata: { source: profile.source } },
+        {
+          customerId,
+          likelyReads,
+          statement: profile.statement,
+          isAccount: false,
+          metadata: { source: profile.source },
+        },
         stateAfter(customerId, standIns),
         context,
       ));
@@ -88,12 +101,20 @@ export class NewBuyerWrite {
         { customerId, appendId, streams, values: [], notRemovedAfter },
         context,
       );
-      this.stored = { address: standIns.length > 0 ? address : undefined, profile: planned?.decision };
+      this.stored = { profile: planned?.decision };
+      const contact = isContact && standIns.length > 0 ? address : undefined;
+      this.checks = startedEarly(this.#check({ customerId, likelyReads }, contact, context));
       return { ...written.streams[0]!, sessionToken: written.sessionToken, repeated: written.repeated };
     } catch (thrown) {
       if (!REFUSALS.includes(RingfoldError.from(thrown).code)) throw thrown;
       return undefined;
     }
+  }
+
+  async #check(buyer: Recipient, contact: string | undefined, context: CallContext): Promise<void> {
+    const { people } = this.#parts;
+    if (contact !== undefined) await people.checkContact(buyer, contact, context);
+    if (this.stored?.profile !== undefined) await people.profiles.restate(buyer, context);
   }
 }
 

@@ -9,6 +9,7 @@
  * - A report may need several writes. Each can be repeated, so the sender's retry finishes an interrupted report.
  * - A sale that a person's removal has suppressed is not stored again.
  */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -23,6 +24,7 @@ import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { reportOf } from '../../core/shop/sales/report-request.js';
 import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
+import { startedEarly } from '../../lib/async/started-early.js';
 import { isCancelled } from '../../ports/call-checks.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { buyerAddressOf } from '../identity/node-people.js';
@@ -45,6 +47,14 @@ export interface SaleOptions {
    * report it.
    */
   readonly profile?: BuyerDetails['profile'];
+  /** The result of `startReads`, if the caller has called it. */
+  readonly removals?: Removals | undefined;
+}
+
+/** What the removals of persons mean for a sale. */
+export interface Removals {
+  readonly isRemoved: Promise<boolean>;
+  readonly paysRemovedOrder: boolean | Promise<boolean>;
 }
 
 export interface SaleResult extends NodeReportResult {
@@ -94,24 +104,35 @@ export class Reporter {
     return { ...result, warnings: [...result.warnings, ...leftOutWarning(checked.unusable)] };
   }
 
+  /** Starts the first reads of `reportSale` together. A caller with reads of its own calls it before those. */
+  startReads(report: Report, named: IdentifyRequest, context: CallContext): Removals {
+    const { people, catalog } = this.#parts;
+    people.earlyReads.start(named, context);
+    return {
+      isRemoved: startedEarly(people.isRecordRemoved(namesToCheck(report), context)),
+      // Below feature level 9, removed orders are not recorded, so every payment may be for one.
+      paysRemovedOrder:
+        catalog.featureLevel < FEATURE_LEVELS.removedSales
+          ? report.lines[0]!.type === STATING_EVENTS.payment
+          : startedEarly(people.isRecordRemoved(namesOfPaidOrders(report), context)),
+    };
+  }
+
   /** Stores a report whose fields and times are already checked. */
   async reportSale(
     report: Report,
     named: IdentifyRequest,
-    { keepsAddress, profile }: SaleOptions,
+    { keepsAddress, profile, removals }: SaleOptions,
     context: CallContext,
   ): Promise<SaleResult> {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
     const { people } = this.#parts;
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
+    removals ??= this.startReads(report, named, context);
     // Check this before identifying, so that a removed person's sale does not create a customer under a new name.
-    if (await isRemoved()) return SUPPRESSED;
-    // A payment for a removed order must not bring its payer back. Below feature level 9, removed orders are not
-    // recorded, so every payment is treated that way.
-    const paysRemovedOrder =
-      this.#parts.catalog.featureLevel < FEATURE_LEVELS.removedSales
-        ? report.lines[0]!.type === STATING_EVENTS.payment
-        : await people.isRecordRemoved(namesOfPaidOrders(report), context);
+    if (await removals.isRemoved) return SUPPRESSED;
+    // A payment for a removed order must not bring its payer back.
+    const paysRemovedOrder = await removals.paysRemovedOrder;
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
     const isPlain = profile !== undefined && !paysRemovedOrder && isPlainStatement(profile.statement, named);
     const result = await forCustomer(people, customer, context, async (recipient, identified) => {
@@ -119,13 +140,17 @@ export class Reporter {
       const completes = keepsAddress && identified.refusals.length === 0;
       const details = {
         address: buyerAddressOf(customer, identified),
+        isContact: identified.usesContact === true,
+        likelyReads: recipient.likelyReads,
         profile: isPlain ? profile : undefined,
       };
       // `onStreamBegun` is set if the cluster cannot guard writes against removals, and must undo them instead. That
       // would miss the profile's stream, so the sale is then written alone.
       const newBuyerWrite =
         completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
-      const outcome = await this.#writer.write({ ...recipient, report, isRemoved, newBuyerWrite }, context);
+      const outcome = await this.#writer
+        .write({ ...recipient, report, isRemoved, newBuyerWrite }, context)
+        .finally(() => newBuyerWrite?.checks);
       if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);
       if (sale !== undefined)
@@ -138,10 +163,7 @@ export class Reporter {
       const stored = newBuyerWrite?.stored;
       if (stored === undefined && completes && outcome.refusal === undefined)
         await people.completeProfile(customer, identified, context);
-      if (stored?.address !== undefined && identified.usesContact)
-        await people.checkContact(customerId, stored.address, context);
       if (stored?.profile === undefined) return resultOf(outcome, identified);
-      await people.profiles.restate(customerId, context);
       return { ...resultOf(outcome, identified), ofProfile: profileResult(customerId, stored.profile, []) };
     });
     if (result !== 'suppressed') return result;

@@ -284,7 +284,8 @@ export class MessageGroup {
     const isGuarded = recipient.notRemovedAfter !== undefined;
     const checkedAtMs = isGuarded ? Math.min(tracked.earliestAtMs, receivedAtMs) : receivedAtMs;
     this.#parts.senders.add(sender, {
-      recipient,
+      // The cache must not keep the customer's identity in memory.
+      recipient: { ...recipient, likelyReads: undefined },
       identifiedAtMs: receivedAtMs,
       messageAtMsMin: Math.max(checkedAtMs, removedAtMs + 1),
     });

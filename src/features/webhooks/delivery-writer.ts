@@ -111,21 +111,30 @@ export class DeliveryWriter {
 
   /** @param next the following write. If it is the profile of a sale's buyer, the sale may store it too. */
   async #writeOne(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
+    const removals =
+      write.kind === 'sale'
+        ? this.#parts.reporter.startReads(write.report, write.customer, this.#context)
+        : undefined;
     if ('customer' in write && write.customer.account !== undefined) {
       const { people } = this.#parts;
       if (await isAccountRemoved(people, write.customer.account, this.#context)) return SUPPRESSED;
       const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
       await claimImportedAccount(people, write.customer, withdraws, this.#context);
     }
-    return await this.#store(write, next);
+    return await this.#store(write, next, removals);
   }
 
-  #store(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
+  #store(
+    write: DeliveryWrite,
+    next: DeliveryWrite | undefined,
+    removals: SaleOptions['removals'],
+  ): Promise<SaleResult> {
     switch (write.kind) {
       case 'sale':
         return this.#writeSale(
           write,
           next?.kind === 'profile' && next.customer === write.customer ? next : undefined,
+          removals,
         );
       case 'profile':
         return reportProfile(this.#parts, write, write.customer, this.#context);
@@ -141,6 +150,7 @@ export class DeliveryWriter {
   async #writeSale(
     { report, customer: { importedId, ...customer } }: Extract<DeliveryWrite, { kind: 'sale' }>,
     profile: SaleOptions['profile'],
+    removals: SaleOptions['removals'],
   ): Promise<SaleResult> {
     const { people, reporter } = this.#parts;
     if (importedId !== undefined && (await this.#hasExisted(importedId))) {
@@ -151,7 +161,7 @@ export class DeliveryWriter {
     const result = await reporter.reportSale(
       report,
       customer,
-      { keepsAddress: true, profile },
+      { keepsAddress: true, profile, removals },
       this.#context,
     );
     if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);

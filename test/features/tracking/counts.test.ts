@@ -74,7 +74,7 @@ it("a new buyer's report", async () => {
 });
 
 it("a new buyer's webhook with a contact", async () => {
-  expect(await stepsOf(deliver)).toEqual({ writes: 5, gets: 22 });
+  expect(await stepsOf(deliver)).toEqual({ writes: 5, gets: 19 });
   const person = await shop.client.person({ email: `ada-${lastNumber}@example.com` });
   expect(person?.state).toMatchObject({ profile: { name: 'Ada', email: `ada-${lastNumber}@example.com` } });
 });

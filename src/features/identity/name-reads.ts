@@ -1,0 +1,67 @@
+/** The reads with which `identify` begins: docs/internals/decisions/0075-reads-start-together.md. */
+import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier, IdentifyRequest } from '../../core/people.js';
+import { startedEarly } from '../../lib/async/started-early.js';
+import type { CustomerIdentities } from './customer-identities.js';
+import type { Claims } from './identifier-claims.js';
+import { ANONYMOUS, CUSTOMER_ID, EMAIL, isJunk } from './identifiers.js';
+import type { GivenNames } from './requested-identifiers.js';
+import type { IdentityServices } from './services.js';
+
+/** A name with its restriction and its claim. Junk has neither. */
+export interface ReadName {
+  readonly identifier: Identifier;
+  readonly stored?: Awaited<ReturnType<Claims['inspect']>>;
+}
+
+/** Asks the owners of all names in a request at once. It serves one attempt, and needs the keys of `HiddenIds`. */
+export class NameReads {
+  readonly given: Promise<ReadName[]>;
+  readonly contact: Promise<ReadName> | undefined;
+  readonly #services: IdentityServices;
+  readonly #request: IdentifyRequest;
+  readonly #context: CallContext;
+  #named: ReturnType<CustomerIdentities['inspect']> | undefined;
+
+  constructor(
+    services: IdentityServices,
+    request: IdentifyRequest,
+    { given, contact }: GivenNames,
+    context: CallContext,
+  ) {
+    this.#services = services;
+    this.#request = request;
+    this.#context = context;
+    this.given = startedEarly(Promise.all(given.map((one, at) => this.#read(one, at === 0))));
+    this.contact = contact && startedEarly(this.#read(contact, false));
+  }
+
+  /** Returns the customer whose id the request has. */
+  named(): ReturnType<CustomerIdentities['inspect']> {
+    this.#named ??= this.#services.identities.inspect(this.#request.customerId!, this.#context);
+    return this.#named;
+  }
+
+  forgetNamed(): void {
+    this.#named = undefined;
+  }
+
+  async #read(identifier: Identifier, isStrongest: boolean): Promise<ReadName> {
+    if (isJunk(identifier)) return { identifier };
+    const { claims, addresses } = this.#services;
+    const { customerId, isDryRun, isImported } = this.#request;
+    const { kind, value } = identifier;
+    if (kind === CUSTOMER_ID) startedEarly(this.named());
+    const known =
+      customerId === undefined ? undefined : { customerId, read: async () => (await this.named()).customer };
+    const inspecting = claims.inspect(identifier, this.#context, known);
+    // A dry run needs few of the further reads, and an import's addresses are often ids.
+    if (isDryRun || isImported) return { identifier, stored: await inspecting };
+    const isNoId = kind === EMAIL && value !== customerId && addresses.isSurelyNoId(value, this.#context);
+    const stored = await inspecting;
+    stored.lookup.lacksHolderById = isNoId;
+    // The other holders are read in their turn, because the attempt's earlier links may change them.
+    if (kind === ANONYMOUS || (isStrongest && kind !== CUSTOMER_ID)) startedEarly(stored.lookup.holder());
+    return { identifier, stored };
+  }
+}
