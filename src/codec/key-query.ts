@@ -1,6 +1,6 @@
 /** Key queries between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
 import { RingfoldError } from '../core/errors.js';
-import type { KeyPage, KeyPlace, KeyQuery } from '../core/key-pages.js';
+import type { KeyPage, KeyPlace, KeyQuery, RunMatches } from '../core/key-pages.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { seal } from './sealed-text.js';
@@ -57,6 +57,38 @@ export function decodeKeyPage(bytes: Uint8Array): KeyPage {
     rows: rows.map((row) => ({ ...placeFromMessage(row), value: row.value ?? NO_BYTES })),
     hasMore,
   };
+}
+
+/** Searches for single keys that one node sends to another together. */
+export interface RemoteKeyRun extends Pick<RemoteKeyQuery, 'partitions' | 'rangeEnds'> {
+  readonly searches: readonly { readonly definition: string; readonly key: Uint8Array }[];
+}
+
+export function encodeKeyRun(run: RemoteKeyRun): Uint8Array {
+  return messages.KeyRunRequest.encode({
+    partitions: [...run.partitions],
+    rangeEnds: [...run.rangeEnds],
+    searches: [...run.searches],
+  }).finish();
+}
+
+export function decodeKeyRun(bytes: Uint8Array): RemoteKeyRun {
+  const { partitions, rangeEnds, searches } = messages.KeyRunRequest.decode(bytes);
+  return {
+    partitions,
+    rangeEnds,
+    searches: searches.map(({ definition, key }) => ({ definition: definition ?? '', key: key ?? NO_BYTES })),
+  };
+}
+
+export function encodeRunMatches(all: RunMatches): Uint8Array {
+  const matches = all.map((customers) => (customers === undefined ? { isLeftOut: true } : { customers }));
+  return messages.KeyRunResponse.encode({ matches }).finish();
+}
+
+export function decodeRunMatches(bytes: Uint8Array): RunMatches {
+  const { matches } = messages.KeyRunResponse.decode(bytes);
+  return matches.map(({ customers, isLeftOut }) => (isLeftOut ? undefined : (customers ?? [])));
 }
 
 export function encodePageToken(of: string, last: KeyPlace): string {

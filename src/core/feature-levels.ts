@@ -114,6 +114,8 @@ export const FEATURE_LEVELS = {
   appendChecks: 9,
   /** A sale with unfinished steps is marked, and the leader of its partition finishes it. */
   saleMarks: 10,
+  /** A node sends several searches for single keys in one call. */
+  searchRuns: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

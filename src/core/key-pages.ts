@@ -28,6 +28,9 @@ export interface KeyPage {
   readonly hasMore: boolean;
 }
 
+/** The customers that each search of a run has found, as in `KeyPlace.who`. Undefined for a search that was left out. */
+export type RunMatches = (Uint8Array[] | undefined)[];
+
 /** The approximate size of a page. A page that exceeds it ends early. */
 export const PAGE_BYTES_MAX = 1024 * 1024;
 const ROW_OVERHEAD_BYTES = 16;

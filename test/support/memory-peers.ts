@@ -1,4 +1,5 @@
 import { PEER_BOUNDS, type PeerBounds } from '../../src/adapters/grpc-peer/link-limits.js';
+import { decodePeerFrame, encodePeerFrame } from '../../src/codec/peer-frame.js';
 import { decodePeerRequest, type PeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Clock } from '../../src/ports/clock.js';
@@ -25,6 +26,8 @@ export class MemoryPeerNetwork {
   readonly logger = new RecordingLogger();
   /** Sees each call and stream before it is sent. It can throw, or answer a call in place of the target. */
   intercept: ((target: PeerTarget, request: PeerRequest) => Uint8Array | undefined) | undefined;
+  /** The Raft groups whose messages are lost. Such a group soon has no leader, while its nodes serve all others. */
+  readonly mutedGroups = new Set<number>();
   private readonly listening = new Map<string, MemoryPeers>();
   private readonly cuts = new Set<string>();
   private lastPort = 0;
@@ -46,6 +49,18 @@ export class MemoryPeerNetwork {
 
   heal(): void {
     this.cuts.clear();
+    this.mutedGroups.clear();
+  }
+
+  withoutMuted(bytes: Uint8Array): Uint8Array {
+    if (this.mutedGroups.size === 0) return bytes;
+    const frame = decodePeerFrame(bytes, (_group, encoded) => ({ encoded }));
+    const isHeard = ({ group }: { group: number }) => !this.mutedGroups.has(group);
+    const readProbe = frame.readProbe && {
+      ...frame.readProbe,
+      groups: frame.readProbe.groups.filter(isHeard),
+    };
+    return encodePeerFrame({ ...frame, messages: frame.messages.filter(isHeard), readProbe });
   }
 
   isCut(fromNodeId: string, toNodeId: string): boolean {
@@ -111,7 +126,7 @@ export class MemoryPeers implements PeerTransport {
     if (frame.length > messageBytesMax) return false;
     const link = this.linkTo(nodeId, address);
     // Nobody is there: the frame is lost.
-    return link === undefined || link.sendFrame(frame);
+    return link === undefined || link.sendFrame(this.network.withoutMuted(frame));
   }
 
   async call(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array> {

@@ -81,7 +81,7 @@ export function defineIndex<Of extends Aggregate>(
   return define(definition, false);
 }
 
-/** Like `defineIndex`, for built-in indexes. See `defineBuiltIn`. */
+/** Like `defineIndex`, for built-in indexes, whose keys must not be lists. See `defineBuiltIn`. */
 export function defineBuiltInIndex<Of extends Aggregate>(
   definition: IndexDefinition<Of>,
 ): DefinedIndex<StateOf<Of>> {
@@ -132,6 +132,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     aggregateType,
     needsExtension: isExtension(aggregate),
     isUnique: unique,
+    hasPlainKeys: isBuiltIn,
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     // Built-in functions are left out, because their source text depends on how a release is built.
     fingerprint: fingerprintOf(

@@ -54,6 +54,8 @@ export interface Index extends Derived {
   readonly kind: 'index';
   /** No two customers should have the same key. */
   readonly isUnique: boolean;
+  /** No key is a list. Otherwise a search must find that out by a scan, each time while the index is empty. */
+  readonly hasPlainKeys?: boolean;
   /**
    * Returns the customer's keys, without duplicates.
    * @throws FOLD_FAILED when the author's function throws, or returns invalid, too many or too large keys

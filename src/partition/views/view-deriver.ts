@@ -302,7 +302,7 @@ export class Deriver {
   }
 }
 
-function beingBuilt({ kind, name }: Derived, progress: number): RingfoldError {
+export function beingBuilt({ kind, name }: Derived, progress: number): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     `${kind} '${name}' is still being built (${Math.floor(progress * 100)} % of a partition's events are counted); try again`,

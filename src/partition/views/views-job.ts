@@ -12,11 +12,14 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { KeyPage, KeyQuery } from '../../core/key-pages.js';
+import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import type { Index, Key, Projection } from '../../core/model/view-types.js';
+import { andThen } from '../../lib/async/reply.js';
+import { startEach } from '../../lib/async/start-each.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
+import { within } from '../../ports/clock.js';
 import type { Job } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
@@ -25,7 +28,7 @@ import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { PostingFiltersJob } from './posting-filters-job.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
-import { Deriver } from './view-deriver.js';
+import { beingBuilt, Deriver } from './view-deriver.js';
 
 export interface ViewQuery extends KeyQuery {
   /** Undefined: all customers are listed. */
@@ -36,7 +39,23 @@ export interface ViewQuery extends KeyQuery {
   readonly patienceMs: number;
 }
 
+/** A search for one key of an index. */
+export interface KeySearch {
+  readonly index: Index;
+  readonly key: Uint8Array;
+}
+
+/** A key of a run, and the position of its search. */
+export interface RunKey {
+  readonly key: Uint8Array;
+  readonly at: number;
+}
+
+export type RunKeys = ReadonlyMap<Index, readonly RunKey[]>;
+
 const COUNT_PATIENCE_MS = 1000;
+/** How long the searches of a run wait for an index that lags. */
+const RUN_PATIENCE_MS = 250;
 
 /** Keeps a partition's indexes and projections up with its events, and answers queries from them. */
 export class ViewsJob implements Job {
@@ -95,6 +114,45 @@ export class ViewsJob implements Job {
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
     });
+  }
+
+  /**
+   * Searches for many keys behind one read barrier, and adds their customers to `matches`. It leaves out a search that
+   * would delay or fail the others: its index is being built, lags or has stopped, or its key has several customers here.
+   * Synchronous if nothing has to be waited for.
+   * @throws NOT_OWNER, UNAVAILABLE
+   */
+  findKeys(run: RunKeys, matches: RunMatches): void | Promise<void> {
+    const scope = new PartitionScope(this.copy);
+    const find = (checkpoint: number | undefined, { key, at }: RunKey) =>
+      andThen(
+        checkpoint === undefined ? undefined : findOne(scope, this.filters, checkpoint, key),
+        (page) => {
+          if (page === undefined) matches[at] = undefined;
+          else for (const { who } of page.rows) matches[at]?.push(who);
+        },
+      );
+    const findAll = (readIndex: number) =>
+      startEach(run, ([index, keys]) =>
+        andThen(this.#checkpointForRun(scope, index, readIndex), (checkpoint) =>
+          startEach(keys, (key) => find(checkpoint, key)),
+        ),
+      );
+    return scope.read(() => andThen(scope.readIndex(), findAll));
+  }
+
+  /** Returns the number of the index's checkpoint once it has reached `readIndex`, or undefined if it cannot do so soon. */
+  #checkpointForRun(
+    scope: PartitionScope,
+    index: Index,
+    readIndex: number,
+  ): number | undefined | Promise<number | undefined> {
+    const counted = this.deriver.counted(index, readIndex);
+    if (counted !== undefined || !isBuilt(scope, index)) return counted?.number;
+    return this.deriver.reach(index, readIndex, scope.clock.monotonicMs() + RUN_PATIENCE_MS).then(
+      ({ number }) => number,
+      () => undefined,
+    );
   }
 
   /** The number of customers with each key. @throws as `read` */
@@ -164,9 +222,13 @@ export class ViewsJob implements Job {
     if (definition === undefined) return await listCustomers(scope, query);
     // Always wait briefly for a view that is built. A built view lags by a few events under load. Without a wait, its
     // earlier version would answer every time.
-    const patienceMs = Math.max(query.patienceMs, isBuilt(scope, definition) ? COUNT_PATIENCE_MS : 0);
+    const wasBuilt = isBuilt(scope, definition);
+    const patienceMs = Math.max(query.patienceMs, wasBuilt ? COUNT_PATIENCE_MS : 0);
     const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + patienceMs);
-    const record = await this.deriver.reach(definition, index, untilMs);
+    const reached = this.deriver.reach(definition, index, untilMs);
+    // A step of a build may wait long for its turn. Answer in time, or the asking node takes the partition to be down.
+    const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
+    if (record === undefined) throw beingBuilt(definition, this.progress().get(definition) ?? 0);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
       (oneKey && (await findOne(scope, this.filters, record.number, oneKey))) ??

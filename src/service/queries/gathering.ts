@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { selectKeys } from '../../core/model/ordered-key.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
@@ -55,7 +56,7 @@ export class Gathering {
   readonly #startMs: number;
   readonly #pages: KeyPage[] = [];
   readonly #open = new Set<OpenRequest>();
-  readonly #timers: Cancel[] = [];
+  readonly #cleanups: Cancel[] = [];
   #missing: RingfoldError | undefined;
   #resolve!: (gathered: Gathered) => void;
   #reject!: (error: RingfoldError) => void;
@@ -75,6 +76,7 @@ export class Gathering {
       this.#reject = reject;
       this.#ask(this.#parts.engine.ownership.map.numbersIn(hashes), undefined);
       if (this.#open.size > 0 && this.#coverage === 'reachable') this.#limitWait();
+      if (this.#open.size > 0) this.#followCaller();
       this.#endIfDone();
     });
   }
@@ -156,6 +158,14 @@ export class Gathering {
     else for (const number of partitions) this.#ask([number], request);
   }
 
+  /** A run serves several callers and goes on, so a cancelled query must stop waiting for it. */
+  #followCaller(): void {
+    const signal = this.#context.cancellation ?? this.#context.signal;
+    const cancel = () => this.#fail(new RingfoldError('CANCELLED', 'the caller has cancelled the query'));
+    onAbort(signal, cancel);
+    this.#cleanups.push(() => signal?.removeEventListener('abort', cancel));
+  }
+
   #limitWait(): void {
     this.#after(ASK_APART_AFTER_MS, () => {
       for (const request of this.#overdue()) if (request.ranges.length > 1) this.#askAgain(request);
@@ -195,7 +205,7 @@ export class Gathering {
   }
 
   #after(delayMs: number, step: () => void): void {
-    this.#timers.push(
+    this.#cleanups.push(
       this.#parts.clock.schedule(delayMs, () => {
         step();
         this.#endIfDone();
@@ -205,14 +215,14 @@ export class Gathering {
 
   #endIfDone(): void {
     if (this.#open.size > 0) return;
-    for (const cancel of this.#timers) cancel();
+    for (const cancel of this.#cleanups) cancel();
     if (this.#pages.length === 0 && this.#missing !== undefined) this.#reject(this.#missing);
     else this.#resolve({ pages: this.#pages, missing: this.#missing });
   }
 
   #fail(error: RingfoldError): void {
     this.#open.clear();
-    for (const cancel of this.#timers) cancel();
+    for (const cancel of this.#cleanups) cancel();
     this.#reject(error);
   }
 }

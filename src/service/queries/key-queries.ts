@@ -205,7 +205,7 @@ export class KeyQueries implements CustomerQueries {
       try {
         const selected = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
         const hasLists =
-          mayHaveLists(definition) &&
+          !(definition.kind === 'index' && definition.hasPlainKeys) &&
           areListItems(keys) &&
           (this.listKeyed.get(definition) ??
             (await this.hasListKeys(definition, patienceMs, coverage, context)));
@@ -302,14 +302,6 @@ function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError
   if (version < BUILT_IN_STATE_VERSIONS_FROM) return error;
   const message = `another node lacks the built-in ${kind} '${name}': give all nodes the same release and model`;
   return new RingfoldError(error.code, message, { details: error.details, cause: error });
-}
-
-/**
- * Whether a view's keys may be lists. The built-in customer's indexes have text keys, so they skip the check, which
- * would scan at every search while an index is empty.
- */
-function mayHaveLists({ kind, name, version }: Derived): boolean {
-  return kind !== 'index' || version < BUILT_IN_STATE_VERSIONS_FROM || isReserved(name);
 }
 
 /** Whether the keys are plain texts and numbers, which may stand for the first item of a list. */

@@ -1,16 +1,31 @@
-import { decodeKeyPage, decodeKeyQuery, encodeKeyPage, encodeKeyQuery } from '../../codec/key-query.js';
+import {
+  decodeKeyPage,
+  decodeKeyQuery,
+  decodeKeyRun,
+  decodeRunMatches,
+  encodeKeyPage,
+  encodeKeyQuery,
+  encodeKeyRun,
+  encodeRunMatches,
+} from '../../codec/key-query.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { type KeyPage, type KeyRow, mergePages } from '../../core/key-pages.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { type KeyPage, type KeyRow, mergePages, type RunMatches } from '../../core/key-pages.js';
 import type { Model } from '../../core/model/model.js';
+import type { Index } from '../../core/model/view-types.js';
+import { andThen, areReady } from '../../lib/async/reply.js';
+import { startEach } from '../../lib/async/start-each.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
-import type { ViewQuery } from '../../partition/views/views-job.js';
+import type { KeySearch, RunKey, ViewQuery, ViewsJob } from '../../partition/views/views-job.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
 import { contextOfPeer } from '../routing/peer-context.js';
 import { mergeTotals } from './merge-totals.js';
+import { SearchRuns, type Target } from './search-runs.js';
 
 export interface ViewOwnersOptions {
   model: Model;
@@ -20,16 +35,31 @@ export interface ViewOwnersOptions {
   ownerWatch: Pick<OwnerWatch, 'answer'>;
 }
 
-/** The method of the call between nodes. */
-const KEY_QUESTION = 'KeyQuery';
+/** The methods of the calls between nodes. */
+const METHODS = { query: 'KeyQuery', run: 'KeyRun' } as const;
 
 /** Asks one node for a page of the partitions that it leads, and answers such requests. */
 export class ViewOwners {
   readonly #options: ViewOwnersOptions;
+  readonly #definitions: ReadonlyMap<string, Derived>;
+  readonly #runs: SearchRuns;
 
   constructor(options: ViewOwnersOptions) {
     this.#options = options;
-    options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) => {
+    const { model, engine, clock } = options;
+    this.#definitions = new Map([...model.indexes, ...model.projections].map((view) => [idOf(view), view]));
+    this.#runs = new SearchRuns(engine.nodeId, clock, (target, run, context) =>
+      this.#sendRun(target, run, context),
+    );
+    engine.peers.handle(METHODS.run, (request) => {
+      const asked = decodeKeyRun(request);
+      const run = asked.searches.map(({ definition, key }) => {
+        const index = this.#definitions.get(definition);
+        return index?.kind === 'index' ? { index, key } : undefined;
+      });
+      return andThen(this.#findHere(asked, run), encodeRunMatches);
+    });
+    engine.peers.handle(METHODS.query, async (request, principal, peer) => {
       const { partitions, rangeEnds, definition: id, ...asked } = decodeKeyQuery(request);
       const query = { definition: id === '' ? undefined : this.#definitionOf(id), ...asked };
       return encodeKeyPage(
@@ -41,27 +71,88 @@ export class ViewOwners {
   /** Never throws: a failure is a rejected promise. */
   ask(
     nodeId: string | undefined,
-    partitions: number[],
+    partitions: readonly number[],
     query: ViewQuery,
     context: CallContext,
   ): KeyPage | Promise<KeyPage> {
-    const { engine, ownerWatch } = this.#options;
-    const { map } = engine.ownership;
+    if (nodeId === undefined)
+      return Promise.reject(new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment'));
+    const { engine } = this.#options;
+    const { ranges } = engine.ownership.map;
+    const target = { nodeId, partitions, rangeEnds: partitions.map((number) => ranges[number]!.end) };
+    const { definition: index, equals: key } = query;
+    const knowsRuns = nodeId === engine.nodeId || engine.catalog.featureLevel >= FEATURE_LEVELS.searchRuns;
+    if (index?.kind !== 'index' || key === undefined || query.after !== undefined || !knowsRuns)
+      return this.#askAlone(target, query, context);
+    return new Promise((resolve, reject) => {
+      const settle = (customers: readonly Uint8Array[] | undefined) => {
+        const pages = customers?.map((who) => ({ rows: [{ key, who, value: NO_BYTES }], hasMore: false }));
+        resolve(pages === undefined ? this.#askAlone(target, query, context) : this.merge(pages, query));
+      };
+      this.#runs.add(target, { index, key, context, settle, reject });
+    });
+  }
+
+  #askAlone(target: Target, query: ViewQuery, context: CallContext): KeyPage | Promise<KeyPage> {
+    const { nodeId, partitions, rangeEnds } = target;
     try {
-      if (nodeId === undefined)
-        throw new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment');
-      const rangeEnds = partitions.map((number) => map.ranges[number]!.end);
-      if (nodeId === engine.nodeId) return this.#readHere(partitions, rangeEnds, query, context);
+      if (nodeId === this.#options.engine.nodeId)
+        return this.#readHere(partitions, rangeEnds, query, context);
       const definition = query.definition === undefined ? '' : idOf(query.definition);
       const request = encodeKeyQuery({ partitions, rangeEnds, ...query, definition });
-      return ownerWatch
-        .answer(nodeId, map.ranges[partitions[0]!]!.start, context, (watched) =>
-          engine.peers.call(nodeId, KEY_QUESTION, request, watched),
-        )
-        .then(decodeKeyPage);
+      return this.#call(target, METHODS.query, request, context).then(decodeKeyPage);
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  #sendRun(
+    target: Target,
+    run: readonly KeySearch[],
+    context: CallContext,
+  ): RunMatches | Promise<RunMatches> {
+    if (target.nodeId === this.#options.engine.nodeId) return this.#findHere(target, run);
+    const searches = run.map(({ index, key }) => ({ definition: idOf(index), key }));
+    return this.#call(target, METHODS.run, encodeKeyRun({ ...target, searches }), context).then(
+      decodeRunMatches,
+    );
+  }
+
+  #call(
+    { nodeId, partitions }: Target,
+    method: string,
+    request: Uint8Array,
+    context: CallContext,
+  ): Promise<Uint8Array> {
+    const { engine, ownerWatch } = this.#options;
+    return ownerWatch.answer(nodeId, engine.ownership.map.ranges[partitions[0]!]!.start, context, (watched) =>
+      engine.peers.call(nodeId, method, request, watched),
+    );
+  }
+
+  /** @param run has undefined for a search in an index that this node does not know */
+  #findHere(
+    { partitions, rangeEnds }: Omit<Target, 'nodeId'>,
+    run: readonly (KeySearch | undefined)[],
+  ): RunMatches | Promise<RunMatches> {
+    const matches: RunMatches = run.map((search) => search && []);
+    const keys = new Map<Index, RunKey[]>();
+    for (const [at, search] of run.entries()) {
+      if (search === undefined) continue;
+      if (!keys.has(search.index)) keys.set(search.index, []);
+      keys.get(search.index)!.push({ key: search.key, at });
+    }
+    const found = startEach(partitions.keys(), (at) =>
+      this.#viewsOf(partitions[at]!, rangeEnds[at]).findKeys(keys, matches),
+    );
+    return andThen(found, () => matches);
+  }
+
+  /** @throws NOT_OWNER; UNAVAILABLE if the partition's range ends elsewhere */
+  #viewsOf(number: number, rangeEnd: number | undefined): ViewsJob {
+    const { range, views } = this.#options.partitions.partition(number);
+    if ((rangeEnd ?? range.end) !== range.end) throw dividedOtherwise(number);
+    return views;
   }
 
   /** Synchronous if no partition has to wait. */
@@ -73,15 +164,13 @@ export class ViewOwners {
   ): KeyPage | Promise<KeyPage> {
     const pages = partitions.map((number, at) => {
       try {
-        const partition = this.#options.partitions.partition(number);
-        if ((rangeEnds[at] ?? partition.range.end) !== partition.range.end) throw dividedOtherwise(number);
-        return partition.views.read(query, context);
+        return this.#viewsOf(number, rangeEnds[at]).read(query, context);
       } catch (error) {
         // Throwing here would leave the rejections of earlier partitions unhandled.
         return Promise.reject(error);
       }
     });
-    return areRead(pages)
+    return areReady(pages)
       ? this.merge(pages, query)
       : Promise.all(pages).then((all) => this.merge(all, query));
   }
@@ -93,8 +182,7 @@ export class ViewOwners {
   }
 
   #definitionOf(id: string): Derived {
-    const { model } = this.#options;
-    const definition = [...model.indexes, ...model.projections].find((one) => idOf(one) === id);
+    const definition = this.#definitions.get(id);
     if (definition !== undefined) return definition;
     const message = `the node's model has no ${id.replaceAll('/', ' ')}: start it with the newest model file`;
     throw new RingfoldError('MODEL_OUTDATED', message, { details: { definition: id } });
@@ -111,8 +199,4 @@ function dividedOtherwise(partition: number): RingfoldError {
  */
 function firstRow(rows: readonly KeyRow[]): KeyRow {
   return rows[0]!;
-}
-
-function areRead(pages: readonly (KeyPage | Promise<KeyPage>)[]): pages is readonly KeyPage[] {
-  return !pages.some((page) => page instanceof Promise);
 }

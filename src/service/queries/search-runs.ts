@@ -1,0 +1,109 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { RunMatches } from '../../core/key-pages.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
+import type { KeySearch } from '../../partition/views/views-job.js';
+import { type Clock, within } from '../../ports/clock.js';
+
+/** @limit node Searches for single keys that a node sends to an owner in one call. Further searches go into another call. */
+const RUN_SEARCHES_MAX = 256;
+/** @limit node Time that searches for single keys wait for the answer to earlier ones, in order to share a call. They are sent. */
+const HOLD_MS_MAX = 50;
+/** No caller can cancel a run, so it needs a deadline even if its callers have none. */
+const RUN_MS_MAX = 5000;
+
+/** Some partitions of one node. */
+export interface Target {
+  readonly nodeId: string;
+  readonly partitions: readonly number[];
+  /** The end of each partition's range, as the asking node sees it. */
+  readonly rangeEnds: readonly number[];
+}
+
+export interface RunSearch extends KeySearch {
+  readonly context: CallContext;
+  /** Gets the customers with the key. Without them, the search must be made as a call of its own. */
+  settle(customers: readonly Uint8Array[] | undefined): void;
+  /** Gets a failure of the node or of one of the partitions. */
+  reject(failure: unknown): void;
+}
+
+type SendRun = (
+  target: Target,
+  searches: readonly KeySearch[],
+  context: CallContext,
+) => RunMatches | Promise<RunMatches>;
+
+/**
+ * Sends the searches for single keys that have one target and principal as one call, a run. While a run is under way, the
+ * next one fills, so load makes runs longer and not more frequent.
+ *
+ * A search never joins a run that was sent, so it sees every write acknowledged before it began. All searches of a run
+ * need all of its partitions, so one that is down delays no search that could do without it.
+ */
+export class SearchRuns {
+  readonly #ownNodeId: string;
+  readonly #clock: Clock;
+  readonly #sendRun: SendRun;
+  /** The unsent searches, by target and principal. A queue exists for as long as it is being drained. */
+  readonly #queues = new ChurningMap<string, RunSearch[]>();
+
+  constructor(ownNodeId: string, clock: Clock, sendRun: SendRun) {
+    this.#ownNodeId = ownNodeId;
+    this.#clock = clock;
+    this.#sendRun = sendRun;
+  }
+
+  add(target: Target, search: RunSearch): void {
+    const name = `${target.nodeId} ${target.partitions} ${target.rangeEnds} ${search.context.principal}`;
+    const queue = this.#queues.get(name);
+    if (queue === undefined) void this.#drain(name, target, [search]);
+    else queue.push(search);
+  }
+
+  async #drain(name: string, target: Target, queue: RunSearch[]): Promise<void> {
+    this.#queues.set(name, queue);
+    while (queue.length > 0) {
+      // A packet is worth waiting for the end of the turn. A local read is not.
+      await (target.nodeId === this.#ownNodeId
+        ? undefined
+        : new Promise<void>((resolve) => this.#clock.defer(resolve)));
+      while (queue.length > RUN_SEARCHES_MAX) void this.#send(target, queue.splice(0, RUN_SEARCHES_MAX));
+      const answered = this.#send(target, queue.splice(0));
+      if (answered !== undefined) await within(this.#clock, HOLD_MS_MAX, answered);
+    }
+    this.#queues.delete(name);
+  }
+
+  /** Returns undefined if there is no answer to wait for. It never fails. */
+  #send(target: Target, run: readonly RunSearch[]): Promise<void> | undefined {
+    const deadlineMs = Math.min(
+      this.#clock.monotonicMs() + RUN_MS_MAX,
+      ...run.map(({ context }) => context.deadlineMs),
+    );
+    const context = { principal: run[0]!.context.principal, deadlineMs };
+    try {
+      const matches = run.length === 1 ? [] : this.#sendRun(target, run, context);
+      if (matches instanceof Promise)
+        return matches.then(
+          (late) => deliver(run, late),
+          (thrown) => fail(run, thrown),
+        );
+      deliver(run, matches);
+    } catch (thrown) {
+      fail(run, thrown);
+    }
+    return undefined;
+  }
+}
+
+function deliver(run: readonly RunSearch[], matches: RunMatches): void {
+  for (let at = 0; at < run.length; at++) run[at]!.settle(matches[at]);
+}
+
+function fail(run: readonly RunSearch[], thrown: unknown): void {
+  const { retryable, code } = RingfoldError.from(thrown);
+  // A passed deadline or a damaged row may concern only one search, so each gets its own outcome.
+  if (!retryable || code === 'DEADLINE_EXCEEDED') deliver(run, []);
+  else for (const search of run) search.reject(thrown);
+}
