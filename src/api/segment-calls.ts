@@ -75,7 +75,7 @@ export const SEGMENT_CALLS = {
     kind: 'report',
     codec: viewedCodec(
       plain(v1.GetPersonSegmentsRequest, { customerId: checkedCustomerId }),
-      onlyField('names', plain(v1.GetPersonSegmentsResponse)),
+      plain(v1.GetPersonSegmentsResponse),
     ),
     ...READING,
     logAs: ({ customerId }) => ['segmentsOf', { customerId }],

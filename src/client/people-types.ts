@@ -134,6 +134,8 @@ export interface Person<State = unknown> {
   aggregates?: Record<string, PersonAggregate>;
   segments?: readonly string[];
   orders?: PersonOrders;
+  /** As in the result of `segmentsOf`. */
+  hasStaleDefinitions?: true;
 }
 
 export interface PersonCustomer<State = unknown> {

@@ -4,6 +4,7 @@
  * nodes and retries. A call is repeated only if that is safe: an append keeps its append id in every attempt. The
  * client is also published as a package of its own, so it imports no native code and none of the node's services.
  */
+
 import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
 import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import { checkCustomerId } from '../core/check-names.js';
@@ -65,6 +66,7 @@ import type {
   ProjectionClient,
 } from './query-types.js';
 import type { Order, Report, ReportResult } from './report-types.js';
+import type { SegmentNames } from './segment-types.js';
 import { type CallBounds, callBounds } from './transport/call-bounds.js';
 import type { ClusterConnections } from './transport/cluster-connections.js';
 import { hedged } from './transport/hedge.js';
@@ -306,7 +308,7 @@ export class RingfoldClient implements Client {
     return this.reports.orders(who, options);
   }
 
-  segmentsOf(customerId: string, options?: CallOptions): Promise<readonly string[]> {
+  segmentsOf(customerId: string, options?: CallOptions): Promise<SegmentNames> {
     return this.segments.of(customerId, options);
   }
 

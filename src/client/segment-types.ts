@@ -103,8 +103,13 @@ export interface SegmentControl {
   preview(condition: Condition, options?: CallOptions): Promise<SegmentPreview>;
 }
 
+export type SegmentNames = readonly string[] & {
+  /** The segments' definitions could not be read, so the node has used the last ones that it had. */
+  readonly hasStaleDefinitions?: true;
+};
+
 export interface SegmentCalls {
   readonly segments: SegmentControl;
   /** The names of the segments that the customer's person is in now. It sees every acknowledged write. */
-  segmentsOf(customerId: string, options?: CallOptions): Promise<readonly string[]>;
+  segmentsOf(customerId: string, options?: CallOptions): Promise<SegmentNames>;
 }

@@ -116,6 +116,8 @@ export const FEATURE_LEVELS = {
   saleMarks: 10,
   /** A node sends several searches for single keys in one call. */
   searchRuns: 10,
+  /** A node reuses the segments' definitions for a lease. Older software would change them without waiting for it. */
+  definitionLeases: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

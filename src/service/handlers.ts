@@ -107,7 +107,7 @@ export function handlersOf({
     report: (request, context) => reporter.report(request, context),
     listOrders,
     listPersons: directory.listPersons,
-    getPersonOverview: personOverview(people.services.readings),
+    getPersonOverview: personOverview(people.services.readings, segments),
     search: directory.search,
     getAccessReport: accessReports,
     async getConsumerStates(request, context) {

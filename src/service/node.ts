@@ -87,6 +87,8 @@ import { NodeStateWatches } from './watches/state-watches.js';
 export interface NodeSettings {
   /** Default: no request is logged as slow. */
   slowMs?: number;
+  /** No read relies on a lease. */
+  confirmEveryRead?: boolean;
   foldCacheBytes: number;
   customerCacheBytes: number;
   appendBytesMax: number;
@@ -298,7 +300,7 @@ export class RingfoldNode {
     const { calls } = readings;
     const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
-    const segments = new SegmentService(engine, local, this.people);
+    const segments = new SegmentService(engine, local, this.people, settings);
     this.#segments = segments;
     this.directory = new Directory({
       uncheckedCalls: () => this.store,

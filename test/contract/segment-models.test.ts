@@ -229,7 +229,7 @@ it('a segment whose aggregate is gone fails the answer to its readers, and only 
     return node.ownCalls.getPersonSegments({ customerId: 'ana', viewer }, anyCall);
   };
   await expect(askAsReaderOf('customer', 'game')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
-  expect(await askAsReaderOf('customer')).toEqual([]);
+  expect((await askAsReaderOf('customer')).names).toEqual([]);
 });
 
 it('a segment that catches up tells an imported link from a real one', async () => {

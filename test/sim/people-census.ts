@@ -31,7 +31,7 @@ function listCustomers(port: PeoplePort): Promise<string[]> {
 }
 
 async function countCustomer(port: PeoplePort, customerId: string): Promise<CountedCustomer> {
-  const [streams, { read }, segmentNames] = await Promise.all([
+  const [streams, { read }, { names: segmentNames }] = await Promise.all([
     Promise.all(AGGREGATE_TYPES.map((aggregateType) => port.events('read', customerId, aggregateType))),
     port.person(customerId, 'customer'),
     port.untilAnswered(() => port.call('getPersonSegments', { customerId })),

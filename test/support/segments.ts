@@ -39,7 +39,7 @@ export function segmentsOf(store: () => Calls) {
     define: async (name: string, condition: Condition | object) =>
       store().defineSegment({ name, condition: JSON.stringify(condition) }, anyCall),
     get: async (name: string) => (await store().listSegments({ name }, anyCall))[0]!,
-    of: async (customerId: string) => store().getPersonSegments({ customerId }, anyCall),
+    of: async (customerId: string) => (await store().getPersonSegments({ customerId }, anyCall)).names,
     why: async (name: string, customerId: string) => store().explainSegment({ name, customerId }, anyCall),
     preview: async (condition: Condition) =>
       store().previewSegment({ condition: JSON.stringify(condition) }, anyCall),

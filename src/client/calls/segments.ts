@@ -10,6 +10,7 @@ import type {
   SegmentControl,
   SegmentExplanation,
   SegmentMember,
+  SegmentNames,
   SegmentPreview,
   SegmentReason,
 } from '../segment-types.js';
@@ -108,11 +109,17 @@ export class SegmentClient implements SegmentControl {
     return this.#call(CALLS.previewSegment, options, () => ({ condition: conditionText(condition) }));
   }
 
-  async of(customerId: string, options: CallOptions = {}): Promise<readonly string[]> {
+  async of(customerId: string, options: CallOptions = {}): Promise<SegmentNames> {
     const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
       CALLS.getPersonSegments.requestSerialize({ customerId: checkedId(customerId) }),
     );
-    return await callShared(this.nodes, 'getPersonSegments', checked, customerId);
+    const { names, hasStaleDefinitions } = await callShared(
+      this.nodes,
+      'getPersonSegments',
+      checked,
+      customerId,
+    );
+    return hasStaleDefinitions ? Object.assign(names, { hasStaleDefinitions }) : names;
   }
 }
 

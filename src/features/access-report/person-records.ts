@@ -78,12 +78,16 @@ export class RecordsReader {
       person,
       states,
       orders: await this.#attempt('the list of orders', () => this.#orders(who)),
-      segments: await this.#attempt('the current segments', () =>
-        this.#calls.getPersonSegments({ customerId: who }, this.#reading),
-      ),
+      segments: await this.#attempt('the current segments', () => this.#segments(who)),
       consumers: await this.#attempt('the data of automated processes', () => this.#consumers(person)),
       failures: this.#failures,
     };
+  }
+
+  async #segments(customerId: string): Promise<readonly string[]> {
+    const { names, hasStaleDefinitions } = await this.#calls.getPersonSegments({ customerId }, this.#reading);
+    if (!hasStaleDefinitions) return names;
+    throw new RingfoldError('UNAVAILABLE', "the partition with the segments' definitions is down; try again");
   }
 
   /** Reads the events and values through `export`, which also covers aggregates that the model no longer knows. */

@@ -5,18 +5,24 @@ import { LIMITS } from '../../core/limits.js';
 import type { Person } from '../../core/people.js';
 import type { Reading } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
-import { DEFINITIONS_ID, segmentDefinitions } from '../segments/aggregates.js';
+import type { NodeSegments } from '../segments/node-segments.js';
 
 /** @limit people Further aggregates that one `person` call includes. `INVALID_ARGUMENT`. */
 const INCLUDED_AGGREGATES_MAX = 16;
 
 /** Reads each part through its own call, so the right, the mask and the read log of that call apply. All share a reading. */
-export function personOverview(readings: Readings): Composite<OverviewRequest, PersonOverview> {
+export function personOverview(
+  readings: Readings,
+  segments: Pick<NodeSegments, 'expectDefinitions'>,
+): Composite<OverviewRequest, PersonOverview> {
   return {
     async compose(calls, request, context) {
       checkCount(request.aggregateTypes.length, INCLUDED_AGGREGATES_MAX, 'further aggregates');
       checkCount(request.orderLimit ?? 0, LIMITS.pageItemsMax, 'orders');
-      const overview = await readings.run(context, (reading) => overviewIn(calls, request, reading));
+      const overview = await readings.run(context, (reading) => {
+        if (request.withSegments) segments.expectDefinitions(reading);
+        return overviewIn(calls, request, reading);
+      });
       const parts = [overview.person, ...overview.aggregates].flatMap((one) => [one, ...one.customers]);
       context.room?.claim(parts.reduce((sum, { state }) => sum + state.length, 0));
       return overview;
@@ -26,9 +32,9 @@ export function personOverview(readings: Readings): Composite<OverviewRequest, P
 
 async function overviewIn(calls: Calls, request: OverviewRequest, context: Reading): Promise<PersonOverview> {
   const { aggregateTypes, withSegments, orderLimit } = request;
-  if (withSegments) context.expect(DEFINITIONS_ID, segmentDefinitions.type);
   const person = await calls.getPerson(request.person, context);
-  if (person.personId === '') return { person, aggregates: [], segments: [], orders: undefined };
+  if (person.personId === '')
+    return { person, aggregates: [], segments: [], hasStaleDefinitions: false, orders: undefined };
   // Prefer the requested customer's id to the person's id. Segments ignore presumed links, so for them the two ids may
   // be different persons.
   const who = typeof request.person.who === 'string' ? request.person.who : person.personId;
@@ -40,12 +46,12 @@ async function overviewIn(calls: Calls, request: OverviewRequest, context: Readi
     const page = await calls.listOrders({ who, limit: Math.max(limit, 1), pageToken: '' }, context);
     return { ...page, orders: page.orders.slice(0, limit), copies: [], nextPageToken: '' };
   };
-  const [aggregates, segments, orders] = await Promise.all([
+  const [aggregates, { names: segments, hasStaleDefinitions }, orders] = await Promise.all([
     Promise.all([...new Set(aggregateTypes)].map(readAggregate)),
-    withSegments ? readSegments() : [],
+    withSegments ? readSegments() : { names: [], hasStaleDefinitions: false },
     orderLimit === undefined ? undefined : readOrders(orderLimit),
   ]);
-  return { person, aggregates, segments, orders };
+  return { person, aggregates, segments, hasStaleDefinitions, orders };
 }
 
 function included(aggregateType: string, { state, customers }: Person): IncludedAggregate {

@@ -57,14 +57,25 @@ const NO_DEFINITIONS: Definitions = {
   isRelevant: () => false,
 };
 
+/** What a node knew when it sent a read of the definitions that then succeeded. */
+interface Confirmation {
+  /** On the monotonic clock. */
+  readonly askedAtMs: number;
+  readonly askedAtWallMs: number;
+  readonly featureLevel: number;
+  readonly restoreId: string | undefined;
+}
+
 /** The definitions of the cluster, and this node's copy of them. */
 export class DefinitionStore {
   /** The definitions as this node last read them. */
   latest = NO_DEFINITIONS;
+  /** The last read that has returned `latest`. Undefined if this node has never read the definitions. */
+  confirmation: Confirmation | undefined;
   private readonly streams: ReservedStreams;
   private readonly model: Model;
   private readonly clock: Clock;
-  private readonly catalog: Pick<Catalog, 'featureLevel'>;
+  private readonly catalog: Pick<Catalog, 'featureLevel' | 'record'>;
   /** The feature level that `latest` was read at. */
   private featureLevel = 0;
   private upgrading: Promise<Definitions> | undefined;
@@ -75,7 +86,7 @@ export class DefinitionStore {
 
   constructor(
     { streams, model, clock }: { streams: ReservedStreams; model: Model; clock: Clock },
-    catalog: Pick<Catalog, 'featureLevel'>,
+    catalog: Pick<Catalog, 'featureLevel' | 'record'>,
   ) {
     this.catalog = catalog;
     this.streams = streams;
@@ -86,9 +97,18 @@ export class DefinitionStore {
   /** Waits for a read that begins after this call. Concurrent callers share it. */
   current(): Promise<Definitions> {
     if (this.nextRead !== undefined) return this.nextRead;
-    const next = this.lastRead.then(() => {
+    const next = this.lastRead.then(async () => {
       this.nextRead = undefined;
-      return this.read();
+      const { featureLevel, record } = this.catalog;
+      const asked = {
+        askedAtMs: this.clock.monotonicMs(),
+        askedAtWallMs: this.clock.nowMs(),
+        featureLevel,
+        restoreId: record?.restore?.restoreId,
+      };
+      const definitions = await this.read();
+      this.confirmation = asked;
+      return definitions;
     });
     this.nextRead = next;
     this.lastRead = next.catch(() => undefined);

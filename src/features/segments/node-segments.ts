@@ -26,10 +26,11 @@ import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
-import { failureKey, memberKey, membersIndex } from './aggregates.js';
+import { DEFINITIONS_ID, failureKey, memberKey, membersIndex, segmentDefinitions } from './aggregates.js';
 import { checkPredicate } from './check-predicate.js';
 import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
+import { DefinitionsLease } from './definitions-lease.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { isDataFailure, type PersonFacts } from './person-facts.js';
@@ -40,7 +41,8 @@ import { readsAggregatesOf, refusalOf } from './rights.js';
 import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
-  readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
+  readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel' | 'record'>;
+  readonly confirmEveryRead?: boolean | undefined;
   /**
    * Asks all partitions for their progress and member counts. It also makes their leaders begin, if these are the first
    * segments.
@@ -55,9 +57,11 @@ const RETRY_BUILDING_MS = 500;
 /** The calls about segments. Any node can answer them, and each can be repeated. An unknown segment is INVALID_ARGUMENT. */
 export class NodeSegments {
   private readonly parts: SegmentsParts;
+  readonly #lease: DefinitionsLease;
 
   constructor(parts: SegmentsParts) {
     this.parts = parts;
+    this.#lease = new DefinitionsLease({ ...parts, clock: parts.services.clock });
   }
 
   async defineSegment(request: RequestOf<'defineSegment'>, caller: CallContext): Promise<Segment> {
@@ -73,15 +77,21 @@ export class NodeSegments {
       const check = (segment: Definition) => allow(request, predicateForRights(request, segment));
       await this.parts.definitions.change(name, { condition, predicate }, check, context);
     }
+    // An unchanged definition waits too, because the call that has stored it may have failed or may still be waiting.
+    const leasesEnded = this.#lease.outlast();
     // List the segment before sampling customers for warnings, because listing checks the caller's rights.
     const [segment] = await this.listSegments({ name, viewer }, caller);
-    return { ...segment!, ...(await this.#warningsOf(predicate, context)) };
+    const warnings = await this.#warningsOf(predicate, context);
+    await leasesEnded;
+    return { ...segment!, ...warnings };
   }
 
   async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
     const context = new InnerContext(caller);
     const check = (segment: Definition) => allow(request, predicateForRights(request, segment));
-    return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
+    const isChanged = await this.parts.definitions.change(request.name, undefined, check, context);
+    await this.#lease.outlast();
+    return { isChanged };
   }
 
   /** With an empty name, it lists all segments that the caller may use. */
@@ -172,27 +182,36 @@ export class NodeSegments {
     };
   }
 
+  /** Asks for the definitions now, so that a later `getPersonSegments` in this reading need not wait for them. */
+  expectDefinitions(reading: Reading): void {
+    if (this.#lease.isInUse) this.#lease.in(reading).catch(() => undefined);
+    else reading.expect(DEFINITIONS_ID, segmentDefinitions.type);
+  }
+
   getPersonSegments(
     request: RequestOf<'getPersonSegments'>,
     caller: CallContext,
-  ): Promise<readonly string[]> {
+  ): Promise<ResponseOf<'getPersonSegments'>> {
     return this.parts.services.readings.run(caller, async (reading) => {
-      const { segments: all, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
+      const readPerson = this.#startReading(request.customerId, reading);
+      const leased = this.#lease.isInUse ? await this.#lease.in(reading) : undefined;
+      const all = leased?.definitions.segments ?? (await this.all(reading));
+      const hasStaleDefinitions = leased?.isStale === true;
       // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
       const segments = all.filter(({ parsed, condition }) =>
         parsed instanceof RingfoldError
           ? readsAggregatesOf(request.viewer, JSON.parse(condition))
           : !refusalOf(request.viewer, parsed),
       );
-      if (segments.length === 0) return [];
+      if (segments.length === 0) return { names: [], hasStaleDefinitions };
       const person = await readPerson();
-      if (!person.hasEvents) return [];
+      if (!person.hasEvents) return { names: [], hasStaleDefinitions };
       const predicates = segments.map(predicateOf);
       const names: string[] = [];
       for (const [at, predicate] of predicates.entries())
         if ((await withoutDetails(request, () => person.verdict(predicate)))?.holds)
           names.push(segments[at]!.name);
-      return names;
+      return { names, hasStaleDefinitions };
     });
   }
 
@@ -201,8 +220,8 @@ export class NodeSegments {
     caller: CallContext,
   ): Promise<ResponseOf<'explainSegment'>> {
     return this.parts.services.readings.run(caller, async (reading) => {
-      const { segments, readPerson } = await this.#readWithDefinitions(request.customerId, reading);
-      const predicate = predicateOf(await this.named(request, segments));
+      const readPerson = this.#startReading(request.customerId, reading);
+      const predicate = predicateOf(await this.named(request, await this.all(reading)));
       const person = await readPerson();
       const reason = await withoutDetails(request, () =>
         person.verdict(predicate, (facts) => facts.explained()),
@@ -212,14 +231,14 @@ export class NodeSegments {
   }
 
   /**
-   * Reads the definitions and the person at once, so that each owner is asked once. A cluster without segments reads no
-   * person.
+   * Starts to read the person beside the definitions, so that each owner is asked once. A cluster without segments
+   * reads no person.
    */
-  async #readWithDefinitions(customerId: string, reading: Reading) {
+  #startReading(customerId: string, reading: Reading) {
     const read = () => EvaluatedPerson.read(this.parts, customerId, reading);
     const early = this.parts.definitions.latest.segments.length > 0 ? read() : undefined;
     early?.catch(() => undefined);
-    return { segments: await this.all(reading), readPerson: () => early ?? read() };
+    return () => early ?? read();
   }
 
   async previewSegment(

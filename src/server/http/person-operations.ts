@@ -62,7 +62,10 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         withSegments,
         orderLimit,
       };
-      const { person, aggregates, segments, orders } = await calls.getPersonOverview(request, context);
+      const { person, aggregates, segments, hasStaleDefinitions, orders } = await calls.getPersonOverview(
+        request,
+        context,
+      );
       found(person, by ?? (id.includes('@') ? 'email' : undefined));
       return {
         id: person.personId,
@@ -81,6 +84,7 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         aggregates:
           include && Object.fromEntries(aggregates.map((one) => [one.aggregateType, includedJson(one)])),
         segments: withSegments ? segments : undefined,
+        hasStaleDefinitions: hasStaleDefinitions || undefined,
         orders: orders && {
           latest: orders.orders.map(orderJson),
           count: orders.orderCount,

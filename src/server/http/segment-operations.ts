@@ -118,9 +118,10 @@ export function segmentOperations(calls: Calls): Operation[] {
       rights: '`--read customer`. It lists the segments that the account may read',
       parameters: CUSTOMER,
       answer: SegmentNames,
-      run: async ({ id: customerId }, { context }) => ({
-        segments: await calls.getPersonSegments({ customerId }, context),
-      }),
+      run: async ({ id: customerId }, { context }) => {
+        const { names, hasStaleDefinitions } = await calls.getPersonSegments({ customerId }, context);
+        return { segments: names, hasStaleDefinitions: hasStaleDefinitions || undefined };
+      },
     }),
     operation({
       id: 'previewSegment',

@@ -46,7 +46,18 @@ export const SegmentMembers = named(
   'SegmentMembers',
   z.object({ members: z.array(SegmentMember), nextPageToken }),
 );
-export const SegmentNames = named('SegmentNames', z.object({ segments: names }));
+export const SegmentNames = named(
+  'SegmentNames',
+  z.object({
+    segments: names,
+    hasStaleDefinitions: z
+      .boolean()
+      .optional()
+      .describe(
+        "True if the segments' definitions could not be read, and the node has used the last ones that it had.",
+      ),
+  }),
+);
 const EventReference = named(
   'EventReference',
   z.object({

@@ -36,7 +36,7 @@ type SendRun = (
 
 /**
  * Sends the searches for single keys that have one target and principal as one call, a run. While a run is under way, the
- * next one fills, so load makes runs longer and not more frequent.
+ * next one fills, so load makes runs longer and not more frequent (docs/internals/decisions/0073-searches-in-runs.md).
  *
  * A search never joins a run that was sent, so it sees every write acknowledged before it began. All searches of a run
  * need all of its partitions, so one that is down delays no search that could do without it.

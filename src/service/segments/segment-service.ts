@@ -65,6 +65,7 @@ export class SegmentService {
     engine: Parts,
     partitions: LocalPartitions,
     { services, histories }: Omit<FactSources, 'definitions'>,
+    { confirmEveryRead }: { confirmEveryRead?: boolean },
   ) {
     const { catalog, peers } = engine;
     const definitions = new DefinitionStore(services, catalog);
@@ -77,7 +78,11 @@ export class SegmentService {
     this.#router = router;
     const pages = new Semaphore(PAGES_AT_ONCE_MAX);
     partitions.addJob(new SegmentsJob({ ...shared, router, pages }, partitions, this.running));
-    this.calls = new NodeSegments({ ...shared, progress: (names, context) => this.progress(names, context) });
+    this.calls = new NodeSegments({
+      ...shared,
+      confirmEveryRead,
+      progress: (names, context) => this.progress(names, context),
+    });
     peers.handle(METHODS.progress, async (bytes, principal, peer) =>
       segmentProgressCoding.encode(
         await this.progressHere(segmentQuestionCoding.decode(bytes), contextOfPeer(peer, principal)),

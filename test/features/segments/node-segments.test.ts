@@ -191,7 +191,7 @@ it.each<[string, Condition, number]>([
 
 it('a customer without events is in no segment, even if the condition asks for nothing', async () => {
   const { segments } = await withSegment({ not: BY_STATE });
-  expect(await segments.getPersonSegments({ customerId: 'nobody' }, anyCall)).toEqual([]);
+  expect((await segments.getPersonSegments({ customerId: 'nobody' }, anyCall)).names).toEqual([]);
 });
 
 it('a cluster without segments reads no person', async () => {
@@ -200,7 +200,7 @@ it('a cluster without segments reads no person', async () => {
   await segments.listSegments({ name: '' }, anyCall);
   const get = vi.spyOn(calls, 'get');
   await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
-  expect(new Set(get.mock.calls.map(([{ customerId }]) => customerId))).toEqual(new Set([DEFINITIONS_ID]));
+  expect(get.mock.calls.filter(([{ customerId }]) => customerId !== DEFINITIONS_ID)).toEqual([]);
 });
 
 it('net sales wait for the upgrade, because an older node cannot evaluate them', async () => {

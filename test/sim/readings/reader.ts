@@ -64,7 +64,7 @@ export class Reader implements Role {
       case 'answer of person':
         return [await this.#person(customerId)];
       case 'answer of segmentsOf':
-        return [segmentsAnswer(customerId, await port.call('getPersonSegments', { customerId }))];
+        return [segmentsAnswer(customerId, (await port.call('getPersonSegments', { customerId })).names)];
       case 'answer of why':
         return [whyAnswer(name, customerId, await port.call('explainSegment', { name, customerId }))];
       case 'answer of member': {

@@ -836,7 +836,8 @@ class GetPersonOverviewResponse(_Message):
     aggregates: Sequence[GetPersonOverviewResponse.Aggregate]
     segments: Sequence[str]
     orders: ListOrdersResponse
-    def __init__(self, *, person: GetPersonResponse | None = ..., aggregates: Sequence[GetPersonOverviewResponse.Aggregate] | None = ..., segments: Sequence[str] | None = ..., orders: ListOrdersResponse | None = ...) -> None: ...
+    has_stale_definitions: bool
+    def __init__(self, *, person: GetPersonResponse | None = ..., aggregates: Sequence[GetPersonOverviewResponse.Aggregate] | None = ..., segments: Sequence[str] | None = ..., orders: ListOrdersResponse | None = ..., has_stale_definitions: bool | None = ...) -> None: ...
 
 class GetAccessReportRequest(_Message):
     customer_id: str
@@ -979,7 +980,8 @@ class GetPersonSegmentsRequest(_Message):
 
 class GetPersonSegmentsResponse(_Message):
     names: Sequence[str]
-    def __init__(self, *, names: Sequence[str] | None = ...) -> None: ...
+    has_stale_definitions: bool
+    def __init__(self, *, names: Sequence[str] | None = ..., has_stale_definitions: bool | None = ...) -> None: ...
 
 class ExplainSegmentRequest(_Message):
     name: str

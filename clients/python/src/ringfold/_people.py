@@ -104,6 +104,7 @@ class Person:
 
     `state` is the fold over all their events; None if there are none, or the aggregate is not merged.
     `aggregates`, `segments` and `orders` are None unless they were included.
+    `has_stale_definitions` is as in the result of `segments.of`.
     """
 
     id: str
@@ -114,6 +115,7 @@ class Person:
     aggregates: dict[str, PersonAggregate] | None = None
     segments: list[str] | None = None
     orders: PersonOrders | None = None
+    has_stale_definitions: bool = False
 
 
 def identifiers(given: Mapping[str, str | None]) -> list[pb.Identifier]:
@@ -185,6 +187,7 @@ def overview(response: pb.GetPersonOverviewResponse, include: Include) -> Person
         aggregates=None if include.aggregates is None else aggregates,
         segments=list(response.segments) if include.segments else None,
         orders=None if include.orders is None else person_orders(response.orders),
+        has_stale_definitions=response.has_stale_definitions,
     )
 
 

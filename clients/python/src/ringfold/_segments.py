@@ -27,6 +27,15 @@ _STATUSES: dict[int, _Status] = {
 }
 
 
+class SegmentNames(list[str]):
+    """A person's segments.
+
+    `has_stale_definitions`: the definitions could not be read, so the node has used its last ones.
+    """
+
+    has_stale_definitions: bool = False
+
+
 @dataclass(frozen=True, slots=True)
 class Segment:
     name: str
@@ -180,11 +189,14 @@ class Segments:
                 return
             request.page_token = page.next_page_token
 
-    async def of(self, customer_id: str, *, timeout: float | None = None) -> list[str]:
+    async def of(self, customer_id: str, *, timeout: float | None = None) -> SegmentNames:
         """Returns the names of the segments that the customer's person is in now."""
         request = pb.GetPersonSegmentsRequest(customer_id=customer_id)
         answer = await self._calls.unary("GetPersonSegments", request, customer_id, timeout)
-        return list(pb.GetPersonSegmentsResponse.FromString(answer).names)
+        response = pb.GetPersonSegmentsResponse.FromString(answer)
+        names = SegmentNames(response.names)
+        names.has_stale_definitions = response.has_stale_definitions
+        return names
 
     async def why(
         self, name: str, customer_id: str, *, timeout: float | None = None
