@@ -1,12 +1,13 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { RemovalGuards } from '../../core/guarded-write.js';
+import type { Recipient, RemovalGuards } from '../../core/guarded-write.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-link-evidence.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
+import type { Reading } from '../reading/reading.js';
 import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
@@ -32,6 +33,7 @@ import {
 } from './links.js';
 import { NameReads, type ReadName } from './name-reads.js';
 import { createCustomer, type Stake } from './new-customer.js';
+import { claimedAddresses } from './own-email-addresses.js';
 import { isKnown } from './person-graph.js';
 import { likelyReadsOf, storedPerson } from './person-reading.js';
 import { disprovedLinksOf, endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
@@ -61,7 +63,7 @@ export class Identification {
   /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
   aloneAt: number | undefined;
   /** The customer as this attempt has read or created it. Later steps may have changed it. */
-  subject: CustomerIdentity | undefined;
+  #subject: CustomerIdentity | undefined;
   private readonly services: IdentityServices;
   private readonly guards: RemovalGuards;
   private readonly request: IdentifyRequest;
@@ -117,6 +119,14 @@ export class Identification {
       !this.#hasSkippedName &&
       this.#refusals.all.every(({ reason }) => reason === 'junk' || reason === 'blocked')
     );
+  }
+
+  /** See `Recipient.likelyReads`. Only the identified customer has them. */
+  likelyReadsFor(customerId: string): Recipient['likelyReads'] {
+    const subject = this.#subject;
+    if (subject?.customerId !== customerId) return undefined;
+    const contacts = this.usesContact ? [this.contact!.value] : [];
+    return () => likelyReadsOf(this.services.model, subject, [...claimedAddresses(subject), ...contacts]);
   }
 
   /** Returns undefined if a removal has overtaken the attempt. The next attempt then sees its suppression. */
@@ -195,7 +205,7 @@ export class Identification {
 
     const { subject, isCreated } = await this.establish(naming, found, removedAtMs, isNew);
     if (subject === undefined) return undefined;
-    this.subject = subject;
+    this.#subject = subject;
     if (isKnown(subject)) {
       await this.attachAll(subject, others);
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
@@ -267,7 +277,7 @@ export class Identification {
     }
     if (stake === undefined) this.markBegun(customerId);
     else name!.lookup.record(subject);
-    this.subject = subject;
+    this.#subject = subject;
     this.aloneAt = subject.revision;
     if (partner && (await this.#completeLink(subject, partner, record))) {
       rest = rest.filter((one) => one !== partner.name);
@@ -284,22 +294,12 @@ export class Identification {
     if (rest.length === 0) this.usable = [naming];
     if (this.usesContact && rest.length + this.#refusals.all.length === 0) {
       this.#finalCheck = startedEarly(this.suppressedSince());
-      if (await this.#hasDisprovedLink(subject)) await this.endDisproved(subject);
+      await this.endDisproved(subject);
     } else {
       await this.attachAll(subject, rest);
       await this.#refusals.store(subject);
     }
     return this.result('created', customerId, 0);
-  }
-
-  /** Makes the reads of `endDisproved` together. The walk is cached, which also shortens that of the sale's writer. */
-  #hasDisprovedLink(subject: CustomerIdentity): Promise<boolean> {
-    const { services } = this;
-    return services.readings.glance(this.context, async (reading) => {
-      reading.readAhead(likelyReadsOf(services.model, subject, []));
-      const { walked } = await storedPerson(services, subject.customerId, reading);
-      return (await disprovedLinksOf(services, walked, reading)).length > 0;
-    });
   }
 
   async #isFree(identifier: Usable): Promise<boolean> {
@@ -467,29 +467,49 @@ export class Identification {
     if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // Store the refusals first, because a refused own address can disprove a link too.
       await this.#refusals.store(subject);
-      await endDisprovedLinks(this.services, subject.customerId, this.context);
+      const disproved = await this.#inspectPerson(subject, (person, reading) =>
+        disprovedLinksOf(this.services, person, reading),
+      );
+      if (disproved.length > 0) await endDisprovedLinks(this.services, subject.customerId, this.context);
     }
   }
 
   /** Whether the customer, or one that is linked to it without a provisional link, has an own address. */
-  private async hasOwnAddress(customerId: string): Promise<boolean> {
-    const { identities, ownAddresses } = this.services;
-    const person = await identities.walkKnown(await identities.read(customerId, this.context), this.context);
-    return await ownAddresses.existFor(sideOf(person[0]!, person), this.context);
+  private hasOwnAddress(customer: CustomerIdentity): Promise<boolean> {
+    return this.#inspectPerson(customer, (person, reading) =>
+      this.services.ownAddresses.existFor(sideOf(person[0]!, person), reading),
+    );
+  }
+
+  /** Reads a customer and the known customers of its person anew, together if their links are unchanged. */
+  #inspectPerson<Result>(
+    earlier: CustomerIdentity,
+    inspect: (person: CustomerIdentity[], reading: Reading) => Promise<Result>,
+  ): Promise<Result> {
+    const { readings, identities, model } = this.services;
+    const { customerId } = earlier;
+    const links = earlier.links.filter(({ isAnonymous }) => !isAnonymous);
+    return readings.glance(this.context, async (reading) => {
+      reading.readAhead(likelyReadsOf(model, { ...earlier, links }, []));
+      // A new buyer has no devices to skip. Its whole walk is cached, which shortens that of the sale's writer.
+      const person = this.#finalCheck
+        ? (await storedPerson(this.services, customerId, reading)).walked
+        : await identities.walkKnown(await identities.read(customerId, reading), reading);
+      return await inspect(person, reading);
+    });
   }
 
   /** Whether a suppressed contact keeps the data out. It does so only while the account has no own address. */
   private async hasRemovedContact(found: CustomerIdentity | undefined): Promise<boolean> {
     const { contact } = this;
-    if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found.customerId))))
-      return false;
+    if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found)))) return false;
     if (!this.isAfter(contact.removedAtMs)) return true;
     return this.request.isPassive === true && (await this.find(contact)) === undefined;
   }
 
   /** Gives the contact to a separate guest and links that, so that the link can be ended if it proves wrong. */
   private async attachContact(subject: CustomerIdentity, contact: Usable): Promise<void> {
-    if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject.customerId))) return;
+    if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject))) return;
     await this.services.addresses.settle(contact, this.context, contact.lookup);
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
     // Check the limit here, because the link's guard would read the whole person for each further account.

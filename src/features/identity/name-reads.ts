@@ -33,7 +33,7 @@ export class NameReads {
     this.#request = request;
     this.#context = context;
     this.given = startedEarly(Promise.all(given.map((one, at) => this.#read(one, at === 0))));
-    this.contact = contact && startedEarly(this.#read(contact, false));
+    this.contact = contact && startedEarly(this.#read(contact, given.length === 1));
   }
 
   /** Returns the customer whose id the request has. */
@@ -46,7 +46,8 @@ export class NameReads {
     this.#named = undefined;
   }
 
-  async #read(identifier: Identifier, isStrongest: boolean): Promise<ReadName> {
+  /** @param precedesLinks the attempt uses the name's holder before it makes any link */
+  async #read(identifier: Identifier, precedesLinks: boolean): Promise<ReadName> {
     if (isJunk(identifier)) return { identifier };
     const { claims, addresses } = this.#services;
     const { customerId, isDryRun, isImported } = this.#request;
@@ -61,7 +62,7 @@ export class NameReads {
     const stored = await inspecting;
     stored.lookup.lacksHolderById = isNoId;
     // The other holders are read in their turn, because the attempt's earlier links may change them.
-    if (kind === ANONYMOUS || (isStrongest && kind !== CUSTOMER_ID)) startedEarly(stored.lookup.holder());
+    if (kind === ANONYMOUS || (precedesLinks && kind !== CUSTOMER_ID)) startedEarly(stored.lookup.holder());
     return { identifier, stored };
   }
 }

@@ -54,10 +54,10 @@ import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { unconfirmedDeviceIds } from './link-evidence.js';
 import { isJoined, type JoinOutcome } from './links.js';
-import { claimedAddresses, type FirstWrite } from './own-email-addresses.js';
+import type { FirstWrite } from './own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import { customerIdOf, type LinkedCustomers, likelyReadsOf, readPerson } from './person-reading.js';
+import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
 import { findMentions, redactMentions } from './redact-mentions.js';
@@ -133,7 +133,11 @@ export class NodePeople implements People {
       const identification = new Identification(this.services, request, guards, context);
       const result = await identification.run(await this.earlyReads.take(request, context));
       for (const id of identification.joinedIds)
-        await this.profiles.restate({ customerId: id }, context, request.isImported);
+        await this.profiles.restate(
+          { customerId: id, likelyReads: identification.likelyReadsFor(id) },
+          context,
+          request.isImported,
+        );
       if (result === undefined) return undefined;
       if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
       const { customerId } = result;
@@ -152,11 +156,7 @@ export class NodePeople implements People {
         throw thrown;
       }
       const { aloneAt, hasAllNames } = identification;
-      const subject = identification.subject!;
-      const likelyReads = () => {
-        const contacts = result.usesContact ? [buyerAddressOf(request, result)!] : [];
-        return likelyReadsOf(this.services.model, subject, [...claimedAddresses(subject), ...contacts]);
-      };
+      const likelyReads = identification.likelyReadsFor(customerId);
       return { identified: result, aloneAt, likelyReads, hasAllNames };
     });
   }

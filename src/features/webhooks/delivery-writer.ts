@@ -117,6 +117,7 @@ export class DeliveryWriter {
         : undefined;
     if ('customer' in write && write.customer.account !== undefined) {
       const { people } = this.#parts;
+      if (write.kind === 'profile') people.earlyReads.start(write.customer, this.#context);
       if (await isAccountRemoved(people, write.customer.account, this.#context)) return SUPPRESSED;
       const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
       await claimImportedAccount(people, write.customer, withdraws, this.#context);
