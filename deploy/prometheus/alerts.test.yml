@@ -343,6 +343,18 @@ tests:
           - { labels: '{alertname="RingfoldCertificateExpiring", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
           - { labels: '{alertname="RingfoldCertificateExpired", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
 
+  - name: two nodes report the same lost webhooks
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_lost_webhooks{job="ringfold", instance="a", key="shop", cause="model"}', values: _x10 2x10 }
+      - { series: 'ringfold_lost_webhooks{job="ringfold", instance="b", key="shop", cause="model"}', values: _x10 2x10 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 9m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldWebhooksLost", job="ringfold", key="shop", cause="model"}', value: 1 }
+
   - name: backups are old in one cluster, missing in one whose node restarts, and good in a third
     interval: 1m
     input_series:

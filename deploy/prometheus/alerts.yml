@@ -301,6 +301,18 @@ groups:
           summary: The certificate in {{ $labels.option }} on {{ $labels.instance }} has expired, so new connections fail.
           description: Replace the file; no restart is needed. If you have, the node's log says why it is not in use.
 
+  - name: ringfold-webhooks
+    rules:
+      - alert: RingfoldWebhooksLost
+        # The range keeps the alert firing while a single node restarts.
+        expr: max by (job, namespace, key, cause) (last_over_time(ringfold_lost_webhooks[5m])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Webhooks of the key {{ $labels.key }} are lost ({{ $labels.cause }}).
+          description: Run `ringfold status`. It names the period to import, and the command that ends this alert.
+
   - name: ringfold-backups
     rules:
       - alert: RingfoldBackupTooOld

@@ -59,4 +59,9 @@ export const WRITE_KEY_CALLS = {
     ...FOR_OPERATORS,
     logAs: () => ['deletions', {}],
   }),
+  dismissWebhookLoss: call({
+    kind: 'command',
+    codec: callCodec(plain(v1.DismissWebhookLossRequest), EMPTY),
+    ...FOR_OPERATORS,
+  }),
 };

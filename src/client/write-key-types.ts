@@ -40,4 +40,9 @@ export interface WriteKeyControl {
   warnings(name: string, options?: CallOptions): Promise<readonly MessageWarning[]>;
   /** Returns the persons that vendors have asked to delete and that still exist, oldest request first. */
   deletions(options?: CallOptions): Promise<readonly DeletionRequest[]>;
+  /**
+   * Ends a finding about lost webhooks. `describeNode` has the ids in `webhookLosses`. A loss gets a new id when it
+   * grows, and an unknown id changes nothing.
+   */
+  dismiss(id: string, options?: CallOptions): Promise<void>;
 }

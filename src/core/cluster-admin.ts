@@ -8,6 +8,7 @@ import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
 import type { Sickness } from './sickness.js';
 import type { MarkedPosition } from './stream/term-marks.js';
+import type { WebhookLosses } from './webhook-losses.js';
 
 /** A member as the record and the failure detector see it. */
 export interface MemberView {
@@ -119,6 +120,8 @@ export interface NodeView {
   readonly modelStatus?: ModelStatus;
   /** Absent if there are none, or the node is too old to report them. */
   readonly stalledJobs?: readonly StalledJob[];
+  /** Absent if the node has never heard of a lost webhook, or is too old to report it. */
+  readonly webhookLosses?: WebhookLosses;
   /** Absent without TLS, or if the node is too old to report it. */
   readonly tls?: TlsStatus;
   /** Absent if the node is well, or too old to report it. */

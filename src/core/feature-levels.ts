@@ -118,6 +118,8 @@ export const FEATURE_LEVELS = {
   searchRuns: 10,
   /** A node reuses the segments' definitions for a lease. Older software would change them without waiting for it. */
   definitionLeases: 10,
+  /** Lost webhooks are listed in a reserved aggregate, which older software does not know. */
+  storedLosses: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -18,6 +18,7 @@ import { statedTimes } from './profiles/stated-times.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
 import { deletionList } from './webhooks/deletion-list.js';
+import { lossList } from './webhooks/loss-list.js';
 
 const RESERVED: readonly Aggregate[] = [
   identity,
@@ -28,6 +29,7 @@ const RESERVED: readonly Aggregate[] = [
   statedTimes,
   writeKeysAggregate,
   deletionList,
+  lossList,
   segmentDefinitions,
   segmentEvents,
 ];

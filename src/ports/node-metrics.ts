@@ -140,6 +140,11 @@ export const NODE_METRICS = {
     result:
       '`stored`, `unchanged`, `suppressed`, `ignored`, `unread`, `deletion-request`, `rejected`, `refused` or `postponed`',
   }),
+  lostWebhooks: gauge(
+    'ringfold_lost_webhooks',
+    'Webhooks that were lost, until their finding is dismissed. Each node with a tracking port reports those of the whole cluster.',
+    { key: 'name of the write key', cause: 'such as `unavailable` or `model`' },
+  ),
   lastWebhook: gauge(
     'ringfold_webhook_last_delivery_timestamp_seconds',
     'When this node last received a webhook with a valid signature, or 0.',

@@ -31,6 +31,7 @@ import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
 import type { NodeSegments } from '../features/segments/node-segments.js';
 import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
+import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -57,6 +58,7 @@ export interface Services {
   readonly accounts: AccessAdmin;
   readonly writeKeys: WriteKeyAdmin;
   readonly deletions: DeletionRequests;
+  readonly losses: LostWebhooks;
 }
 
 /** Returns the handler of every call. A call of the table that has no handler here does not compile. */
@@ -79,6 +81,7 @@ export function handlersOf({
   accounts,
   writeKeys,
   deletions,
+  losses,
 }: Services) {
   const redaction = {
     streams: people.services.streams,
@@ -119,6 +122,7 @@ export function handlersOf({
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
     listDeletionRequests: (_, context) => deletions.list(context),
+    dismissWebhookLoss: ({ id }, context) => losses.dismiss(id, context).then(() => ({})),
     ...adminHandlers(admin),
   } satisfies Handlers;
 }

@@ -23,6 +23,7 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
+import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
 import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
@@ -42,6 +43,7 @@ export interface NodeAdminOptions {
   softwareVersion: string;
   model: ModelSummary;
   modelReport: ModelReport;
+  losses: LostWebhooks;
   /** Undefined when the data ports listen on loopback. */
   publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
   tls: { readonly status: NodeView['tls'] } | undefined;
@@ -137,7 +139,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   private async describeAfresh(withBusiest = false): Promise<NodeView> {
-    await this.options.views.refresh();
+    await Promise.all([this.options.views.refresh(), this.options.losses.refresh()]);
     return { ...this.describeThisNode(), ...(withBusiest && { busiest: this.#busiest() }) };
   }
 
@@ -154,6 +156,7 @@ export class NodeAdmin implements ClusterAdmin {
   describeThisNode(): NodeView {
     const { softwareVersion, model, modelReport, views, consumers, jobs, tls } = this.options;
     const { nodeId, catalog, admin, health } = this.engine;
+    const webhookLosses = this.options.losses.status;
     return {
       nodeId,
       clusterId: catalog.record?.clusterId ?? '',
@@ -168,6 +171,7 @@ export class NodeAdmin implements ClusterAdmin {
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       ...this.exposure(),
+      ...(webhookLosses && { webhookLosses }),
       ...(tls && { tls: tls.status }),
       ...(admin.database && { database: admin.database }),
     };

@@ -29,6 +29,7 @@ import { type FeatureCalls, featureCalls } from '../features/reserved-streams.js
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
+import { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
 import { Semaphore } from '../lib/async/semaphore.js';
 import { expiryText, isExpired, type TlsStatus } from '../lib/network/certificate-status.js';
 import { ChunkPool } from '../lib/packed-cache/chunk-pool.js';
@@ -328,13 +329,21 @@ export class RingfoldNode {
     this.admission = admission;
     const reporter = new Reporter({ ...salesParts, admission }, this.sales);
     const deletions = new DeletionRequests(salesParts);
-    this.deliveryParts = { ...salesParts, admission, reporter, deletions };
+    const losses = new LostWebhooks({
+      streams: this.people.services.streams,
+      catalog,
+      clock,
+      random,
+      logger,
+    });
+    this.deliveryParts = { ...salesParts, admission, reporter, deletions, losses };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.modelReport = new ModelReport(given.model, failures, segments, this.writeKeys.faults);
     this.admin = new NodeAdmin({
       engine,
       model,
       modelReport: this.modelReport,
+      losses,
       clock,
       stopping,
       partitions: local,
@@ -379,6 +388,7 @@ export class RingfoldNode {
       accounts: this.accounts,
       writeKeys: this.writeKeys,
       deletions,
+      losses,
     });
     this.handlers = withoutReserved(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {
@@ -409,6 +419,7 @@ export class RingfoldNode {
         this.gate.tick();
         readings.cache.expire();
         segments.poll();
+        void losses.store();
       }),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
     ];

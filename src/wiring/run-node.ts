@@ -392,12 +392,6 @@ async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend):
     await Promise.all(
       [data, control, http.data, http.control, tracking].map((server) => server?.close(STOP_GRACE_MS)),
     );
-    const lostCount = await node.admission.webhooks.drain();
-    if (lostCount > 0)
-      servers.services.logger.warn(
-        {},
-        `${lostCount} webhooks may not be stored, and WooCommerce does not repeat them. Import the shop's latest changes`,
-      );
     await metrics.close();
   } finally {
     await node.close().finally(() => backend.release?.());

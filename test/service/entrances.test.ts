@@ -53,7 +53,14 @@ const EXEMPTIONS: Record<Entrance, readonly Exemption[]> = {
     },
     { calls: ['watchTopology', 'watchMembers'], reason: 'The console polls /v1/cluster instead.' },
     {
-      calls: ['listAccounts', 'changeAccess', 'upgrade', 'movePartition', 'setReplicationFactor'],
+      calls: [
+        'listAccounts',
+        'changeAccess',
+        'upgrade',
+        'movePartition',
+        'setReplicationFactor',
+        'dismissWebhookLoss',
+      ],
       reason: 'The console has no page for them. Operators use the command line.',
     },
   ],

@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import type { AdminClient } from '../../client/admin-types.js';
 import type { WebhookSettings, WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { VENDOR_NAMES } from '../../core/shop/vendors.js';
@@ -87,6 +88,14 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   add('rejected', "Show a key's latest rejected messages, newest first.", rejected);
   add('warnings', "Show the latest warnings about a key's accepted messages.", warnings);
   add('deletions', "List the persons that vendors' webhooks have asked to delete.", deletions);
+  const dismissing = addControlOption(group.command('dismiss'))
+    .description('End a finding about lost webhooks, after you have made up for them.')
+    .argument('<id>', 'the id that `ringfold status` shows')
+    .addHelpText('after', '\nExamples:\n  $ ringfold write-key dismiss 5c1f09a7be320');
+  setAction<ControlOptions, [string]>(dismissing, parts, async (session, options, id) => {
+    await withAdmin(session, parts, options, (admin) => dismiss(session, admin, id));
+    return EXIT.ok;
+  });
 }
 
 function parseRate(text: string): number {
@@ -169,6 +178,28 @@ const warnings: Work = async (session, keys, _, name) => {
 
 const deletions: Work = async (session, keys) =>
   await printDeletions(session, await keys.deletions(session.callOptions));
+
+async function dismiss({ notes, callOptions }: Session, admin: AdminClient, id: string): Promise<void> {
+  const listLosses = async () => {
+    const { stored = [], unstored = [] } = (await admin.describeNode(callOptions)).webhookLosses ?? {};
+    return [...stored, ...unstored];
+  };
+  const loss = (await listLosses()).find((one) => one.id === id);
+  if (loss === undefined)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `this node knows no loss '${printable(id)}'. The id changes when more webhooks are lost; see \`ringfold status\``,
+    );
+  await admin.writeKeys.dismiss(id, callOptions);
+  const remains = (await listLosses()).some(
+    ({ keyName, cause }) => keyName === loss.keyName && cause === loss.cause,
+  );
+  await notes.prose(
+    remains
+      ? `More webhooks of '${loss.keyName}' were lost, so a finding remains. See \`ringfold status\`.`
+      : `The finding about '${loss.keyName}' is dismissed.`,
+  );
+}
 
 async function printNotices(
   { settings, out, notes }: Session,

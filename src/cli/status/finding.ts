@@ -39,6 +39,7 @@ export type FindingKind =
   | 'consumer_blocked'
   | 'consumer_lagging'
   | 'consumer_parked'
+  | 'webhooks_lost'
   | 'backups_left'
   | 'ports_unprotected'
   | 'certificate_expiring'

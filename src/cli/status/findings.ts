@@ -8,6 +8,7 @@ import { parentOf } from '../../tools/backup/files/locations.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
 import type { Finding, FindingKind } from './finding.js';
 import { healthFindings } from './health-findings.js';
+import { lossFindings } from './loss-findings.js';
 import { modelFindings } from './model-findings.js';
 import { numberRanges } from './number-ranges.js';
 import { tlsFindings } from './tls-findings.js';
@@ -31,6 +32,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...damaged(status, idOf),
     ...stalledJobs(status, idOf),
     ...modelFindings(status, idOf),
+    ...lossFindings(status, idOf),
     ...derived(status),
     ...consumerFindings(status),
     ...(isOnDatabase ? database(status, idOf) : voters(status)),

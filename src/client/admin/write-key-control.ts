@@ -51,6 +51,12 @@ export function writeKeyControl(call: Call): WriteKeyControl {
     rejected: async (name, options = {}) => call(CONTROL_CALLS.listRejectedMessages, options, named(name)),
     warnings: async (name, options = {}) => call(CONTROL_CALLS.listMessageWarnings, options, named(name)),
     deletions: async (options = {}) => call(CONTROL_CALLS.listDeletionRequests, options, () => ({})),
+    async dismiss(id, options = {}) {
+      await call(CONTROL_CALLS.dismissWebhookLoss, options, () => {
+        checkText(id, 'id');
+        return { id };
+      });
+    },
   };
 }
 

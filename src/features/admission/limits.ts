@@ -11,6 +11,6 @@ export const ADMISSION_LIMITS = {
   waitingBytesMax: 16 * 1024 * 1024,
   /** @limit node Idle time of a node for which a report, webhook or tracking request keeps its place without progress. It goes on, and the next one starts. */
   stalledMsMax: 250,
-  /** @limit node Time that a stopping node goes on storing queued webhooks after its ports have closed. It logs how many are left. */
+  /** @limit node Time that a stopping node goes on storing queued webhooks after its ports have closed. WooCommerce's remaining ones are reported as lost. */
   drainingMsMax: 15_000,
 } as const;

@@ -44,7 +44,7 @@ export const TRACKING_LIMITS = {
    * retried message is stored a second time.
    */
   deviceEventsMax: 100,
-  /** @limit tracking Time for which `status` shows a fault of the model after it last postponed a message. The finding ends. */
+  /** @limit tracking Time for which `status` shows a fault of the model after it last failed on a message. The finding ends. */
   faultMsMax: 60 * 60_000,
   /** @limit tracking Postponed messages whose arrival ends the finding of a model's fault. The oldest is no longer awaited. */
   faultMessagesMax: 100,

@@ -34,7 +34,7 @@ export class ModelFaults {
     const oldestMs = this.#clock.nowMs() - TRACKING_LIMITS.faultMsMax;
     return [...this.#byKey.values()]
       .flatMap((faults) => [...faults.values()].map(({ fault }) => fault))
-      .filter(({ lastAtMs, lostSinceMs }) => lostSinceMs > 0 || lastAtMs > oldestMs);
+      .filter(({ lastAtMs }) => lastAtMs > oldestMs);
   }
 
   /** @param messageName is the same when the sender repeats the message */
@@ -45,10 +45,10 @@ export class ModelFaults {
   }
 
   /**
-   * Records a fault whose message is lost, because its sender never retries.
+   * Records a fault whose sender never retries. It ends in time like any other, and `LostWebhooks` keeps the loss.
    * @param changedAtMs when the record has changed at its source
    */
-  recordLost(key: StoredKey, error: RingfoldError, changedAtMs: number): ModelFault {
+  recordRejected(key: StoredKey, error: RingfoldError, changedAtMs: number): ModelFault {
     return this.#record(key, error, changedAtMs).fault;
   }
 

@@ -10,7 +10,7 @@ import type { Report } from '../../core/shop/sales/report.js';
 import { entriesOf } from '../../core/shop/sales/report-draft.js';
 import { deletedOrderOf, reportOf } from '../../core/shop/sales/report-request.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
-import { internalIdNameOf } from '../../core/shop/sales/suppression-names.js';
+import { internalIdNameOf, removedIdNameOf } from '../../core/shop/sales/suppression-names.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { searchHolders, searchSale } from '../find-customers-by-index.js';
 import { entriesHeldBy, suppressSale } from '../identity/sales-for-removal.js';
@@ -37,16 +37,25 @@ interface StoredOrder {
 
 type Parts = SalesParts & { readonly reporter: Reporter };
 
+/** @param onLoss is called if the order may still count */
 export async function cancelDeletedOrder(
   parts: Parts,
   { origin, reference }: Deletion,
+  onLoss: () => void,
   context: CallContext,
 ): Promise<NodeReportResult> {
   const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
   const { customerIds } = await searchSale(parts, keys, context);
   const hasId = ({ line }: LedgerEntry) => internalIdIn(line.metadata) === reference;
   const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
-  if (order !== undefined) return await cancel(parts, order, context);
+  if (order !== undefined && order.main.move !== 'out') {
+    const result = await cancel(parts, order, context);
+    if (result.warnings.some(({ code }) => code === 'deletion-undated')) onLoss();
+    return result;
+  }
+  // The deletion is harmless if the order has gone with a removed buyer, or to one. A repeat is no new loss.
+  const names = [removedIdNameOf(origin, reference), internalIdNameOf(origin, reference)];
+  if (order === undefined && !(await parts.people.isRecordRemoved(names, context))) onLoss();
   // Suppress the unknown order if the deletion is final, because the webhooks that create it may still arrive.
   if (isFinal(origin))
     await suppressSale(parts.people.services, internalIdNameOf(origin, reference), context);
@@ -70,7 +79,7 @@ export async function cancelIfDeleted(parts: Parts, report: Report, context: Cal
     (entry) => isActiveCopy(entry, fresh!),
     context,
   );
-  if (order !== undefined) await cancel(parts, order, context);
+  if (order !== undefined && order.main.move !== 'out') await cancel(parts, order, context);
 }
 
 async function cancel(parts: Parts, order: StoredOrder, context: CallContext): Promise<NodeReportResult> {
@@ -93,6 +102,7 @@ function isFinal({ source }: Deletion['origin']): boolean {
   return !vendorOf(source).webhooks!.restoresOrders;
 }
 
+/** Returns the latest copy of an order. A copy that has moved to another buyer is returned only if no other exists. */
 async function storedOrderOf(
   parts: SalesParts,
   customerIds: readonly string[],
@@ -103,13 +113,13 @@ async function storedOrderOf(
   const found: StoredOrder[] = [];
   for (const customerId of new Set(customerIds)) {
     const entries = (await entriesHeldBy(parts.people.services, customerId, context)).filter(
-      (entry) => entry.source === source && entry.shop === shop && entry.move !== 'out',
+      (entry) => entry.source === source && entry.shop === shop,
     );
-    const main = entries.find((entry) => placesOrder(entry) && isWanted(entry));
-    if (main)
-      found.push({ main, others: entries.filter((entry) => entry !== main && entry.key === main.key) });
+    const held = entries.filter(({ move }) => move !== 'out');
+    const main = [...held, ...entries].find((entry) => placesOrder(entry) && isWanted(entry));
+    if (main) found.push({ main, others: held.filter((entry) => entry !== main && entry.key === main.key) });
   }
-  return best(found, ({ main }) => [main.asOfMs ?? 0]);
+  return best(found, ({ main }) => [Number(main.move !== 'out'), main.asOfMs ?? 0]);
 }
 
 /** Whether the latest report of the order has restored or reopened it. */

@@ -31,8 +31,8 @@ export class DeletionRequests {
    */
   async add(keyName: string, customerId: string, context: CallContext): Promise<void> {
     const { people, clock } = this.#parts;
-    await this.#checkRoom(context);
     const id = await this.#idOf(keyName, customerId, context);
+    await this.#checkRoom(id, context);
     const identifiers = [{ kind: DELETION_REQUEST, value: id }];
     // Give the customer the identifier first, because `list` closes a request whose identifier nobody has.
     const { status, refusals } = await people.identify({ customerId, identifiers, isPassive: true }, context);
@@ -71,13 +71,14 @@ export class DeletionRequests {
     });
   }
 
-  async #checkRoom(context: CallContext): Promise<void> {
+  async #checkRoom(id: string, context: CallContext): Promise<void> {
     const { deletionRequestsMax } = WEBHOOK_LIMITS;
     const stored = await this.#parts.people.services.streams.get(LIST_ID, deletionList, context);
-    if ((stored?.state.requests.length ?? 0) < deletionRequestsMax) return;
+    const requests = stored?.state.requests ?? [];
+    if (requests.length < deletionRequestsMax || requests.some((request) => request.id === id)) return;
     if ((await this.list(context)).length < deletionRequestsMax) return;
     const message = `${deletionRequestsMax} deletion requests are open; see \`ringfold write-key deletions\``;
-    throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+    throw new RingfoldError('RESOURCE_EXHAUSTED', message, { details: { deletionRequestsMax } });
   }
 
   /** Returns a keyed digest. A person who has come back gets a new one, because the removal has suppressed the old. */
@@ -91,4 +92,9 @@ export class DeletionRequests {
     });
     return hexText(this.#parts.digest(utf8Bytes(keyed!)));
   }
+}
+
+/** Whether a request was refused because too many are open. Only an operator can end that. */
+export function isListFull(thrown: unknown): thrown is RingfoldError {
+  return thrown instanceof RingfoldError && thrown.details.deletionRequestsMax !== undefined;
 }

@@ -27,6 +27,7 @@ import type { DeletionRequests } from './deletion-requests.js';
 import type { DeliveryResult } from './delivery-counts.js';
 import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
 import { WEBHOOK_LIMITS } from './limits.js';
+import type { LostWebhooks } from './lost-webhooks.js';
 import type { DeliveredCustomer, DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
 
 const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], RejectionReason> = {
@@ -41,6 +42,7 @@ export interface DeliveryParts extends SalesParts {
   readonly admission: AdmissionQueues;
   readonly reporter: Reporter;
   readonly deletions: DeletionRequests;
+  readonly losses: LostWebhooks;
 }
 
 /** Does what one webhook asks for, and collects what its operator should see. Every step can be repeated. */
@@ -53,9 +55,12 @@ export class DeliveryWriter {
   readonly names: Identifier[] = [];
   readonly #parts: DeliveryParts;
   readonly #keyName: string;
+  readonly #onLoss: () => void;
   readonly #context: CallContext;
 
-  constructor(parts: DeliveryParts, keyName: string, context: CallContext) {
+  /** @param onLoss is called if the webhook cannot be applied, although the model has not refused it */
+  constructor(parts: DeliveryParts, keyName: string, onLoss: () => void, context: CallContext) {
+    this.#onLoss = onLoss;
     this.#parts = parts;
     this.#keyName = keyName;
     this.#context = new InnerContext(context);
@@ -70,13 +75,13 @@ export class DeliveryWriter {
         this.warnings.push({ code: 'topic-unread', message: meaning.message });
         return 'unread';
       case 'rejected':
-        return this.#reject(new Rejection(REASONS[meaning.reason], meaning.message));
+        return this.#rejectAsLost(new Rejection(REASONS[meaning.reason], meaning.message));
       case 'deletion':
         return await this.#requestDeletion(meaning.number, meaning.customer).catch((thrown) =>
-          this.#reject(thrown),
+          this.#rejectAsLost(thrown),
         );
       case 'erased-buyer':
-        return await this.#requestBuyerDeletion(meaning.report).catch((thrown) => this.#reject(thrown));
+        return await this.#requestBuyerDeletion(meaning.report).catch((thrown) => this.#rejectAsLost(thrown));
       case 'writes':
         this.warnings.push(...meaning.warnings);
         return await this.#writeAll(meaning.writes);
@@ -142,7 +147,7 @@ export class DeliveryWriter {
       case 'refund':
         return this.#writeRefund(write);
       case 'deleted-order':
-        return cancelDeletedOrder(this.#parts, write, this.#context);
+        return cancelDeletedOrder(this.#parts, write, this.#onLoss, this.#context);
       case 'event':
         return this.#writeEvent(write);
     }
@@ -199,6 +204,7 @@ export class DeliveryWriter {
       const cause = 'no customer has the payment that it refunds';
       if (clock.nowMs() - (report.asOfMs ?? 0) < WEBHOOK_LIMITS.waitingMsMax)
         throw new RingfoldError('UNAVAILABLE', cause);
+      this.#onLoss();
       throw new Rejection('unknown-order', `${cause}; import the payment, and send the webhook again`);
     }
     this.names.push({ kind: CUSTOMER_ID, value: customerId });
@@ -287,6 +293,12 @@ export class DeliveryWriter {
     if (holderIds.length > 0) return 'deletion-request';
     await suppressSale(people.services, sale, this.#context);
     return 'suppressed';
+  }
+
+  #rejectAsLost(thrown: unknown): 'rejected' {
+    this.#reject(thrown);
+    if (this.faults.length === 0) this.#onLoss();
+    return 'rejected';
   }
 
   /** @throws a failure that will pass */

@@ -31,6 +31,16 @@ export const WEBHOOK_LIMITS = {
   mappingBytesMax: 16 * 1024,
   /** @limit tracking Time for which a node caches a file in `--webhook-secrets`. It reads the file again. */
   secretAgeMsMax: 1000,
-  /** @limit tracking Open requests of vendors to delete a customer. Further ones get status 503 until you remove or dismiss some. */
+  /** @limit tracking Open requests of vendors to delete a customer. Further ones are reported as lost. WooCommerce gets status 200, and other vendors 503. */
   deletionRequestsMax: 2000,
+  /** @limit tracking Findings about lost webhooks, one for each key and cause. Further ones are listed under the key `*`. */
+  lossesMax: 50,
+  /** @limit tracking Pause between a node's attempts to store a finding about lost webhooks. It stops growing. */
+  lossRetryMsMax: 10_000,
+  /** @limit tracking Refused webhooks of WooCommerce whose signatures a node checks again. The oldest is dropped. */
+  unverifiedMax: 32,
+  /** @limit tracking Size of a refused webhook whose signature a node checks again. It is not kept. */
+  unverifiedBytesMax: 64 * 1024,
+  /** @limit tracking Time for which a node checks a refused webhook's signature again. It is dropped. */
+  unverifiedMsMax: 60 * 60_000,
 } as const;

@@ -4,7 +4,8 @@
  *
  * Vendors repeat and reorder their webhooks, so every write can be repeated. Once a delivery has passed the checks of
  * size, signature and rate, it fails only if sending it again may help. One that can never be stored is acknowledged
- * and listed for the operator, because vendors disable a webhook that keeps failing.
+ * and listed for the operator, because vendors disable a webhook that keeps failing. A signed delivery that is not
+ * applied, and will not come again, is recorded in `lost-webhooks.ts`.
  */
 
 import { LRUCache } from 'lru-cache';
@@ -12,8 +13,8 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { VENDORS } from '../../core/shop/vendors.js';
+import type { LossCause } from '../../core/webhook-losses.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
-import { momentText } from '../../lib/time/moment.js';
 import { sleep, within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { KeyRates } from '../tracking/key-rate-limits.js';
@@ -22,10 +23,13 @@ import { postponedBy } from '../tracking/model-faults.js';
 import { Rejection } from '../tracking/rejections.js';
 import type { WriteKeys } from '../tracking/write-keys.js';
 import type { StoredKey } from '../tracking/write-keys-aggregate.js';
+import { isListFull } from './deletion-requests.js';
 import type { DeliveryResult } from './delivery-counts.js';
 import { listNotices } from './delivery-notices.js';
 import { type DeliveryParts, DeliveryWriter } from './delivery-writer.js';
 import { WEBHOOK_LIMITS } from './limits.js';
+import { changeTimeOf, lossCauseOf } from './loss-of-reading.js';
+import { UnverifiedDeliveries, type UnverifiedDelivery } from './unverified-deliveries.js';
 import type { Delivery, DeliverySource, Reading } from './vendors/delivery.js';
 import { readDelivery } from './vendors/read-delivery.js';
 import { isPing, signatureFault } from './vendors/signatures.js';
@@ -39,26 +43,32 @@ export interface ReceiverParts extends DeliveryParts {
   readonly secrets: { of(keyName: string): Promise<string[]> };
 }
 
-/** A webhook whose turn has come. */
-interface Started {
+/** A webhook with a valid signature. */
+interface Received {
   readonly key: StoredKey;
   readonly delivery: Delivery;
-  readonly reading: Reading;
+  readonly receivedAtMs: number;
   /** Whether the vendor sends it again after a failure. */
   readonly isRepeated: boolean;
-  readonly connection: { readonly destroyed: boolean };
+  /** Absent until it is needed, so that a refused webhook costs little. */
+  reading?: Reading;
+  isLost?: true;
 }
 
 /** Checks vendors' webhooks, and stores them. docs/reference/webhooks.md has the rules. */
 export class WebhookReceiver {
   readonly #parts: ReceiverParts;
   readonly #rates: KeyRates;
+  readonly #unverified: UnverifiedDeliveries;
+  /** The deliveries in progress that their vendor will not repeat. */
+  readonly #unanswered = new Set<Received>();
   /** Caches each key's parsed settings, by the key's digest, which changes with them. */
   readonly #sources = new LRUCache<string, DeliverySource>({ max: TRACKING_LIMITS.keysMax });
 
   constructor(parts: ReceiverParts) {
     this.#parts = parts;
     this.#rates = new KeyRates(parts.clock);
+    this.#unverified = new UnverifiedDeliveries(parts.clock);
   }
 
   /**
@@ -75,14 +85,40 @@ export class WebhookReceiver {
         { reason: 'refused-request', detail: thrown.message },
         { status: 503 },
       );
+      this.recordUnverified(key.name, delivery);
       throw thrown;
     });
     const fault = signatureFault(vendor, delivery, known, clock.nowMs());
-    if (fault !== undefined) throw new RingfoldError('UNAUTHENTICATED', fault);
+    if (fault !== undefined) {
+      this.recordUnverified(key.name, delivery);
+      throw new RingfoldError('UNAUTHENTICATED', fault);
+    }
     keys.deliveries.recordSigned(key, clock.nowMs());
-    // The path is public, so unsigned requests must not use up the rate.
-    this.#rates.take(key, 1);
+    this.#unverified.recordSigned(key.name);
+    try {
+      // The path is public, so unsigned requests must not use up the rate.
+      this.#rates.take(key, 1);
+    } catch (thrown) {
+      const received = this.#received(key, delivery);
+      if (!received.isRepeated) this.#recordLoss(received, 'rate');
+      throw thrown;
+    }
     return true;
+  }
+
+  /** Keeps a refused delivery whose signature may yet turn out to be right. */
+  recordUnverified(keyName: string, delivery: Delivery): void {
+    this.#unverified.add(keyName, delivery);
+  }
+
+  /** Records a loss for each refused delivery whose signature is right now. It never rejects. */
+  async verifyAgain(): Promise<void> {
+    await Promise.allSettled(this.#unverified.list().map((sample) => this.#verifyAgain(sample)));
+  }
+
+  /** Records the deliveries that a stopping node has not finished. */
+  close(): void {
+    for (const received of this.#unanswered) this.#recordLoss(received, 'unavailable');
   }
 
   /**
@@ -95,10 +131,10 @@ export class WebhookReceiver {
     connection: { readonly destroyed: boolean },
     trace?: RequestTrace,
   ): Promise<DeliveryResult> {
-    const { keys, clock } = this.#parts;
-    const source = this.#sourceOf(key);
-    const receivedAtMs = clock.nowMs();
-    const isRepeated = VENDORS[source.vendor].webhooks.repeats;
+    const { keys, clock, losses } = this.#parts;
+    const received = this.#received(key, delivery);
+    const { isRepeated } = received;
+    if (!isRepeated) this.#unanswered.add(received);
     const deadlineMs =
       clock.monotonicMs() + (isRepeated ? WEBHOOK_LIMITS.storingMsMax : WEBHOOK_LIMITS.queuedMsMax);
     const request = {
@@ -111,14 +147,14 @@ export class WebhookReceiver {
     try {
       return await this.#parts.admission.webhooks.run(request, (place) => {
         hasStarted = true;
-        const reading = readDelivery(source, delivery, receivedAtMs);
         const context = { principal: `write-key:${key.name}`, deadlineMs, trace, place };
-        return this.#write({ key, delivery, reading, isRepeated, connection }, context);
+        return this.#write(received, connection, context);
       });
     } catch (thrown) {
+      if (!isRepeated) this.#recordLoss(received, 'unavailable');
       // A refused webhook is read only if it is lost, so that the operator can see which record is missing.
       if (!hasStarted && !isRepeated) {
-        const reading = readDelivery(source, delivery, receivedAtMs);
+        const reading = this.#readingOf(received);
         listNotices(
           keys,
           key,
@@ -127,55 +163,106 @@ export class WebhookReceiver {
         );
       }
       throw thrown;
+    } finally {
+      this.#unanswered.delete(received);
+      // Store the finding before the answer, so that it survives a crash.
+      if (received.isLost) await losses.store();
     }
   }
 
   async #write(
-    { key, delivery, reading, isRepeated, connection }: Started,
+    received: Received,
+    connection: { readonly destroyed: boolean },
     context: CallContext,
   ): Promise<DeliveryResult> {
     const { keys, clock } = this.#parts;
+    const { key, delivery, isRepeated } = received;
+    const reading = this.#readingOf(received);
+    const onLoss = () => this.#recordLoss(received, 'rejected');
     const retryUntilMs = clock.monotonicMs() + (isRepeated ? 0 : WEBHOOK_LIMITS.retryingMsMax);
-    const name = `${reading.topic} ${reading.reference}`;
     for (;;) {
       const deadlineMs = isRepeated ? context.deadlineMs : clock.monotonicMs() + WEBHOOK_LIMITS.storingMsMax;
-      const writer = new DeliveryWriter(this.#parts, key.name, { ...context, deadlineMs });
+      const writer = new DeliveryWriter(this.#parts, key.name, onLoss, { ...context, deadlineMs });
       try {
         const result = await this.#inTime(writer.write(reading), deadlineMs);
         if (writer.faults.length > 0) throw writer.faults[0];
-        keys.faults.recordAnswered(key, name);
+        keys.faults.recordAnswered(key, nameOf(reading));
         if (result !== 'suppressed') listNotices(keys, key, { delivery, reading }, writer);
         return result;
       } catch (thrown) {
-        const { retryable } = RingfoldError.from(thrown);
-        if (!retryable || connection.destroyed || clock.monotonicMs() >= retryUntilMs) {
-          // A 503 would not bring the webhook back, and WooCommerce disables a webhook that keeps failing.
-          const isLost = !isRepeated && isModelFault(thrown);
-          if (isLost) this.#recordLoss(key, reading, writer);
-          else writer.warnings.push(postponed(thrown));
-          listNotices(keys, key, { delivery, reading }, writer);
-          if (isLost) return 'rejected';
-          if (!isModelFault(thrown)) throw thrown;
-          keys.faults.recordPostponed(key, thrown, name);
-          throw postponedBy(key, thrown);
-        }
+        const mayPass = RingfoldError.from(thrown).retryable && !isListFull(thrown);
+        if (!mayPass || connection.destroyed || clock.monotonicMs() >= retryUntilMs)
+          return this.#giveUp(received, writer, thrown);
       }
       await sleep(clock, RETRY_MS);
     }
   }
 
-  #recordLoss(key: StoredKey, reading: Reading, { faults, rejections }: DeliveryWriter): void {
-    const { keys, clock, logger } = this.#parts;
-    const error = faults[0]!;
-    rejections.push(new Rejection('refused-by-model', error.message));
-    const changedAtMs = Math.min(clock.nowMs(), changeTimeOf(reading) ?? clock.nowMs());
-    const { cause, lostSinceMs } = keys.faults.recordLost(key, error, changedAtMs);
-    // Log when the losses began, because the restart that fixes the model also clears the finding in `ringfold status`.
-    if (lostSinceMs === changedAtMs)
-      logger.warn(
-        { code: error.code },
-        `webhooks of '${key.name}' are lost: ${cause}. Mend the model, then import what has changed in the shop since ${momentText(lostSinceMs)}`,
-      );
+  /** @throws the failure, unless it will last and the vendor never repeats */
+  #giveUp(received: Received, writer: DeliveryWriter, thrown: unknown): 'rejected' {
+    const { keys } = this.#parts;
+    const { key, delivery, isRepeated } = received;
+    const reading = this.#readingOf(received);
+    // A vendor that repeats may give up before somebody makes room, so this is recorded for all vendors.
+    if (isListFull(thrown)) this.#recordLoss(received, 'deletion-request');
+    // A 503 would not bring the webhook back, and WooCommerce disables a webhook that keeps failing.
+    const isRejected = !isRepeated && (isModelFault(thrown) || isListFull(thrown));
+    if (isRejected) writer.rejections.push(new Rejection('refused-by-model', thrown.message));
+    else writer.warnings.push(postponed(thrown));
+    listNotices(keys, key, { delivery, reading }, writer);
+    if (isModelFault(thrown)) this.#recordFault(received, thrown);
+    if (isRejected) return 'rejected';
+    throw isModelFault(thrown) ? postponedBy(key, thrown) : thrown;
+  }
+
+  #recordFault(received: Received, error: RingfoldError): void {
+    const { keys, logger } = this.#parts;
+    const { key, receivedAtMs, isRepeated } = received;
+    const reading = this.#readingOf(received);
+    if (isRepeated) {
+      keys.faults.recordPostponed(key, error, nameOf(reading));
+      return;
+    }
+    const { cause, failures } = keys.faults.recordRejected(key, error, changeTimeOf(reading, receivedAtMs));
+    if (failures === 1) logger.warn({ code: error.code }, `a webhook of '${key.name}' is rejected: ${cause}`);
+    this.#recordLoss(received, 'model');
+  }
+
+  #recordLoss(received: Received, failure: LossCause): void {
+    const reading = this.#readingOf(received);
+    const cause = lossCauseOf(reading, failure);
+    if (cause === undefined || received.isLost) return;
+    received.isLost = true;
+    this.#parts.losses.record(received.key.name, cause, changeTimeOf(reading, received.receivedAtMs));
+  }
+
+  /** @throws UNAVAILABLE while the key or its secret cannot be read */
+  async #verifyAgain(sample: UnverifiedDelivery): Promise<void> {
+    const { keys, secrets, clock } = this.#parts;
+    const { keyName, delivery, sinceMs } = sample;
+    const key = await keys.findWebhook(keyName);
+    const received = key && this.#received(key, delivery);
+    if (received === undefined || received.isRepeated) {
+      this.#unverified.delete(sample);
+      return;
+    }
+    const { vendor } = this.#sourceOf(received.key);
+    const fault = signatureFault(vendor, delivery, await secrets.of(keyName), clock.nowMs());
+    if (fault !== undefined || !this.#unverified.delete(sample)) return;
+    this.#recordLoss(
+      { ...received, reading: this.#readingOf(received), receivedAtMs: sinceMs },
+      'unverified',
+    );
+  }
+
+  #received(key: StoredKey, delivery: Delivery): Received {
+    const isRepeated = VENDORS[this.#sourceOf(key).vendor].webhooks.repeats;
+    return { key, delivery, receivedAtMs: this.#parts.clock.nowMs(), isRepeated };
+  }
+
+  #readingOf(received: Received): Reading {
+    received.reading ??= readDelivery(this.#sourceOf(received.key), received.delivery, received.receivedAtMs);
+    return received.reading;
   }
 
   /**
@@ -201,9 +288,7 @@ function postponed(thrown: unknown) {
   return { code: 'postponed', message: `it was answered with 503: ${RingfoldError.from(thrown).message}` };
 }
 
-/** Returns when the record has changed at the vendor. That can be long before its delivery. */
-function changeTimeOf(reading: Reading): number | undefined {
-  const [write] = reading.kind === 'writes' ? reading.writes : [];
-  if (write?.kind === 'sale') return write.report.asOfMs;
-  return write?.kind === 'profile' ? write.statement.asOfMs : undefined;
+/** Returns a name that stays the same when the vendor repeats the webhook. */
+function nameOf({ topic, reference }: Reading): string {
+  return `${topic} ${reference}`;
 }

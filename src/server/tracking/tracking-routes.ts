@@ -14,6 +14,7 @@ import type { Tracker } from '../../features/tracking/tracker.js';
 import type { FoundKey, WriteKeys } from '../../features/tracking/write-keys.js';
 import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
 import type { DeliveryResult } from '../../features/webhooks/delivery-counts.js';
+import type { Delivery } from '../../features/webhooks/vendors/delivery.js';
 import type { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import { andThen } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
@@ -140,7 +141,12 @@ class TrackingRoutes {
   async #receiveWebhook(call: Call): Promise<Answer> {
     if (call.request.incoming.method !== 'POST') return this.#refuseMethod(call, 'POST');
     const { deliveries } = this.#services.keys;
-    const key = await this.#webhookKeyOf(call);
+    const key = await this.#webhookKeyOf(call).catch(async (thrown) => {
+      // The keys are unreadable, so the signature can only be checked later.
+      if (!(thrown instanceof HttpRefusal))
+        this.#services.webhooks.recordUnverified(keyNameOf(call), await deliveryOf(call));
+      throw thrown;
+    });
     try {
       const result = await this.#storeWebhook(call);
       deliveries.count(key, result);
@@ -154,8 +160,8 @@ class TrackingRoutes {
 
   async #storeWebhook(call: Call): Promise<DeliveryResult> {
     const { webhooks } = this.#services;
-    const { headers, socket } = call.request.incoming;
-    const delivery = { headers, body: await readSignedBody(call.request) };
+    const { socket } = call.request.incoming;
+    const delivery = await deliveryOf(call);
     // The key may have been revoked while the body arrived.
     const key = await this.#webhookKeyOf(call);
     if (!(await webhooks.admit(key, delivery))) return 'ignored';
@@ -163,7 +169,7 @@ class TrackingRoutes {
   }
 
   async #webhookKeyOf(call: Call): Promise<StoredKey> {
-    call.key = await this.#services.keys.findWebhook(call.path.slice(WEBHOOKS_PATH.length));
+    call.key = await this.#services.keys.findWebhook(keyNameOf(call));
     if (call.key !== undefined) return call.key;
     throw new HttpRefusal(404, 'no webhook key has this name; see `ringfold write-key list`');
   }
@@ -271,6 +277,14 @@ class TrackingRoutes {
     );
     return answerOf(problemOf(unavailable, logger), headers);
   }
+}
+
+function keyNameOf({ path }: Call): string {
+  return path.slice(WEBHOOKS_PATH.length);
+}
+
+async function deliveryOf({ request }: Call): Promise<Delivery> {
+  return { headers: request.incoming.headers, body: await readSignedBody(request) };
 }
 
 /**

@@ -3,9 +3,12 @@ import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
 import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import type { NodePem, TlsSource } from '../../lib/network/tls-watcher.js';
 import { Deadlines } from '../../ports/deadlines.js';
+import { Ticker } from '../../ports/ticker.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
 import { TRACKING_HEADERS, type TrackingServices, trackingRoutes } from './tracking-routes.js';
 import { type SecretSources, WebhookSecrets } from './webhook-secrets.js';
+
+const VERIFY_INTERVAL_MS = 2000;
 
 export type TrackingServerOptions = TrackerParts &
   Pick<PortOptions, 'listen' | 'tls' | 'budget' | 'logger'> &
@@ -15,7 +18,7 @@ export type TrackingServerOptions = TrackerParts &
   };
 
 /** Serves the tracking port. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
-export function startTrackingServer(options: TrackingServerOptions): Promise<HttpServer> {
+export async function startTrackingServer(options: TrackingServerOptions): Promise<HttpServer> {
   const { keys, clock, metrics, deliveryParts, secretSources } = options;
   const webhooks = new WebhookReceiver({
     ...deliveryParts,
@@ -24,10 +27,26 @@ export function startTrackingServer(options: TrackingServerOptions): Promise<Htt
     secrets: new WebhookSecrets(secretSources, clock),
   });
   metrics.onScrape((report) => keys.deliveries.scrape(report));
+  metrics.onScrape((report) => deliveryParts.losses.scrape(report));
   const tls = options.tls && withoutAuthorities(options.tls);
   const deadlines = new Deadlines(clock);
   const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options, deadlines) });
-  return serveHttp({ ...options, tls, deadlines, refusalHeaders: TRACKING_HEADERS }, async () => routes);
+  const server = await serveHttp(
+    { ...options, tls, deadlines, refusalHeaders: TRACKING_HEADERS },
+    async () => routes,
+  );
+  const verifier = new Ticker(clock, VERIFY_INTERVAL_MS, () => void webhooks.verifyAgain());
+  verifier.start();
+  return {
+    ...server,
+    async close(graceMs) {
+      verifier.stop();
+      await server.close(graceMs);
+      await deliveryParts.admission.webhooks.drain();
+      webhooks.close();
+      await deliveryParts.losses.close();
+    },
+  };
 }
 
 /** Drops the certificate authorities, so that the port asks for no client certificate. Browsers have none. */

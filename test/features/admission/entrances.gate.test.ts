@@ -152,6 +152,9 @@ it("the tracking port answers a refusal with 503, and keeps WooCommerce's webhoo
   expect(await store.listMessageWarnings({ name: 'woocommerce' }, anyCall)).toMatchObject([
     { reason: 'postponed' },
   ]);
+  expect(node.admin.describeThisNode().webhookLosses?.stored).toMatchObject([
+    { keyName: 'woocommerce', cause: 'unavailable', count: 1 },
+  ]);
   release();
   expect(await woo).toEqual([200, null]);
 });

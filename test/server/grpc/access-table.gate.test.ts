@@ -364,6 +364,7 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
     (admin) => admin.writeKeys.warnings('x'),
     'GET /v1/cluster/write-keys/{name}/warnings',
   ],
+  dismissWebhookLoss: [['ops'], (admin) => admin.writeKeys.dismiss('x')],
   listDeletionRequests: [
     ['ops'],
     (admin) => admin.writeKeys.deletions(),

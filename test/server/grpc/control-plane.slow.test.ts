@@ -280,12 +280,14 @@ async function callRealNode(): Promise<string[]> {
   await service.unary('ListRejectedMessages', { name });
   await service.unary('ListMessageWarnings', { name });
   await service.unary('ListDeletionRequests', {});
+  await service.unary('DismissWebhookLoss', { id: 'x' });
   expect(await service.unary('RevokeWriteKey', { name })).toMatchObject({ is_changed: true });
   service.close();
   return [
     ...['beginBackup', 'keepBackup', 'readBackup', 'endBackup'],
     ...['createWriteKey', 'listWriteKeys', 'listRejectedMessages', 'listMessageWarnings', 'revokeWriteKey'],
     'listDeletionRequests',
+    'dismissWebhookLoss',
   ];
 }
 

@@ -26,6 +26,17 @@ export function internalIdNameOf(
   return JSON.stringify(['order-id', reference, source, shop]);
 }
 
+/**
+ * Names a removed person's order by the shop's internal id, so that its deletion is known to be harmless. Unlike
+ * `internalIdNameOf`, it keeps no report out, because two shops without names may use one id.
+ */
+export function removedIdNameOf(
+  { source, shop = '' }: Pick<Report, 'source' | 'shop'>,
+  reference: string,
+): string {
+  return JSON.stringify(['removed-order-id', reference, source, shop]);
+}
+
 /** Returns the name of the order or payment that a report is about. */
 export function reportedSaleOf(report: Report): string | undefined {
   return saleNameOf(mainEntryOf(report));
@@ -34,7 +45,10 @@ export function reportedSaleOf(report: Report): string | undefined {
 /** Returns the names to suppress when the entry's holder is removed. */
 export function namesToSuppress(entry: LedgerEntry): string[] {
   const names = [...orderNamesOf(entry), ...paymentNamesOf(entry)];
-  return placesOrder(entry) ? [...names, ...mentionNamesOf(entry, 0), ...numberNamesOf(entry)] : names;
+  if (!placesOrder(entry)) return names;
+  const id = internalIdIn(entry.line.metadata);
+  const idNames = id === undefined ? [] : [removedIdNameOf(entry, id)];
+  return [...names, ...mentionNamesOf(entry, 0), ...numberNamesOf(entry), ...idNames];
 }
 
 /**
