@@ -68,9 +68,9 @@ test('a repeated person with segments and orders makes one call to each owner, a
       .sort(),
   ).toEqual(['b', 'c']);
   for (const spy of [streamed, ...storeCalls]) expect(spy.mock.calls.filter(isOfReader)).toEqual([]);
-  // The three customers, the customer that the address could name, and the definitions: heads only.
+  // The three customers, and the customer that the address could name. The definitions are leased.
   expect(readCustomer.mock.calls.filter(isOfReader).map(([{ streams }]) => streams)).toEqual(
-    Array(5).fill([]),
+    Array(4).fill([]),
   );
   expect(fold).not.toHaveBeenCalled();
 });
