@@ -122,6 +122,8 @@ export interface NodeView {
   readonly stalledJobs?: readonly StalledJob[];
   /** Absent if the node has never heard of a lost webhook, or is too old to report it. */
   readonly webhookLosses?: WebhookLosses;
+  /** Absent if there are none, or if the node is too old to report them. */
+  readonly unfinishedSales?: UnfinishedSales | undefined;
   /** Absent without TLS, or if the node is too old to report it. */
   readonly tls?: TlsStatus;
   /** Absent if the node is well, or too old to report it. */
@@ -359,4 +361,13 @@ export interface BusyCustomer {
   readonly partition: number;
   /** Appends in the last 5 to 10 minutes. The count may be too low by 3 % of the partition's appends. */
   readonly appends: number;
+}
+
+/** The sales in a node's partitions that have been unfinished for a while, and may count twice. */
+export interface UnfinishedSales {
+  /** The number of marks. Each statement of a sale may add one. */
+  readonly count: number;
+  readonly oldestAgeMs: number;
+  /** What keeps one of them from being finished. Empty if they only wait for their turn. */
+  readonly cause: string;
 }

@@ -55,6 +55,9 @@ export interface CustomerQueries {
   readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage>;
 }
 
+/** Whether a query needs all of its partitions, or goes on without those that are down. */
+export type Coverage = 'complete' | 'reachable';
+
 /** A page of the customers in the partitions that could be reached. */
 export interface ReachablePage extends FindPage {
   /** The retryable failure of a partition that was left out. Undefined if the page is complete. */

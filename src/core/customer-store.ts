@@ -127,7 +127,7 @@ export interface AppendRequest extends StreamEvents, RemovalGuarded {
   isImported?: boolean;
   /**
    * Expected revisions of the customer's other streams. If one does not hold, the append fails like one with a wrong
-   * revision. Only Ringfold's own appends to reserved aggregates use this.
+   * revision. Only Ringfold's own appends use this.
    */
   guards?: readonly StreamGuard[];
 }
@@ -423,6 +423,8 @@ export interface CustomerHistory extends RemovalGuarded {
   knownAppends?: readonly KnownAppend[];
   /** Also store values that were deleted or removed here. From feature level 7 on. */
   revivesValues?: boolean;
+  /** For `restore`: afterwards, bring each of the customer's sales to one holder. A restored copy may have moved since. */
+  settlesSales?: boolean;
   /** Only lists of removals have this field, so that the redactions can be applied to earlier backups. */
   redactions?: readonly Redaction[];
 }

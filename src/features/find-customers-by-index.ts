@@ -1,6 +1,9 @@
+import type { Coverage, FindPage, FindRequest } from '../core/customer-queries.js';
 import type { CallContext } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
+import { isModelFault } from '../core/model/model-fault.js';
 import type { Identifier } from '../core/people.js';
 import { paymentKeys } from '../core/shop/sales/payment-references.js';
 import type { Report } from '../core/shop/sales/report.js';
@@ -12,7 +15,7 @@ import type { FeatureCalls } from './reserved-streams.js';
 const HOLDERS_PER_KEY_MAX = 32;
 
 interface SearchParts {
-  readonly calls: Pick<FeatureCalls, 'find'>;
+  readonly calls: Pick<FeatureCalls, 'find' | 'findReachable'>;
   readonly model: Model;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
@@ -21,6 +24,8 @@ export interface HolderSearch {
   readonly customerIds: readonly string[];
   readonly lacksIndex: boolean;
   readonly hasMore: boolean;
+  /** The failure of a partition that the search has left out. */
+  readonly missing?: RingfoldError | undefined;
 }
 
 export const NO_SEARCH: HolderSearch = { customerIds: [], lacksIndex: false, hasMore: false };
@@ -30,8 +35,9 @@ export function searchHolders(
   parts: SearchParts,
   report: Report,
   context: CallContext,
+  coverage?: Coverage,
 ): Promise<HolderSearch> {
-  return searchSale(parts, searchKeysOf(report), context);
+  return searchSale(parts, searchKeysOf(report), context, coverage);
 }
 
 /** As `searchHolders`, by the keys of the indexes `order` and `payment`. */
@@ -39,6 +45,7 @@ export function searchSale(
   parts: SearchParts,
   { orders, payments }: SearchKeys,
   context: CallContext,
+  coverage?: Coverage,
 ): Promise<HolderSearch> {
   return search(
     parts,
@@ -47,6 +54,7 @@ export function searchSale(
       ...payments.map((equals) => ({ index: 'payment', equals })),
     ],
     context,
+    coverage,
   );
 }
 
@@ -64,12 +72,15 @@ async function search(
   parts: SearchParts,
   wanted: readonly { index: string; equals: string }[],
   context: CallContext,
+  coverage: Coverage = 'complete',
 ): Promise<HolderSearch> {
   const pages = await Promise.all(
     wanted
       .filter(({ index }) => hasBuiltInIndex(parts, index))
       .map(({ index, equals }) =>
-        parts.calls.find(
+        findPage(
+          parts.calls,
+          coverage,
           { index, keys: { equals }, limit: HOLDERS_PER_KEY_MAX, pageToken: '', isDescending: false },
           context,
         ),
@@ -79,16 +90,31 @@ async function search(
     customerIds: pages.flatMap(({ customers }) => customers.map(({ customerId }) => customerId)),
     lacksIndex: pages.length < wanted.length,
     hasMore: pages.some(({ nextPageToken }) => nextPageToken !== ''),
+    missing: pages.find(({ missing }) => missing !== undefined)?.missing,
   };
 }
 
-/** Finds the customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
+/** Finds the reachable customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
 export function searchProfiles(
   parts: SearchParts,
   { kind, value }: Identifier,
   context: CallContext,
 ): Promise<HolderSearch> {
-  return search(parts, [{ index: kind, equals: value }], context);
+  return search(parts, [{ index: kind, equals: value }], context, 'reachable');
+}
+
+export function findPage(
+  calls: SearchParts['calls'],
+  coverage: Coverage,
+  request: FindRequest,
+  context: CallContext,
+): Promise<FindPage & Pick<HolderSearch, 'missing'>> {
+  return coverage === 'complete' ? calls.find(request, context) : calls.findReachable(request, context);
+}
+
+/** Whether a step has failed because a partition cannot serve it at the moment. */
+export function isUnreachable(thrown: unknown): thrown is RingfoldError {
+  return thrown instanceof RingfoldError && thrown.retryable && !isModelFault(thrown);
 }
 
 /**

@@ -15,6 +15,7 @@ import {
 } from './identity/aggregates.js';
 import { numbersIndex } from './identity/vendor-number-lookup.js';
 import { statedTimes } from './profiles/stated-times.js';
+import { marksIndex, saleMarks } from './reports/sale-marks.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
 import { deletionList } from './webhooks/deletion-list.js';
@@ -27,6 +28,7 @@ const RESERVED: readonly Aggregate[] = [
   removal,
   digestKeys,
   statedTimes,
+  saleMarks,
   writeKeysAggregate,
   deletionList,
   lossList,
@@ -49,6 +51,7 @@ export function withReservedAggregates(model: Model): Model {
       refusalsIndex,
       earlierRefusalsIndex,
       namedSalesIndex,
+      marksIndex,
       ...(hasCustomer ? [numbersIndex] : []),
     ],
     aggregate: lookUpWithReserved(model),

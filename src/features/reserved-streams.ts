@@ -10,7 +10,14 @@
 import type { Calls } from '../api/calls.js';
 import type { FindRequest, FoundCustomer, ReachablePage } from '../core/customer-queries.js';
 import { type CustomerReading, hasEvents, ofStream, type WantedCustomer } from '../core/customer-reading.js';
-import type { AppendRequest, CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  ExpectedRevision,
+  GetResult,
+  StreamEvents,
+} from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/aggregate-definition.js';
@@ -33,6 +40,7 @@ export type FeatureCalls = { -readonly [Name in FeatureCallName]: Calls[Name] } 
 type FeatureCallName =
   | 'get'
   | 'append'
+  | 'checkAppends'
   | 'write'
   | 'remove'
   | 'redact'
@@ -49,6 +57,7 @@ export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
   return {
     get: (request, context) => calls().get(request, context),
     append: (request, context) => calls().append(request, context),
+    checkAppends: (request, context) => calls().checkAppends(request, context),
     write: (request, context) => calls().write(request, context),
     remove: (request, context) => calls().remove(request, context),
     redact: (request, context) => calls().redact(request, context),
@@ -236,6 +245,20 @@ export class ReservedStreams {
       unlessConflict(thrown);
     }
   }
+}
+
+/** Makes an append in one write with appends to the customer's other streams. With those, it cannot have guards. */
+export async function appendWith(
+  calls: Pick<FeatureCalls, 'append' | 'write'>,
+  append: AppendRequest,
+  others: readonly StreamEvents[],
+  context: CallContext,
+): Promise<AppendResult> {
+  if (others.length === 0) return await calls.append(append, context);
+  const { customerId, aggregateType, expected, events, appendId, notRemovedAfter } = append;
+  const streams = [{ aggregateType, expected, events }, ...others];
+  const written = await calls.write({ customerId, appendId, streams, values: [], notRemovedAfter }, context);
+  return { ...written.streams[0]!, sessionToken: written.sessionToken, repeated: written.repeated };
 }
 
 /** Yields every match in an index, page by page. */

@@ -19,6 +19,7 @@ export const JOBS = {
   postingFilters: 'the keys of an index could not be read into memory',
   expirySweep: 'expired totals could not be deleted yet',
   segments: 'the members of segments are not brought up to date',
+  sales: 'unfinished sales could not be listed',
   consumer: "a partition's events are not handed out",
 } as const;
 

@@ -46,6 +46,10 @@ export const NODE_METRICS = {
     'ringfold_unsteady_members',
     'Other members that this node has seen fail several times in a row.',
   ),
+  unfinishedSales: gauge(
+    'ringfold_unfinished_sales',
+    'Old or blocked marks of sales in the partitions that this node leads. Such a sale may count twice.',
+  ),
   memberUp: gauge(
     'ringfold_member_up',
     '1 if this node sees a member running, otherwise 0. Absent once the member is removed.',

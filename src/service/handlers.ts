@@ -29,6 +29,9 @@ import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
+import type { SaleSettler } from '../features/reports/sale-settler.js';
+import { settleBeforeRemoval } from '../features/reports/settle-before-removal.js';
+import { InnerContext } from '../features/reserved-streams.js';
 import type { NodeSegments } from '../features/segments/node-segments.js';
 import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
 import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
@@ -48,6 +51,7 @@ export interface Services {
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
   readonly reporter: Reporter;
+  readonly settler: SaleSettler;
   readonly listOrders: Calls['listOrders'];
   readonly segments: NodeSegments;
   readonly directory: Directory;
@@ -71,6 +75,7 @@ export function handlersOf({
   consumers,
   people,
   reporter,
+  settler,
   listOrders,
   segments,
   directory,
@@ -106,6 +111,14 @@ export function handlersOf({
     readProjection: (request, context) => queries.readProjection(request, context),
     remove: withRemovalCleanup(store, people),
     redact: (request, context) => redactWithCopies(redaction, request, context),
+    removePerson: (request, context) =>
+      people.removePerson(request, context, settleBeforeRemoval(people.services, settler)),
+    async restore(history, context) {
+      const restored = await store.restore(history, context);
+      if (history.settlesSales)
+        await settler.settleSalesOf(history.customerId, { isRestored: true }, new InnerContext(context));
+      return restored;
+    },
     getPerson: (request, context) => people.person(request, context),
     report: (request, context) => reporter.report(request, context),
     listOrders,

@@ -39,6 +39,7 @@ export interface NodeAdminOptions {
   backups: BackupAdmin;
   views: ViewStatus;
   consumers: { readonly progress: NodeView['consumers'] };
+  sales: { status(nowMs: number): NodeView['unfinishedSales'] };
   jobs: { readonly stalled: NodeView['stalledJobs'] };
   softwareVersion: string;
   model: ModelSummary;
@@ -168,6 +169,7 @@ export class NodeAdmin implements ClusterAdmin {
       derived: views.status(),
       consumers: consumers.progress,
       stalledJobs: jobs.stalled,
+      unfinishedSales: this.options.sales.status(this.options.clock.nowMs()),
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       ...this.exposure(),

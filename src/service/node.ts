@@ -82,6 +82,7 @@ import { survivingCopies } from './routing/surviving-copies.js';
 import { SegmentService } from './segments/segment-service.js';
 import { SlowRequests } from './slow-requests.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
+import { UnfinishedSalesJob } from './unfinished-sales-job.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
 /** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
@@ -164,6 +165,7 @@ export class RingfoldNode {
   private readonly directory: Directory;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
+  readonly #salesJob: UnfinishedSalesJob;
   readonly #segments: SegmentService;
   readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
@@ -301,6 +303,9 @@ export class RingfoldNode {
     const { calls } = readings;
     const salesParts = { calls, people: this.people, model: parts.model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
+    const { settler } = this.sales;
+    this.#salesJob = new UnfinishedSalesJob(settler, queries, catalog);
+    local.addJob(this.#salesJob);
     const segments = new SegmentService(engine, local, this.people, settings);
     this.#segments = segments;
     this.directory = new Directory({
@@ -336,7 +341,7 @@ export class RingfoldNode {
       random,
       logger,
     });
-    this.deliveryParts = { ...salesParts, admission, reporter, deletions, losses };
+    this.deliveryParts = { ...salesParts, admission, reporter, settler, deletions, losses };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.modelReport = new ModelReport(given.model, failures, segments, this.writeKeys.faults);
     this.admin = new NodeAdmin({
@@ -351,6 +356,7 @@ export class RingfoldNode {
       views: new ViewStatus(local, viewProblems, clashes),
       consumers: this.consumers,
       jobs: this.jobs,
+      sales: this.#salesJob,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
       tls: parts.tls,
@@ -378,6 +384,7 @@ export class RingfoldNode {
       consumers: this.consumers,
       people: this.people,
       reporter,
+      settler,
       listOrders: (request, context) => listOrders(salesParts, request, context),
       segments: segments.calls,
       directory: this.directory,
@@ -515,6 +522,7 @@ export class RingfoldNode {
       foldCache: this.foldCache,
       served: this.#served,
       segmentEvaluations: this.#segments.evaluationCount,
+      unfinishedSales: this.#salesJob.status(this.parts.clock.nowMs())?.count ?? 0,
       proxiedRequests: this.proxiedRequests,
       watches: this.watches,
       model: this.modelReport,

@@ -13,6 +13,7 @@ export interface NodeNumbers {
   isReady: boolean;
   health: Pick<NodeHealth, 'messageOf'>;
   unsteadyNodeIds: readonly string[];
+  unfinishedSales: number;
   /** Undefined until the node has joined. */
   cluster: ClusterNumbers | undefined;
   /** Undefined until a backup is recorded. */
@@ -65,10 +66,11 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.watchedStatesEnded, watches.ended);
 }
 
-function reportHealth(report: Report, { health, unsteadyNodeIds }: NodeNumbers): void {
+function reportHealth(report: Report, { health, unsteadyNodeIds, unfinishedSales }: NodeNumbers): void {
   for (const cause of SICKNESS_CAUSES)
     report(NODE_METRICS.nodeSick, Number(health.messageOf(cause) !== undefined), { cause });
   report(NODE_METRICS.unsteadyMembers, unsteadyNodeIds.length);
+  report(NODE_METRICS.unfinishedSales, unfinishedSales);
 }
 
 function reportCluster(report: Report, { cluster }: NodeNumbers): void {

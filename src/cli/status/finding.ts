@@ -24,6 +24,7 @@ export type FindingKind =
   | 'replica_problem'
   | 'being_restored'
   | 'job_stalled'
+  | 'sales_unfinished'
   | 'model_lacks'
   | 'models_differ'
   | 'model_rollout'

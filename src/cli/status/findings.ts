@@ -31,6 +31,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...healthFindings(status, idOf),
     ...damaged(status, idOf),
     ...stalledJobs(status, idOf),
+    ...unfinishedSales(status),
     ...modelFindings(status, idOf),
     ...lossFindings(status, idOf),
     ...derived(status),
@@ -138,6 +139,17 @@ function stalledJobs({ members }: ClusterStatus, idOf: (nodeId: string) => strin
       return { severity: 'problem', kind: 'job_stalled', message };
     }),
   );
+}
+
+function unfinishedSales({ members }: ClusterStatus): Finding[] {
+  const all = members
+    .flatMap(({ node }) => node?.unfinishedSales ?? [])
+    .sort((one, other) => other.oldestAgeMs - one.oldestAgeMs);
+  if (all.length === 0) return [];
+  const count = all.reduce((sum, one) => sum + one.count, 0);
+  const cause = all.find((one) => one.cause !== '')?.cause ?? 'the cluster is finishing them';
+  const message = `${counted(count, 'unfinished sale')} may count twice, the oldest for ${ageText(all[0]!.oldestAgeMs)}: ${printable(cause)}`;
+  return [{ severity: 'problem', kind: 'sales_unfinished', message }];
 }
 
 function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {

@@ -76,6 +76,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     knownAppends: history.knownAppends as KnownAppend[] | undefined,
     notRemovedAfter: history.notRemovedAfter,
     revivesValues: history.revivesValues,
+    settlesSales: history.settlesSales,
     redactions: history.redactions?.map(redactionToWire),
   };
 }
@@ -97,6 +98,7 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     ...(message.removedValueVersion > 0 && { removedValueVersion: message.removedValueVersion }),
     ...(message.knownAppends.length > 0 && { knownAppends: message.knownAppends.map(knownAppendFromWire) }),
     ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
+    ...(message.settlesSales && { settlesSales: true }),
     ...(message.revivesValues && { revivesValues: true }),
     ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
   };

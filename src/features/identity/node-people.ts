@@ -63,7 +63,7 @@ import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provi
 import { findMentions, redactMentions } from './redact-mentions.js';
 import { relatedCustomers } from './related-customers.js';
 import { unfinishedRemovalOf } from './removal-record.js';
-import { removePerson } from './remove-person.js';
+import { removePerson, type SettleSales } from './remove-person.js';
 import { listRefusals } from './review-list.js';
 import { recordIdentifier } from './sales-for-removal.js';
 import { type IdentityEnvironment, type IdentityServices, identityServices } from './services.js';
@@ -403,10 +403,19 @@ export class NodePeople implements People {
     return this.hasLevel ? listRefusals(this.services, new InnerContext(caller)) : nothing();
   }
 
-  async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
+  async removePerson(
+    request: RemovePersonRequest,
+    caller: CallContext,
+    settleSales?: SettleSales,
+  ): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
     const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
-    return await removePerson(this.services, request, isRecorded, await this.writing(caller));
+    return await removePerson(
+      this.services,
+      request,
+      { isRecorded, settleSales },
+      await this.writing(caller),
+    );
   }
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */

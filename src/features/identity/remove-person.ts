@@ -23,15 +23,26 @@ import { customersOfNumber, identifierOf, numbersOf } from './vendor-number-look
 const STEPS_AT_ONCE_MAX = 64;
 const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 
+/** Finishes the moves of a person's sales. Returns the ids of its entries that belong to others, but cannot move. */
+export type SettleSales = (
+  person: readonly CustomerIdentity[],
+  context: CallContext,
+) => Promise<ReadonlySet<string>>;
+
+interface RemovalOptions {
+  /** Whether the cluster can store a `RemovalRecord`. */
+  readonly isRecorded: boolean;
+  readonly settleSales: SettleSales | undefined;
+}
+
 /**
  * Suppresses a person's ids and identifiers, then removes its customers, and then redacts what others say of it. A repeat
  * finishes what a failure has left: docs/internals/decisions/0053-removal-guards.md.
- * @param isRecorded whether the cluster can store a `RemovalRecord`
  */
 export async function removePerson(
   shared: IdentityServices,
   request: RemovePersonRequest,
-  isRecorded: boolean,
+  { isRecorded, settleSales }: RemovalOptions,
   context: CallContext,
 ): Promise<RemovePersonResult> {
   // Clients do not repeat a removal by themselves, so it must not fail for an index that lags.
@@ -46,6 +57,11 @@ export async function removePerson(
   const record = new RemovalRecord(services, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
+  const suppressesSales = services.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
+  const foreignIds = suppressesSales ? await settleSales?.(listed, context) : undefined;
+  // Settling may have linked an imported customer.
+  if (foreignIds !== undefined)
+    checkExpected((await readPerson(services, request.customerId, context)).customers, request, isRepeat);
   // Store the presumed links first, because suppression would end them, and a retry must still find every customer.
   await storePresumedLinks(services, presumed, context);
 
@@ -55,8 +71,7 @@ export async function removePerson(
   // List the customers again, because tracking may have added some just before the suppression took effect.
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
-  if (services.catalog.featureLevel >= FEATURE_LEVELS.removedSales)
-    await suppressSales(services, person, suppression.atMs, context);
+  if (suppressesSales) await suppressSales(services, person, foreignIds, suppression.atMs, context);
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // Find former partners in the person's own events, because the index of links keeps only a customer's latest keys.
   const partnerIds = (
@@ -83,11 +98,12 @@ export async function removePerson(
 async function suppressSales(
   services: IdentityServices,
   person: readonly CustomerIdentity[],
+  foreignIds: ReadonlySet<string> | undefined,
   atMs: number,
   context: CallContext,
 ): Promise<void> {
   for (const { customerId } of await withCustomerEvents(services, person, context))
-    await forEach(await salesToSuppress(services, customerId, context), (sale) =>
+    await forEach(await salesToSuppress(services, customerId, foreignIds, context), (sale) =>
       services.claims.suppress(sale, { atMs }, context),
     );
 }
@@ -246,7 +262,10 @@ async function importedNumbers(
 ): Promise<Identifier[]> {
   const names: Identifier[] = [];
   for (const number of await numbersOf(services, customerId, context)) {
-    if (number.origin === 'list' || (await customersOfNumber(services, number, context)).includes(customerId))
+    if (
+      number.origin === 'list' ||
+      (await customersOfNumber(services, number, context)).customerIds.includes(customerId)
+    )
       names.push(identifierOf(number) ?? recordIdentifier(accountNameOf(number, number.atMs)));
   }
   return names.filter((name) => !isJunk(name));

@@ -54,12 +54,16 @@ export async function withCustomerEvents(
   return person.filter((_, at) => statuses[at] === 'found');
 }
 
+/** @param foreignIds entries that are another person's, although they could not move there */
 export async function salesToSuppress(
   services: IdentityServices,
   customerId: string,
+  foreignIds: ReadonlySet<string> | undefined,
   context: CallContext,
 ): Promise<Identifier[]> {
-  const held = (await entriesHeldBy(services, customerId, context)).filter(({ move }) => move !== 'out');
+  const held = (await entriesHeldBy(services, customerId, context)).filter(
+    ({ id, move }) => move !== 'out' && !foreignIds?.has(id),
+  );
   return [...new Set(held.flatMap(namesToSuppress))].map(recordIdentifier);
 }
 

@@ -1,5 +1,7 @@
+import type { Coverage } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { LIMITS } from '../../core/limits.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { metadataOf } from '../../core/model/stored-json.js';
@@ -15,6 +17,7 @@ import {
   vendorNumber,
 } from '../../core/shop/vendor-customer-numbers.js';
 import { shortSha256 } from '../../lib/binary/sha256.js';
+import { findPage, type HolderSearch } from '../find-customers-by-index.js';
 import { findAll } from '../reserved-streams.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import type { IdentityServices } from './services.js';
@@ -58,13 +61,13 @@ export function vendorNumbersOf({ identifiers }: CustomerIdentity): VendorNumber
 
 /** Yields the entries of one number, or all of them in the order of their numbers. @throws UNAVAILABLE */
 export async function* numberedCustomers(
-  { streams, model, catalog }: IdentityServices,
+  services: IdentityServices,
   wanted: VendorNumber | undefined,
   context: CallContext,
 ): AsyncIterable<NumberedCustomer> {
-  if (!model.indexes.includes(numbersIndex) || !isInUse(numbersIndex, catalog.featureLevel)) return;
+  if (!hasNumbersIndex(services)) return;
   const keys = wanted === undefined ? {} : { prefix: prefixOf(wanted) };
-  for await (const { customerId, key } of findAll(streams.calls, numbersIndex.name, keys, context)) {
+  for await (const { customerId, key } of findAll(services.streams.calls, numbersIndex.name, keys, context)) {
     const [vendor = '', shop = '', number = '', origin] = String(key).split(SEPARATOR);
     yield { customerId, vendor, shop, number, origin: origin as ImportedNumber['origin'] };
   }
@@ -78,19 +81,32 @@ export async function customersOfNumber(
   services: IdentityServices,
   wanted: VendorNumber,
   context: CallContext,
-): Promise<string[]> {
-  const idsByOrigin = { list: new Set<string>(), sale: new Set<string>(), contact: new Set<string>() };
-  for await (const { origin, customerId } of numberedCustomers(services, wanted, context))
-    idsByOrigin[origin].add(customerId);
-  const { list, sale } = idsByOrigin;
-  if (list.size > 0 || sale.size !== 1) return [...list];
-  const [customerId] = sale;
+  coverage: Coverage = 'complete',
+): Promise<Pick<HolderSearch, 'customerIds' | 'missing'>> {
+  if (!hasNumbersIndex(services)) return { customerIds: [] };
+  // Search for whole keys, because a prefix makes every partition scan its store.
+  const find = (origin: ImportedNumber['origin']) => {
+    const keys = { equals: prefixOf(wanted) + origin };
+    const request = {
+      index: numbersIndex.name,
+      keys,
+      limit: LIMITS.pageItemsMax,
+      pageToken: '',
+      isDescending: false,
+    };
+    return findPage(services.streams.calls, coverage, request, context);
+  };
+  const [list, sale] = await Promise.all([find('list'), find('sale')]);
+  const missing = list.missing ?? sale.missing;
+  if (list.customers.length > 0 || sale.customers.length !== 1 || missing !== undefined)
+    return { customerIds: list.customers.map(({ customerId }) => customerId), missing };
+  const { customerId } = sale.customers[0]!;
   const isRival = (other: ImportedNumber) =>
     other.origin !== 'contact' &&
     other.vendor === wanted.vendor &&
     other.shop === wanted.shop &&
     other.number !== wanted.number;
-  return (await numbersOf(services, customerId!, context)).some(isRival) ? [] : [customerId!];
+  return { customerIds: (await numbersOf(services, customerId, context)).some(isRival) ? [] : [customerId] };
 }
 
 /** Reads a customer's numbers from its events. */
@@ -107,6 +123,10 @@ export async function numbersOf(
       numbers.set(prefixOf(imported) + imported.origin, { ...imported, atMs: event.occurredAtMs });
   }
   return [...numbers.values()];
+}
+
+function hasNumbersIndex({ model, catalog }: IdentityServices): boolean {
+  return model.indexes.includes(numbersIndex) && isInUse(numbersIndex, catalog.featureLevel);
 }
 
 function prefixOf({ vendor, shop, number }: VendorNumber): string {

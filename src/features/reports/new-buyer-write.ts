@@ -4,7 +4,13 @@
  */
 
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  ProposedEvent,
+  StreamEvents,
+} from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -13,7 +19,7 @@ import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import { unchanged } from '../reserved-streams.js';
+import { appendWith, unchanged } from '../reserved-streams.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 
@@ -69,9 +75,13 @@ export class NewBuyerWrite {
    * Appends the sale with the buyer's details. Returns undefined if that was refused, and the sale must be appended
    * alone.
    */
-  async append(sale: AppendRequest, context: CallContext): Promise<AppendResult | undefined> {
+  async append(
+    sale: AppendRequest,
+    others: readonly StreamEvents[],
+    context: CallContext,
+  ): Promise<AppendResult | undefined> {
     const { calls, people } = this.#parts;
-    const { customerId, appendId, notRemovedAfter } = sale;
+    const { customerId } = sale;
     const { address, isContact, profile, likelyReads } = this.#details!;
     this.#details = undefined;
     const standIns =
@@ -93,18 +103,15 @@ export class NewBuyerWrite {
       ));
     const stated = planned?.streams ?? [];
     const events = [...sale.events, ...standIns, ...(stated.find(isOfCustomer)?.events ?? [])];
-    const streams = [{ aggregateType: CUSTOMER, events }, ...stated.filter((one) => !isOfCustomer(one))].map(
-      (stream) => ({ ...stream, expected: unchanged(undefined) }),
-    );
+    const ofProfile = stated
+      .filter((one) => !isOfCustomer(one))
+      .map((stream) => ({ ...stream, expected: unchanged(undefined) }));
     try {
-      const written = await calls.write(
-        { customerId, appendId, streams, values: [], notRemovedAfter },
-        context,
-      );
+      const appended = await appendWith(calls, { ...sale, events }, [...ofProfile, ...others], context);
       this.stored = { profile: planned?.decision };
       const contact = isContact && standIns.length > 0 ? address : undefined;
       this.checks = startedEarly(this.#check({ customerId, likelyReads }, contact, context));
-      return { ...written.streams[0]!, sessionToken: written.sessionToken, repeated: written.repeated };
+      return appended;
     } catch (thrown) {
       if (!REFUSALS.includes(RingfoldError.from(thrown).code)) throw thrown;
       return undefined;

@@ -1,11 +1,12 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
-import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
+import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
 import type { LinkedCustomers } from '../identity/person-reading.js';
 import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
 import type { SalesParts } from './dependencies.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
+import { isOrderMarked, type Mark, Marks } from './sale-marks.js';
 
 /** The approximate memory of one item in a list's `orders`, and of one in its `copies`. */
 const MEMORY_BYTES = { order: 400, copy: 80 };
@@ -29,8 +30,20 @@ export function listOrders(
       return { personId: '', customerIds: [], isPartial: false, ...pageOf(NO_ORDERS, request) };
     const list = await listOf(parts, person, request.pageToken, reading);
     const customerIds = person.customers.map(({ customerId }) => customerId);
-    return { personId: person.personId, customerIds, isPartial: list.isPartial, ...pageOf(list, request) };
+    const page = pageOf(list, request);
+    const orders = await withMarks(parts, page.orders, reading);
+    return { personId: person.personId, customerIds, isPartial: list.isPartial, ...page, orders };
   });
+}
+
+/** A marked order is doubtful, because it may also count for another customer. */
+async function withMarks({ people }: SalesParts, orders: readonly ListedOrder[], reading: Reading) {
+  const marks = new Marks(people.services);
+  const open: Mark[] = [];
+  for (const id of new Set(orders.map(({ customerId }) => customerId)))
+    open.push(...(await marks.openAt(id, reading)));
+  if (open.length === 0) return orders;
+  return orders.map((order) => (isOrderMarked(open, order.id) ? { ...order, isDoubtful: true } : order));
 }
 
 async function listOf({ people }: SalesParts, person: LinkedCustomers, pageToken: string, reading: Reading) {

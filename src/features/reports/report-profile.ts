@@ -9,7 +9,7 @@ import {
   type ProfileStatement,
   withdrawalsOf,
 } from '../../core/shop/profile/decide.js';
-import { searchProfiles } from '../find-customers-by-index.js';
+import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
@@ -25,7 +25,8 @@ interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
 
 /**
  * Stores the report of a profile. Its consent withdrawals are stored even if a rule refuses the rest of the report, or
- * refuses the write to another customer with the same address.
+ * refuses the write to another customer with the same address. While a partition is down, they are stored for all who can
+ * be reached, and then the report fails.
  */
 export async function reportProfile(
   parts: SalesParts,
@@ -47,11 +48,13 @@ export async function reportProfile(
     isNamed: false,
   };
   let refusal: RingfoldError | undefined;
+  let unreached: RingfoldError | undefined;
   const tryWrite = (addressed: Addressed) =>
     write(addressed).catch((thrown) => {
-      if (!isRuleError(thrown)) throw thrown;
+      if (isUnreachable(thrown)) unreached ??= thrown;
+      else if (!isRuleError(thrown)) throw thrown;
       // A failed rule takes precedence, because the sender must repeat the report.
-      if (refusal === undefined || thrown.code === 'RULE_FAILED') refusal = thrown;
+      else if (refusal === undefined || thrown.code === 'RULE_FAILED') refusal = thrown;
       return undefined;
     });
   let result = (await tryWrite(whole)) ?? (await tryWrite(withdrawal));
@@ -75,6 +78,7 @@ export async function reportProfile(
   const warnings = address
     ? await withdrawAtAddress(parts, withdrawal, address, result?.customerId ?? '', tryWrite, context)
     : [];
+  if (unreached !== undefined) throw unreached;
   if (refusal !== undefined) throw withOutcome(refusal, 'the withdrawals that no rule refuses were stored');
   return withWarnings(result!, warnings);
 }
@@ -109,11 +113,12 @@ async function withdrawAtAddress(
   write: (withdrawal: Addressed) => Promise<unknown>,
   context: CallContext,
 ): Promise<SaleWarning[]> {
-  const { customerIds, lacksIndex, hasMore } = await searchProfiles(parts, address, context);
+  const { customerIds, lacksIndex, hasMore, missing } = await searchProfiles(parts, address, context);
   const ownIds = holderId === '' ? [] : await parts.people.customersOf(holderId, context);
   const otherIds = customerIds.filter((id) => !ownIds.includes(id));
   for (const customerId of otherIds)
     await write({ ...withdrawal, customer: { ...withdrawal.customer, customerId, identifiers: [] } });
+  if (missing !== undefined) throw missing;
   if (lacksIndex || hasMore) return ['address-not-searched'];
   return otherIds.length > 0 ? ['shared-address'] : [];
 }

@@ -6,7 +6,7 @@
  * Invariants:
  * - A malformed report creates no customer, because its fields are checked first.
  * - Every write of a sale or a profile expects the revision that it was decided on. A conflict leads to a new decision.
- * - A report may need several writes. Each can be repeated, so the sender's retry finishes an interrupted report.
+ * - A report may need several writes. Each can be repeated. The cluster finishes an interrupted sale by its mark.
  * - A sale that a person's removal has suppressed is not stored again.
  */
 
@@ -168,7 +168,7 @@ export class Reporter {
     });
     if (result !== 'suppressed') return result;
     if (report.lines[0]!.type === STATING_EVENTS.order)
-      await this.#writer.takeFromFormerBuyers(report, context);
+      await this.#writer.settler.takeFromFormerBuyers(report, context);
     return SUPPRESSED;
   }
 }

@@ -1,6 +1,8 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { MARKS_AGGREGATE } from '../../core/reserved-names.js';
 import type { Ledger } from '../../core/shop/sales/ledger.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
@@ -20,11 +22,14 @@ export interface StreamLedger {
   readonly revision: number | undefined;
   /** Whether retention has dropped the stream's oldest events. */
   readonly isTruncated: boolean;
+  /** The last revision of the customer's marks. Undefined if there never was one. */
+  readonly marksRevision?: number | undefined;
 }
 
 interface Loaded extends StreamLedger {
   readonly loader: LedgerLoader;
   revision: number | undefined;
+  marksRevision?: number | undefined;
 }
 
 /** Reads the ledgers that reports are compared with. A long one is cached, and extended in place. */
@@ -88,6 +93,10 @@ export class StreamLedgers {
       await (head.lastRevision - fromRevision < SHORT_READ_EVENTS_MAX
         ? extend()
         : this.#longRead.run(extend));
+      if (this.#parts.catalog.featureLevel >= FEATURE_LEVELS.saleMarks)
+        loaded.marksRevision = (await reading.glanceAt([loaded], MARKS_AGGREGATE)).get(
+          customerId,
+        )?.lastRevision;
       return loaded;
     } finally {
       // Cache only long streams, because a short one takes a single read. Cache after a timeout too, so that a retry

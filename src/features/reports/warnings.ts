@@ -9,6 +9,8 @@ export const SALE_WARNINGS = {
     'Too many customers have this order number or payment id, so only some were compared. Name the same customer in each report of a sale, or link the customers.',
   'not-moved':
     'A part of this sale is stored for another customer, and cannot move because of retention, a stage, the model or the feature level. It may count twice. If the customers are one person, link them.',
+  unfinished:
+    'The sale is stored, but a partition did not answer, so it may also count for another customer for now. The cluster finishes it when the partition is back. You need not repeat the report.',
   filtered: 'A stage of the model has dropped events of this report, so the state may differ from it.',
   'identifier-refused':
     'The email address, phone number or customer id was not used as an identifier, because it is a placeholder, is blocked, or belongs to another person. `identify` gives the reason.',

@@ -6,19 +6,26 @@ import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { withdrawalsOf } from '../../core/shop/profile/decide.js';
+import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import type { Report } from '../../core/shop/sales/report.js';
-import { namesToCheck, reportedSaleOf } from '../../core/shop/sales/suppression-names.js';
+import {
+  mayBeSameOrder,
+  namesToCheck,
+  reportedSaleOf,
+  saleNameOf,
+} from '../../core/shop/sales/suppression-names.js';
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid/uuid.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
-import { searchPayers } from '../find-customers-by-index.js';
+import { type HolderSearch, searchPayers } from '../find-customers-by-index.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { holdersOfOrder, suppressSale } from '../identity/sales-for-removal.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import { reportProfile } from '../reports/report-profile.js';
 import type { Reporter, SaleOptions, SaleResult } from '../reports/reporter.js';
-import { proposed } from '../reports/sale-writer.js';
+import type { SaleSettler } from '../reports/sale-settler.js';
+import { proposed } from '../reports/sale-streams.js';
 import { ANY, InnerContext } from '../reserved-streams.js';
 import { asRejection } from '../tracking/message-writer.js';
 import { Rejection } from '../tracking/rejections.js';
@@ -41,6 +48,7 @@ const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], Rejectio
 export interface DeliveryParts extends SalesParts {
   readonly admission: AdmissionQueues;
   readonly reporter: Reporter;
+  readonly settler: SaleSettler;
   readonly deletions: DeletionRequests;
   readonly losses: LostWebhooks;
 }
@@ -57,6 +65,8 @@ export class DeliveryWriter {
   readonly #keyName: string;
   readonly #onLoss: () => void;
   readonly #context: CallContext;
+  /** A partition that an opt-out could not search. The webhook fails after all who can be reached have it. */
+  #unreached: RingfoldError | undefined;
 
   /** @param onLoss is called if the webhook cannot be applied, although the model has not refused it */
   constructor(parts: DeliveryParts, keyName: string, onLoss: () => void, context: CallContext) {
@@ -109,6 +119,7 @@ export class DeliveryWriter {
         results.push(this.#reject(thrown));
       }
     }
+    if (this.#unreached !== undefined) throw this.#unreached;
     return (
       (['rejected', 'stored', 'suppressed'] as const).find((one) => results.includes(one)) ?? 'unchanged'
     );
@@ -125,7 +136,8 @@ export class DeliveryWriter {
       if (write.kind === 'profile') people.earlyReads.start(write.customer, this.#context);
       if (await isAccountRemoved(people, write.customer.account, this.#context)) return SUPPRESSED;
       const withdraws = write.kind === 'profile' && withdrawalsOf(write.statement) !== undefined;
-      await claimImportedAccount(people, write.customer, withdraws, this.#context);
+      const missing = await claimImportedAccount(people, write.customer, withdraws, this.#context);
+      if (withdraws) this.#unreached ??= missing;
     }
     return await this.#store(write, next, removals);
   }
@@ -256,7 +268,8 @@ export class DeliveryWriter {
    */
   async #requestDeletion(number: string, customer: DeliveredCustomer): Promise<DeliveryResult> {
     const { people, deletions, clock } = this.#parts;
-    await claimImportedAccount(people, { ...customer, isPassive: true }, true, this.#context);
+    const missing = await claimImportedAccount(people, { ...customer, isPassive: true }, true, this.#context);
+    if (missing !== undefined) throw missing;
     const names = namesOf(customer);
     this.names.push(...names);
     for (const name of names) {
@@ -280,7 +293,7 @@ export class DeliveryWriter {
     const { people, deletions } = this.#parts;
     const sale = reportedSaleOf(report);
     if (sale === undefined) return 'ignored';
-    const { customerIds: holderIds, lacksIndex } = await holdersOfOrder(people.services, sale, this.#context);
+    const { customerIds: holderIds, lacksIndex } = await this.#buyersOf(sale);
     if (lacksIndex)
       throw new Rejection(
         'unknown-order',
@@ -299,6 +312,18 @@ export class DeliveryWriter {
     this.#reject(thrown);
     if (this.faults.length === 0) this.#onLoss();
     return 'rejected';
+  }
+
+  /** Finishes the order's move first, so that a former buyer is not taken for its buyer. */
+  async #buyersOf(order: string): Promise<HolderSearch> {
+    const { people, settler } = this.#parts;
+    const isWanted = (entry: LedgerEntry) => mayBeSameOrder(saleNameOf(entry), order);
+    const formerIds = new Set<string>();
+    for (const id of (await holdersOfOrder(people.services, order, this.#context)).customerIds)
+      for (const { entry, stepsOut } of await settler.settleSalesOf(id, { isWanted }, this.#context))
+        if (isWanted(entry)) for (const { customerId } of stepsOut) formerIds.add(customerId);
+    const holders = await holdersOfOrder(people.services, order, this.#context);
+    return { ...holders, customerIds: holders.customerIds.filter((id) => !formerIds.has(id)) };
   }
 
   /** @throws a failure that will pass */

@@ -1,7 +1,7 @@
 import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isReserved, PROFILE_AGGREGATE } from '../../core/reserved-names.js';
+import { isReserved, MARKS_AGGREGATE, PROFILE_AGGREGATE } from '../../core/reserved-names.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import {
@@ -41,7 +41,7 @@ export function applyRemove(
   const isConcerned = (stream: { aggregateType: string }) =>
     aggregateType === undefined ||
     stream.aggregateType === aggregateType ||
-    (aggregateType === 'customer' && stream.aggregateType === PROFILE_AGGREGATE);
+    (aggregateType === 'customer' && [PROFILE_AGGREGATE, MARKS_AGGREGATE].includes(stream.aggregateType));
   const audited = isActor(entry.actor) ? { audit: { actor: entry.actor, atMs: entry.stampedAtMs } } : {};
   const removed = (customer?.streams ?? []).filter(isConcerned).map((head) => ({ ...head, ...audited }));
   const values = aggregateType === undefined ? (customer?.values ?? []) : [];

@@ -25,6 +25,7 @@ export class Tail {
   private sizeBytes = 0;
   private holders = 0;
   private checkpointIndexes: readonly number[] = [];
+  readonly #lastIndexes = new Map<string, number>();
   startIndex: number;
   /** When the tail began, by the wall clock. */
   private readonly sinceMs: number;
@@ -36,6 +37,8 @@ export class Tail {
   }
 
   append(entry: TailEntry): void {
+    for (const { aggregateType } of isRemoval(entry) ? entry.removals : [entry])
+      this.#lastIndexes.set(aggregateType, entry.index);
     this.entries.push(entry);
     this.sizeBytes += this.sizeBytesAt(this.entries.size - 1);
     this.shrink();
@@ -108,6 +111,11 @@ export class Tail {
       index,
       removals: removals.map((removal) => (removal.isRedaction ? removal : { ...removal, customerId: '' })),
     }));
+  }
+
+  /** The index of the aggregate's last commit or removal, even if it has left the tail. 0 if the tail never had one. */
+  lastIndexOf(aggregateType: string): number {
+    return this.#lastIndexes.get(aggregateType) ?? 0;
   }
 
   /** The number of entries above `index`. Undefined if the tail does not reach back that far. */

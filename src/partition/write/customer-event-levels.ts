@@ -3,7 +3,11 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
-import { PROFILE_AGGREGATE, SEGMENT_DEFINITIONS_AGGREGATE } from '../../core/reserved-names.js';
+import {
+  MARKS_AGGREGATE,
+  PROFILE_AGGREGATE,
+  SEGMENT_DEFINITIONS_AGGREGATE,
+} from '../../core/reserved-names.js';
 import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import { hasEmptyPart } from '../../core/shop/profile/partial-address.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
@@ -48,6 +52,8 @@ export function checkRestoredEventLevels(
 ): void {
   if (events.some(({ aggregateType }) => aggregateType === PROFILE_AGGREGATE))
     checkFeatureLevel(level, FEATURE_LEVELS.profiles, 'keep the times of profiles');
+  if (events.some(({ aggregateType }) => aggregateType === MARKS_AGGREGATE))
+    checkFeatureLevel(level, FEATURE_LEVELS.saleMarks, 'keep the marks of unfinished sales');
   if (
     events.some(
       (event) => event.aggregateType === SEGMENT_DEFINITIONS_AGGREGATE && hasField(event, 'initialPaths'),

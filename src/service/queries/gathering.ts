@@ -1,3 +1,4 @@
+import type { Coverage } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage } from '../../core/key-pages.js';
@@ -28,9 +29,6 @@ export interface GatheringParts {
   readonly owners: ViewOwners;
   readonly down: DownPartitions;
 }
-
-/** Whether a query needs all of its partitions, or goes on without those that are down. */
-export type Coverage = 'complete' | 'reachable';
 
 export interface Gathered {
   readonly pages: readonly KeyPage[];

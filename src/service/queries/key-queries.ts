@@ -7,6 +7,7 @@
  */
 import { decodePageToken, encodePageToken, tokenOfOthers } from '../../codec/key-query.js';
 import type {
+  Coverage,
   CustomerQueries,
   FindPage,
   FindRequest,
@@ -38,7 +39,7 @@ import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
 import { DownPartitions } from './down-partitions.js';
-import { type Coverage, Gathering, type GatheringParts } from './gathering.js';
+import { Gathering, type GatheringParts } from './gathering.js';
 import { liveTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 import { ViewOwners, type ViewOwnersOptions } from './view-owners.js';
 
@@ -335,7 +336,7 @@ function isWithin(key: Uint8Array, { start, end }: EncodedKeyRange): boolean {
   return compareBytes(start, key) <= 0 && (end === undefined || compareBytes(key, end) < 0);
 }
 
-function customerOf(who: Uint8Array): string {
+export function customerOf(who: Uint8Array): string {
   return asBuffer(who).toString('utf8', 4);
 }
 

@@ -161,7 +161,7 @@ export function isActiveCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
  * Whether two entries are the same order from the same source, even under different customers. A source may number each
  * customer's orders from one, so the time must match too.
  */
-function isCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
+export function isCopy(stored: LedgerEntry, main: LedgerEntry): boolean {
   if (!placesOrder(stored) || !placesOrder(main) || isAdHoc(stored) || isAdHoc(main)) return false;
   if (main.entrance === 'tracking') return false;
   const isOneName = stored.id === main.id || (stored.key === main.key && stored.shop === main.shop);

@@ -3,7 +3,7 @@
  * follow the same plan: they call `planSale`, store the report, and then store each step that `nextStep` returns.
  *
  * Two customers cannot be written atomically, so a move adds the entry to its new holder before it takes it from the old
- * one. After a crash between the two, the money counts twice until the sale's next report finishes the move. It is never lost.
+ * one. After a crash between the two, the money counts twice until the sale is planned again. It is never lost.
  */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
@@ -26,6 +26,7 @@ import {
 } from './order-holders.js';
 import type { Report } from './report.js';
 import { entriesOf } from './report-draft.js';
+import { entriesBefore, type Possession } from './stored-sale.js';
 import type { WarningCode } from './warnings.js';
 
 /** The report with the customer who gets it, and the moves that follow. */
@@ -55,8 +56,15 @@ export type StepOutcome = 'stored' | 'failed' | 'skipped';
  * Chooses the customer who gets a report, and lists the stored entries that must move.
  * @param own the customer that the report names
  * @param others the linked customers, and the customers that `searchKeysOf` has led to
+ * @param before for a report that `own` has stored already: the holder is chosen as if `own` were still in this state
  */
-export function planSale(report: Report, own: Holder, others: readonly Holder[], nowMs: number): SalePlan {
+export function planSale(
+  report: Report,
+  own: Holder,
+  others: readonly Holder[],
+  nowMs: number,
+  before: Possession = 'held',
+): SalePlan {
   const unmoved = { customerId: own.customerId, report, moves: [], warnings: [] };
   if (others.length === 0 && !own.ledger.hasMovesOut) return unmoved;
   const fresh = entriesOf(report, { customerId: own.customerId, nowMs });
@@ -68,13 +76,18 @@ export function planSale(report: Report, own: Holder, others: readonly Holder[],
       entries: holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [],
     }),
   );
-  if (hasMovedToNobody(main, holdings)) return { ...unmoved, isOutdated: true, warnings: ['older'] };
+  const ownHolding = holdings[0]!;
+  const earlier = holdings.with(0, {
+    ...ownHolding,
+    entries: entriesBefore(ownHolding.entries, main, before),
+  });
+  if (hasMovedToNobody(main, earlier)) return { ...unmoved, isOutdated: true, warnings: ['older'] };
   if (others.length === 0) return unmoved;
 
-  const ownHolding = holdings[0]!;
-  const holder = isCharge(main)
-    ? buyerOf(fresh, ownHolding, holdings, main.kind === 'payment' ? main : undefined)
-    : holderOfOrder(main, holdings);
+  const chosen = isCharge(main)
+    ? buyerOf(fresh, earlier[0]!, earlier, main.kind === 'payment' ? main : undefined)
+    : holderOfOrder(main, earlier);
+  const holder = holdings[earlier.indexOf(chosen)]!;
   const formerHolders = isCharge(main)
     ? []
     : holdersOfCopies(main, holdings).filter((one) => one !== holder && !(one.isLinked && holder.isLinked));

@@ -1,4 +1,5 @@
 import type { CallOptions } from '../../../client/types.js';
+import { CUSTOMER } from '../../../core/access/caller.js';
 import type { CustomerHistory, RecordedEvent } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
@@ -94,7 +95,15 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   for await (const history of rowsOf(options)?.appendIds() ?? [])
     await writer.add(withoutDigests(history, redactions));
   await writer.flush();
+  if (present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER)) await writer.add(settlingHistory(customerId));
+  await writer.flush();
   return withOwnRetries(totals, known);
+}
+
+/** Returns a history that stores nothing. It takes from the customer the sales that have moved on since the backup. */
+function settlingHistory(customerId: string): CustomerHistory {
+  const nothing = { customerDigest: NO_BYTES, events: [], removals: [], removedAppends: [] };
+  return { ...nothing, customerId, customerHash: customerHash('', customerId), settlesSales: true };
 }
 
 /** Counts as restored what the node has reported as repeated, although the cluster lacked it before the restore. */

@@ -1,0 +1,116 @@
+import type { RemovalGuards } from '../../core/guarded-write.js';
+import { isRuleError } from '../../core/model/rule-errors.js';
+import { isOvertaken, type Move, type Step } from '../../core/shop/sales/moves-between-customers.js';
+import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';
+import type { NewSaleEvent } from '../../core/shop/sales/report.js';
+import { ANY, unchanged } from '../reserved-streams.js';
+import { type Mark, saleMarks } from './sale-marks.js';
+import type { SaleStreams } from './sale-streams.js';
+import type { StreamLedger } from './stream-ledgers.js';
+
+/**
+ * - `blocked`: retention, a stage, a rule or the model has refused a step.
+ * - `overtaken`: another writer has changed the sale, so it needs a new plan.
+ */
+export type MovesEnd = 'stored' | 'blocked' | 'overtaken';
+
+/**
+ * Stores the moves of one plan, and stops at the first failure.
+ *
+ * Two writers who move an entry in opposite directions could each take it from one customer, and so lose it. So a writer
+ * appends to the new holder's marks before it moves anything in. It moves an entry out only while the old holder's marks
+ * are as they were when it planned. Of two such writers, at least one is overtaken.
+ */
+export class SaleMoves {
+  /** The events that were appended for the new holders. */
+  readonly events: NewSaleEvent[] = [];
+  hasMovedOut = false;
+  readonly #streams: SaleStreams;
+  /** The revision of each customer's marks at the time of the plan. Empty if the cluster keeps no marks. */
+  readonly #revisions = new Map<string, number | undefined>();
+  readonly #fencedIds = new Set<string>();
+
+  /** Call it with the plan, before anything is awaited. */
+  constructor(streams: SaleStreams, planned: readonly StreamLedger[]) {
+    this.#streams = streams;
+    if (streams.parts.marks.areKept)
+      for (const { customerId, marksRevision } of planned) this.#revisions.set(customerId, marksRevision);
+  }
+
+  /** @param markedId a customer whom the caller has marked since the plan */
+  async store(moves: readonly Move[], markedId?: string): Promise<MovesEnd> {
+    if (markedId !== undefined) this.#fencedIds.add(markedId);
+    for (let step = nextStep(moves, 'report', 'stored'); step; step = nextStep(moves, step, 'stored')) {
+      const end = step.direction === 'in' ? await this.#moveIn(step, moves) : await this.step(step);
+      if (end !== 'stored') return end;
+    }
+    return 'stored';
+  }
+
+  /** Stores steps that take entries from a customer, and give them to nobody. */
+  async takeOut(steps: readonly Step[]): Promise<MovesEnd> {
+    for (const step of steps) {
+      const end = await this.step(step);
+      if (end !== 'stored') return end;
+    }
+    return 'stored';
+  }
+
+  /** Stores one step in a stream that exists. */
+  async step(step: Step, mark?: Mark): Promise<MovesEnd> {
+    try {
+      return await this.#streams.untilStored(
+        () => step.customerId,
+        (guards) => this.#attempt(step, mark, guards),
+      );
+    } catch (thrown) {
+      // A rule that refuses a move must not fail the call, because the report itself is stored already.
+      if (isRuleError(thrown) && thrown.code === 'RULE_REFUSED') return 'blocked';
+      throw thrown;
+    }
+  }
+
+  async #attempt(
+    step: Step,
+    mark: Mark | undefined,
+    removalGuards: RemovalGuards,
+  ): Promise<MovesEnd | undefined> {
+    const { customerId, report } = step;
+    const stream = await this.#streams.read(customerId);
+    const isFenced = report.move === 'out' && this.#revisions.has(customerId);
+    const revision = this.#revisions.get(customerId);
+    if (isOvertaken(step, stream.ledger) || (isFenced && stream.marksRevision !== revision))
+      return 'overtaken';
+    if (stream.revision === undefined) return 'blocked';
+    const guards = isFenced
+      ? [{ aggregateType: saleMarks.type, expected: unchanged({ revision }) }]
+      : undefined;
+    const stored = await this.#streams.store(stream, report, removalGuards, { guards, mark });
+    if (stored === undefined) return undefined;
+    if (report.move === 'in') this.events.push(...stored.events);
+    const isPartial = stored.warnings.some((code) => code === 'filtered' || code === 'not-stored');
+    if (stored.refusal !== undefined || isPartial) return 'blocked';
+    this.hasMovedOut ||= report.move === 'out';
+    return 'stored';
+  }
+
+  async #moveIn(step: MoveStep, moves: readonly Move[]): Promise<MovesEnd> {
+    const streams = this.#streams;
+    // Check both streams before either is written, because half a move counts the money twice.
+    for (const { customerId, report } of [step, step.move.moveOut])
+      if (!(await streams.wouldTake(await streams.read(customerId), report))) return 'blocked';
+    return (await this.#fence(step.customerId, moves)) ? await this.step(step) : 'overtaken';
+  }
+
+  async #fence(customerId: string, moves: readonly Move[]): Promise<boolean> {
+    if (!this.#revisions.has(customerId) || this.#fencedIds.has(customerId)) return true;
+    const { parts, context } = this.#streams;
+    // A linked customer may both get and lose entries. This fence must then not hide another writer's.
+    const isSource = moves.some(({ moveOut }) => moveOut.customerId === customerId);
+    const expected = isSource ? unchanged({ revision: this.#revisions.get(customerId) }) : ANY;
+    const revision = await parts.marks.fence(customerId, expected, context);
+    this.#revisions.set(customerId, revision);
+    this.#fencedIds.add(customerId);
+    return revision !== undefined;
+  }
+}
