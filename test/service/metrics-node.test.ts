@@ -45,6 +45,7 @@ const NUMBERS: Numbers = {
   node: { nodeId: 'n1', clusterId: 'c1', softwareVersion: '1.2.3' },
   isReady: true,
   health: { messageOf: (cause) => (cause === 'disk_slow' ? 'its disk is slow' : undefined) },
+  unfinishedSales: 4,
   unsteadyNodeIds: ['n2', 'n3'],
   cluster: { members: [{ nodeId: 'n1', status: 'active', health: 'alive' }], partitions: 9 },
   leaderlessPartitions: 4,

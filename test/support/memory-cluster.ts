@@ -78,6 +78,8 @@ export interface MemoryClusterOptions {
   makeStore?: () => KeyValueStore;
   /** The test uses files or sockets, so time must not run ahead of them. */
   hasRealIo?: boolean;
+  /** Added to the wall clock, which begins with the year 2025. */
+  skewMs?: number;
 }
 
 /**
@@ -101,7 +103,7 @@ export class MemoryCluster implements AsyncDisposable {
   private lastPort = 20_000;
 
   private constructor(options: MemoryClusterOptions) {
-    this.time = new RunningTime(options.hasRealIo ?? false);
+    this.time = new RunningTime(options.hasRealIo ?? false, options.skewMs);
     this.clock = this.time.clock;
     const waiter = Waiter.onSimulated(this.clock);
     this.until = waiter.until;

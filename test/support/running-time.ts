@@ -18,7 +18,7 @@ class TurnTakingClock extends SimClock {
  */
 export class RunningTime {
   readonly #time = new SimTime();
-  readonly clock: Clock = new TurnTakingClock(this.#time);
+  readonly clock: Clock;
   readonly #running: Promise<void>;
   #isStopped = false;
 
@@ -26,7 +26,8 @@ export class RunningTime {
    * @param hasRealIo The test uses files or sockets, whose work the simulator cannot see. Time then passes no faster
    * than real time, and does not catch up after the process was stalled.
    */
-  constructor(hasRealIo: boolean) {
+  constructor(hasRealIo: boolean, skewMs = 0) {
+    this.clock = new TurnTakingClock(this.#time, { skewMs });
     this.#running = this.#run(hasRealIo);
   }
 

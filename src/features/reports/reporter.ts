@@ -27,6 +27,7 @@ import { namesOfPaidOrders, namesToCheck, reportedSaleOf } from '../../core/shop
 import { startedEarly } from '../../lib/async/started-early.js';
 import { isCancelled } from '../../ports/call-checks.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
+import type { HolderSearch } from '../find-customers-by-index.js';
 import { buyerAddressOf } from '../identity/node-people.js';
 import { recordNamedSale } from '../identity/related-customers.js';
 import { forCustomer } from '../identity/write-for-sender.js';
@@ -48,13 +49,14 @@ export interface SaleOptions {
    */
   readonly profile?: BuyerDetails['profile'];
   /** The result of `startReads`, if the caller has called it. */
-  readonly removals?: Removals | undefined;
+  readonly firstReads?: FirstReads | undefined;
 }
 
-/** What the removals of persons mean for a sale. */
-export interface Removals {
+/** The reads for a sale that do not depend on its customer. */
+export interface FirstReads {
   readonly isRemoved: Promise<boolean>;
   readonly paysRemovedOrder: boolean | Promise<boolean>;
+  readonly holders: Promise<HolderSearch>;
 }
 
 export interface SaleResult extends NodeReportResult {
@@ -105,10 +107,11 @@ export class Reporter {
   }
 
   /** Starts the first reads of `reportSale` together. A caller with reads of its own calls it before those. */
-  startReads(report: Report, named: IdentifyRequest, context: CallContext): Removals {
+  startReads(report: Report, named: IdentifyRequest, context: CallContext): FirstReads {
     const { people, catalog } = this.#parts;
     people.earlyReads.start(named, context);
     return {
+      holders: startedEarly(this.#writer.search(report, context)),
       isRemoved: startedEarly(people.isRecordRemoved(namesToCheck(report), context)),
       // Below feature level 9, removed orders are not recorded, so every payment may be for one.
       paysRemovedOrder:
@@ -122,19 +125,21 @@ export class Reporter {
   async reportSale(
     report: Report,
     named: IdentifyRequest,
-    { keepsAddress, profile, removals }: SaleOptions,
+    { keepsAddress, profile, firstReads }: SaleOptions,
     context: CallContext,
   ): Promise<SaleResult> {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
     const { people } = this.#parts;
     const isRemoved = () => people.isRecordRemoved(namesToCheck(report), context);
-    removals ??= this.startReads(report, named, context);
+    firstReads ??= this.startReads(report, named, context);
     // Check this before identifying, so that a removed person's sale does not create a customer under a new name.
-    if (await removals.isRemoved) return SUPPRESSED;
+    if (await firstReads.isRemoved) return SUPPRESSED;
     // A payment for a removed order must not bring its payer back.
-    const paysRemovedOrder = await removals.paysRemovedOrder;
+    const paysRemovedOrder = await firstReads.paysRemovedOrder;
     const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
     const isPlain = profile !== undefined && !paysRemovedOrder && isPlainStatement(profile.statement, named);
+    // An attempt after a removal searches anew.
+    const searches = [firstReads.holders];
     const result = await forCustomer(people, customer, context, async (recipient, identified) => {
       const { customerId } = identified;
       const completes = keepsAddress && identified.refusals.length === 0;
@@ -149,7 +154,7 @@ export class Reporter {
       const newBuyerWrite =
         completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
       const outcome = await this.#writer
-        .write({ ...recipient, report, isRemoved, newBuyerWrite }, context)
+        .write({ ...recipient, report, isRemoved, newBuyerWrite, firstSearch: searches.pop() }, context)
         .finally(() => newBuyerWrite?.checks);
       if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);

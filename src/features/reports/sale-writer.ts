@@ -31,6 +31,8 @@ import type { SaleWarning } from './warnings.js';
 /** A report to store, with the customer that `identify` has found for it. */
 export interface SaleRequest extends NamedBuyer {
   readonly report: Report;
+  /** The result of `SaleWriter.search`, if the caller has started it early. */
+  readonly firstSearch?: Promise<HolderSearch> | undefined;
   /** The id for the report's append. By default, a new one is generated. */
   readonly appendId?: Uint8Array | undefined;
   /** Called if the person lacks the order. Returns other customers, who get the report if they have the order. */
@@ -77,6 +79,10 @@ export class SaleWriter {
     this.settler = new SaleSettler(this.#shared);
   }
 
+  search(report: Report, context: CallContext): Promise<HolderSearch> {
+    return searchFor(this.#shared, report, context);
+  }
+
   /**
    * Chooses the stream, decides what it lacks, and appends that at the revision that was read.
    * @throws as `append`, except for REVISION_CONFLICT. CUSTOMER_REMOVED is always about the request's own customer.
@@ -111,7 +117,8 @@ class SaleWrite {
 
   async run(): Promise<SaleOutcome> {
     const { marks } = this.#parts;
-    await this.#searchHolders();
+    const { report, firstSearch } = this.#request;
+    this.#search = await (firstSearch ?? searchFor(this.#parts, report, this.#context));
     try {
       if (await untilDecided('the holder of the sale', this.#context, () => this.#pass()))
         for (const { customerId, mark } of this.#marks) await marks.clear(customerId, [mark], this.#context);
@@ -141,20 +148,17 @@ class SaleWrite {
     const end = plan.moves.length === 0 ? undefined : await this.#storeMoves(begun);
     if (this.#search.missing !== undefined) throw this.#search.missing;
     const hasMoved = end === 'stored' || end === 'overtaken';
-    const hasPlaced = stored.events.some(({ type }) => type === report.lines[0]!.type);
-    if (this.#isTracked || (!hasMoved && !hasPlaced)) return end === undefined || end === 'stored';
-    const knownIds = [...this.#search.customerIds, plan.customerId];
-    const { customerIds, missing } = await this.#searchHolders();
-    const isKnown = missing === undefined && customerIds.every((id) => knownIds.includes(id));
-    return isKnown && !hasMoved ? end === undefined : undefined;
+    if (this.#isTracked || (!hasMoved && !canBeFoundBy(stored, report)))
+      return end === undefined || end === 'stored';
+    return (await this.#isSearchUnchanged(plan.customerId)) && !hasMoved ? end === undefined : undefined;
   }
 
-  /** Tracked messages do not search, because they cannot take a sale from another person. */
-  async #searchHolders(): Promise<HolderSearch> {
-    const coverage = this.#parts.marks.areKept ? 'reachable' : 'complete';
-    if (!this.#isTracked)
-      this.#search = await searchHolders(this.#parts, this.#request.report, this.#context, coverage);
-    return this.#search;
+  /** Searches again. Returns whether the search is complete, and has found only customers that the last plan knew. */
+  async #isSearchUnchanged(holderId: string): Promise<boolean> {
+    const knownIds = [...this.#search.customerIds, holderId];
+    this.#search = await searchFor(this.#parts, this.#request.report, this.#context);
+    const { customerIds, missing } = this.#search;
+    return missing === undefined && customerIds.every((id) => knownIds.includes(id));
   }
 
   /** Plans, and stores the report with its mark. Returns undefined after a conflict. */
@@ -165,7 +169,11 @@ class SaleWrite {
     const { missing } = this.#search;
     const plan = this.#plan(report, candidates);
     const { customerId } = plan;
-    if (plan.isOutdated) return { ...NOTHING_STORED, customerId, warnings: plan.warnings };
+    // An order that has moved since the search also seems to have moved to nobody.
+    if (plan.isOutdated)
+      return (await this.#isSearchUnchanged(customerId))
+        ? { ...NOTHING_STORED, customerId, warnings: plan.warnings }
+        : undefined;
     const holder = candidates.find((one) => one.customerId === customerId)!.stream;
     const truncated = candidates.find(
       ({ stream, isLinked }) => stream.isTruncated && (stream === holder || isLinked),
@@ -274,6 +282,17 @@ class SaleWrite {
   #record(next: SaleOutcome): void {
     this.#outcome = this.#outcome === undefined ? next : joined(this.#outcome, next);
   }
+}
+
+/** Tracked messages do not search, because they cannot take a sale from another person. */
+async function searchFor(parts: WriteParts, report: Report, context: CallContext): Promise<HolderSearch> {
+  if (report.entrance === 'tracking') return NO_SEARCH;
+  return await searchHolders(parts, report, context, parts.marks.areKept ? 'reachable' : 'complete');
+}
+
+/** Whether the events may have added a key to the indexes, which a concurrent writer's search has missed. */
+function canBeFoundBy({ events }: Stored, { lines: [main] }: Report): boolean {
+  return events.some(({ type, metadata }) => type === main!.type || metadata?.paymentReference !== undefined);
 }
 
 function joined(first: SaleOutcome, next: SaleOutcome): SaleOutcome {

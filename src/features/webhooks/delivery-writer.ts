@@ -127,7 +127,7 @@ export class DeliveryWriter {
 
   /** @param next the following write. If it is the profile of a sale's buyer, the sale may store it too. */
   async #writeOne(write: DeliveryWrite, next: DeliveryWrite | undefined): Promise<SaleResult> {
-    const removals =
+    const firstReads =
       write.kind === 'sale'
         ? this.#parts.reporter.startReads(write.report, write.customer, this.#context)
         : undefined;
@@ -139,20 +139,20 @@ export class DeliveryWriter {
       const missing = await claimImportedAccount(people, write.customer, withdraws, this.#context);
       if (withdraws) this.#unreached ??= missing;
     }
-    return await this.#store(write, next, removals);
+    return await this.#store(write, next, firstReads);
   }
 
   #store(
     write: DeliveryWrite,
     next: DeliveryWrite | undefined,
-    removals: SaleOptions['removals'],
+    firstReads: SaleOptions['firstReads'],
   ): Promise<SaleResult> {
     switch (write.kind) {
       case 'sale':
         return this.#writeSale(
           write,
           next?.kind === 'profile' && next.customer === write.customer ? next : undefined,
-          removals,
+          firstReads,
         );
       case 'profile':
         return reportProfile(this.#parts, write, write.customer, this.#context);
@@ -168,7 +168,7 @@ export class DeliveryWriter {
   async #writeSale(
     { report, customer: { importedId, ...customer } }: Extract<DeliveryWrite, { kind: 'sale' }>,
     profile: SaleOptions['profile'],
-    removals: SaleOptions['removals'],
+    firstReads: SaleOptions['firstReads'],
   ): Promise<SaleResult> {
     const { people, reporter } = this.#parts;
     if (importedId !== undefined && (await this.#hasExisted(importedId))) {
@@ -179,7 +179,7 @@ export class DeliveryWriter {
     const result = await reporter.reportSale(
       report,
       customer,
-      { keepsAddress: true, profile, removals },
+      { keepsAddress: true, profile, firstReads },
       this.#context,
     );
     if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);

@@ -160,7 +160,12 @@ it.each([7, FEATURE_LEVEL])(
 
 it("stores a new buyer's sale alone if the owner refuses it together with the address", async () => {
   const { node, calls, report } = await open();
-  calls.write = () => Promise.reject(new RingfoldError('RULE_REFUSED', 'no addresses'));
+  const refuse = () => Promise.reject(new RingfoldError('RULE_REFUSED', 'no addresses'));
+  calls.write = refuse;
+  calls.append = (request, context) =>
+    request.events.some(({ type }) => type === 'email-changed')
+      ? refuse()
+      : node.ownCalls.append(request, context);
   const { customerId } = await report(orderReport({}, { customerId: undefined, email: 'ana@example.com' }));
   expect(await eventsOf(node.store, customerId)).toMatchObject([{ type: 'order-placed' }]);
 });

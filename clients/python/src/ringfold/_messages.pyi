@@ -468,7 +468,8 @@ class CustomerHistory(_Message):
     revives_values: bool
     redactions: Sequence[Redaction]
     not_removed_after: int
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ...) -> None: ...
+    settles_sales: bool
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]

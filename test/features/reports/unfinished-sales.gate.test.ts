@@ -1,0 +1,3 @@
+import { testUnfinishedSales } from './unfinished-sales.js';
+
+testUnfinishedSales(async () => ({}));

@@ -1,0 +1,167 @@
+/** What an interrupted move comes to, on any engine. A rule of the model interrupts it. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { StartNodeOptions } from '../../../src/embedded.js';
+import { BackedUpNode } from '../../support/backed-up-node.js';
+import { runOn } from '../../support/backup-repository.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { WAIT_MS_MAX } from '../../support/wait-until.js';
+import { ConnectedShop, type Hook, stripeCharge, wooOrder } from '../webhooks/connected-shop.js';
+
+const PATIENTLY = { timeout: WAIT_MS_MAX };
+const day = (number: number) => `2025-03-0${number}T10:00:00Z`;
+const changed = ([vendor, topic, order]: Hook, changes: object): Hook => [
+  vendor,
+  topic,
+  { ...order, ...changes },
+];
+
+export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOptions>): void {
+  let connected: ConnectedShop;
+  let isRefused = false;
+  let number = 100;
+
+  beforeAll(async () => {
+    const rule = { allow: () => !isRefused || 'not now' };
+    const events = { 'order-voided': rule, 'payment-corrected': rule };
+    const aggregates = [customer.extend({ stateVersion: 1, initial: {}, events })];
+    connected = await ConnectedShop.start({ ...(await engineOptions()), aggregates });
+  });
+  afterAll(() => connected.shop.close());
+
+  const run = (...words: string[]) => runOn(connected.shop.node, words);
+  const ordersOf = (email: string) => connected.shop.client.orders({ email });
+  /** Returns the net sales and the payments of each buyer, in euros. */
+  const sumsOf = (...emails: string[]) =>
+    Promise.all(
+      emails.map(async (email) => [
+        (await ordersOf(email)).reduce((sum, order) => sum + order.netSalesMinor / 100, 0),
+        ((await connected.person({ email }))?.state?.spend.EUR?.paidMinor ?? 0) / 100,
+      ]),
+    );
+  const findings = async () =>
+    JSON.parse((await run('status', '--json')).stdout).findings.filter(
+      ({ kind }: { kind: string }) => kind === 'sales_unfinished',
+    );
+  const newBuyers = () => [`former-${++number}@example.com`, `latest-${number}@example.com`] as const;
+
+  async function halfMove(changedAt = day(2)) {
+    const [former, latest] = newBuyers();
+    isRefused = true;
+    await connected.send(wooOrder(number, former), wooOrder(number, latest, changedAt));
+    expect(await sumsOf(former, latest)).toEqual([
+      [40, 40],
+      [40, 40],
+    ]);
+    return [former, latest] as const;
+  }
+
+  it('shows a move that cannot go on, and finishes it as soon as it can', async () => {
+    const [former, latest] = await halfMove();
+    expect(await ordersOf(latest)).toMatchObject([{ isDoubtful: true }]);
+    await expect.poll(findings, PATIENTLY).toMatchObject([
+      {
+        severity: 'problem',
+        message: expect.stringContaining(`order ${number} of woocommerce cannot move`),
+      },
+    ]);
+    isRefused = false;
+    await expect.poll(findings, PATIENTLY).toEqual([]);
+    expect(await sumsOf(former, latest)).toEqual([
+      [0, 0],
+      [40, 40],
+    ]);
+    expect(await ordersOf(latest)).toMatchObject([{ isDoubtful: false }]);
+  });
+
+  it("finishes the move of a charge to its order's buyer", async () => {
+    const [payer, buyer] = newBuyers();
+    isRefused = true;
+    await connected.send(
+      stripeCharge('ch_moved', null, payer),
+      changed(wooOrder(number, buyer), { transaction_id: 'ch_moved' }),
+    );
+    expect(await sumsOf(payer)).toEqual([[0, 40]]);
+    isRefused = false;
+    await expect
+      .poll(() => sumsOf(payer, buyer), PATIENTLY)
+      .toEqual([
+        [0, 0],
+        [40, 40],
+      ]);
+  });
+
+  it.for([false, true])(
+    'does not suppress the order with its former buyer (still refused: %s)',
+    async (staysRefused) => {
+      const [former, latest] = await halfMove();
+      isRefused = staysRefused;
+      await connected.erase(former);
+      const refund = changed(wooOrder(number, latest, day(3)), { refunds: [{ total: '-40.00' }] });
+      expect(await connected.send(refund)).toEqual(['stored']);
+      expect(await sumsOf(latest)).toEqual([[0, 40]]);
+      expect(await connected.tracesOf(former)).toEqual([]);
+    },
+  );
+
+  it('takes the order from its former buyer before the latest one is removed', async () => {
+    const [former, latest] = await halfMove();
+    isRefused = false;
+    await connected.erase(latest);
+    expect(await sumsOf(former)).toEqual([[0, 0]]);
+    expect(await connected.tracesOf(latest)).toEqual([]);
+  });
+
+  it('keeps a refused move in mind after the latest buyer is removed', async () => {
+    const [former, latest] = await halfMove();
+    await connected.erase(latest);
+    expect(await ordersOf(former)).toMatchObject([{ isDoubtful: true }]);
+    isRefused = false;
+    await expect.poll(() => sumsOf(former), PATIENTLY).toEqual([[0, 0]]);
+  });
+
+  it.for([false, true])(
+    'requests the deletion of only the latest buyer (still refused: %s)',
+    async (staysRefused) => {
+      const buyers = await halfMove(day(1));
+      isRefused = staysRefused;
+      expect(await connected.send(wooOrder(number, 'deleted@site.invalid', day(3), '[deleted]'))).toEqual([
+        'deletion-request',
+      ]);
+      const { stdout } = await run('write-key', 'deletions', '--json');
+      const ids = await Promise.all(buyers.map((email) => connected.idOf({ email })));
+      expect(ids.map((id) => stdout.includes(id!))).toEqual([false, true]);
+    },
+  );
+
+  it.for([day(1), day(2)])(
+    'counts an order once that has moved on %s, after the backup of a restored customer',
+    async (changedAt) => {
+      const [former, latest] = newBuyers();
+      const backup = join(await temporaryDirectory(), 'backup');
+      isRefused = false;
+      await connected.send(wooOrder(number, former));
+      const formerId = (await connected.idOf({ email: former }))!;
+      expect(await run('backup', backup)).toMatchObject({ exitCode: 0 });
+      await connected.send(wooOrder(number, latest, changedAt));
+      await connected.shop.client.remove(formerId);
+      expect(await run('restore', backup, '--customer', formerId)).toMatchObject({ exitCode: 0 });
+      expect(await connected.idOf({ email: former })).toBe(formerId);
+      expect(await sumsOf(former, latest)).toEqual([
+        [0, 0],
+        [40, 40],
+      ]);
+    },
+  );
+
+  it('finishes a move in a cluster that is restored from a backup with its mark', async () => {
+    const buyers = await halfMove();
+    const backup = join(await temporaryDirectory(), 'backup');
+    expect(await run('backup', backup)).toMatchObject({ exitCode: 0 });
+    const formerId = (await connected.idOf({ email: buyers[0] }))!;
+    await using restored = await BackedUpNode.start({ ...(await engineOptions()), partitions: 3 });
+    await restored.must('restore', backup);
+    await expect.poll(() => restored.client.orders(formerId), PATIENTLY).toEqual([]);
+    expect(await restored.client.orders({ email: buyers[1] })).toMatchObject([{ netSalesMinor: 4000 }]);
+  });
+}
