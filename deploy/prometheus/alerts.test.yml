@@ -343,6 +343,17 @@ tests:
           - { labels: '{alertname="RingfoldCertificateExpiring", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
           - { labels: '{alertname="RingfoldCertificateExpired", job="ringfold-hour-late", instance="a", option="--tls-cert"}', value: 1 }
 
+  - name: sales are unfinished for a moment, and then for long
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0 7 7 0x6 1x10 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 9m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="RingfoldSalesUnfinished", job="ringfold"}', value: 1 }
+
   - name: two nodes report the same lost webhooks
     interval: 1m
     input_series:

@@ -303,6 +303,15 @@ groups:
 
   - name: ringfold-webhooks
     rules:
+      - alert: RingfoldSalesUnfinished
+        expr: sum by (job, namespace) (ringfold_unfinished_sales) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Sales in {{ $labels.job }} are unfinished, and may count twice.
+          description: "`ringfold status` names the partition that is down, or a sale that cannot move."
+
       - alert: RingfoldWebhooksLost
         # The range keeps the alert firing while a single node restarts.
         expr: max by (job, namespace, key, cause) (last_over_time(ringfold_lost_webhooks[5m])) > 0

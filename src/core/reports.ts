@@ -55,7 +55,7 @@ export interface ListedOrder {
   readonly itemCount: number;
   /** The named sources, and `append` or `file` for the others. Empty for a masked account. */
   readonly sources: readonly string[];
-  /** A part of this order may belong to another order with the same number. */
+  /** A part of this order may belong to another order with the same number, or still count for another customer. */
   readonly isDoubtful: boolean;
 }
 

@@ -41,6 +41,7 @@ export const GUARANTEES: Guards = {
   ],
   'An order counts once': [
     ['features/reports/law', 'every reader gives the sums'],
+    ['features/reports/law-under-faults', 'each statement counts wholly or not at all'],
     ['features/reports/entrances', 'counts orders once that are tracked while they are imported'],
   ],
 };

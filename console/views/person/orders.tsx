@@ -91,7 +91,10 @@ function OrderName({ order }: { order: Order }) {
         </span>
       )}{' '}
       {isDoubtful && (
-        <span class="badge warning" title="A part of it may belong to another order with the same number">
+        <span
+          class="badge warning"
+          title="A part of it may belong to another order with the same number, or still count for another customer"
+        >
           Doubtful
         </span>
       )}

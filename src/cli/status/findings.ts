@@ -149,7 +149,7 @@ function unfinishedSales({ members }: ClusterStatus): Finding[] {
   const count = all.reduce((sum, one) => sum + one.count, 0);
   const cause = all.find((one) => one.cause !== '')?.cause ?? 'the cluster is finishing them';
   const message = `${counted(count, 'unfinished sale')} may count twice, the oldest for ${ageText(all[0]!.oldestAgeMs)}: ${printable(cause)}`;
-  return [{ severity: 'problem', kind: 'sales_unfinished', message }];
+  return [{ severity: 'warning', kind: 'sales_unfinished', message }];
 }
 
 function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {

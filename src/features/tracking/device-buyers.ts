@@ -6,7 +6,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import type { Report } from '../../core/shop/sales/report.js';
-import { searchHolders } from '../find-customers-by-index.js';
+import { type HolderSearch, searchHolders } from '../find-customers-by-index.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { ANONYMOUS, isSameIdentifier, normalized } from '../identity/identifiers.js';
 import { findMentions } from '../identity/redact-mentions.js';
@@ -16,8 +16,8 @@ import type { OrderMessage } from './order-message.js';
 import { guestEmailOf, hasUser } from './tracked-message.js';
 
 /**
- * The time limit for the search for a new order's buyers. An index query needs all partitions, and new orders must
- * still be stored while one is down.
+ * The time limit for the search for a new order's buyers. New orders must still be stored while an index is being
+ * built.
  */
 const PLACEMENT_SEARCH_MS_MAX = 1000;
 
@@ -55,7 +55,9 @@ export async function buyersOnDevice(
     const searchEndMs = isPlacement ? clock.monotonicMs() + PLACEMENT_SEARCH_MS_MAX : Infinity;
     const deadlineMs = Math.min(context.deadlineMs, searchEndMs);
     try {
-      buyers.push(...(await refusedBuyers(parts, identifier, report, { ...context, deadlineMs })));
+      const refused = await refusedBuyers(parts, identifier, report, { ...context, deadlineMs });
+      buyers.push(...refused.buyers);
+      if (refused.missing !== undefined) throw refused.missing;
     } catch (thrown) {
       if (!isPlacement || !(thrown instanceof RingfoldError)) throw thrown;
       isIncomplete = true;
@@ -73,15 +75,17 @@ async function refusedBuyers(
   device: Identifier,
   report: Report,
   context: CallContext,
-): Promise<CustomerIdentity[]> {
+): Promise<{ buyers: CustomerIdentity[] } & Pick<HolderSearch, 'missing'>> {
   // Search by order number rather than by device: a till may have thousands of guests, but few share an order number.
   const search = await searchHolders(
     { calls: services.streams.calls, model: services.model, catalog },
     report,
     context,
+    'reachable',
   );
   const ids = search.lacksIndex ? await findMentions(services, [device], context) : search.customerIds;
   const buyers: CustomerIdentity[] = [];
   for (const id of ids) buyers.push(await services.identities.read(id, context));
-  return buyers.filter(({ refusals }) => refusals.some((one) => isSameIdentifier(one, device)));
+  const refused = buyers.filter(({ refusals }) => refusals.some((one) => isSameIdentifier(one, device)));
+  return { buyers: refused, missing: search.missing };
 }

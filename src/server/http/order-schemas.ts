@@ -20,7 +20,11 @@ export const Order = named(
     netSalesMinor: sum.describe('The total, less the greater of cancelled and refunded.'),
     itemCount: sum,
     sources: names.describe('Empty for a masked account.'),
-    isDoubtful: z.boolean().describe('A part of it may belong to another order with the same number.'),
+    isDoubtful: z
+      .boolean()
+      .describe(
+        'A part of it may belong to another order with the same number, or still count for another customer.',
+      ),
   }),
 );
 

@@ -2,8 +2,8 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { customerHash } from '../../../src/core/hash.js';
 import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
-import { type Hook, shopifyOrder, stripeCharge, wooOrder } from '../webhooks/connected-shop.js';
-import { type Name, SimulatedShop, type Statement } from './simulated-shop.js';
+import { shopifyOrder, stripeCharge, wooOrder } from '../webhooks/connected-shop.js';
+import { day, hook, type Name, order, SimulatedShop, type Statement } from './simulated-shop.js';
 
 const PARTITIONS = 12;
 const NOTHING = { netSalesMinor: 0, paidMinor: 0, refundedMinor: 0 };
@@ -11,7 +11,7 @@ const WHOLE = { netSalesMinor: 4000, paidMinor: 4000, refundedMinor: 0 };
 
 let shop: SimulatedShop;
 let serial = 1000;
-/** The partition that the tests take down. It has none of the cluster's own customers. */
+/** The partition that the tests take down. */
 let down: number;
 
 beforeAll(async () => {
@@ -23,32 +23,13 @@ beforeAll(async () => {
   ].map((one) => hook(one));
   await shop.connect(first);
   for (const statement of first) await shop.send(statement);
-  const needed = ['digest-keys', 'write-keys'].map((name) => shop.cluster.partitionOf(`$ringfold/${name}`));
-  down = [0, 1, 2].find((number) => !needed.includes(number))!;
+  down = shop.ordinaryPartition;
 });
 afterEach(() => shop.rest());
 afterAll(() => shop[Symbol.asyncDispose]());
 
-const day = (number: number) => `2025-03-0${number}T10:00:00Z`;
 const email = (value: string): Name => ({ kind: 'email', value });
 const sumsOf = (...names: Name[]) => Promise.all(names.map((name) => shop.sumsOf(name)));
-
-function hook([vendor, topic, payload]: Hook, changes = {}): Statement {
-  return { kind: 'webhook', vendor, topic, payload: { ...payload, ...changes } };
-}
-
-function order(id: string, who: Name, asOfDay: number, more = {}): Statement {
-  const buyer = typeof who === 'string' ? { customerId: who } : { email: who.value };
-  const order = {
-    id,
-    currency: 'EUR',
-    totalMinor: 4000,
-    paidMinor: 4000,
-    placedAt: new Date(day(1)),
-    ...more,
-  };
-  return { kind: 'report', report: { source: 'till', ...buyer, asOf: new Date(day(asOfDay)), order } };
-}
 
 function newId(where: 'down' | 'up'): string {
   for (;;)
@@ -245,7 +226,7 @@ it('finishes a sale whose mark has moved with a split', async () => {
   });
   const { from, to } = stories[0]!;
   const partition = shop.cluster.partitionOf(to);
-  await shop.node.admin.splitPartition({ partition, atHash: customerHash('', to) }, shop.context);
+  await shop.node.admin.splitPartition({ partition, atHash: customerHash('', to) });
   await shop.cluster.until(() => shop.cluster.partitionOf(to) !== partition, 'the partition is split');
   await shop.rest();
   expect(await sumsOf(from, to)).toEqual([NOTHING, WHOLE]);

@@ -15,6 +15,7 @@ import { sleep } from '../../../src/ports/clock.js';
 import { collect } from '../../support/collect.js';
 import { MemoryCluster, type MemoryClusterOptions, type MemoryNode } from '../../support/memory-cluster.js';
 import { signed } from '../../support/vendor-deliveries.js';
+import type { Hook } from '../webhooks/connected-shop.js';
 import { DAY_MS, sum } from './law/sales/history.js';
 import type { Input, Webhook } from './law/trial.js';
 
@@ -54,6 +55,12 @@ export class SimulatedShop implements AsyncDisposable {
 
   get node() {
     return this.cluster.running[0]!.node;
+  }
+
+  /** A partition without the cluster's own customers, which every node reads now and then. */
+  get ordinaryPartition(): number {
+    const needed = ['digest-keys', 'write-keys'].map((name) => this.cluster.partitionOf(`$ringfold/${name}`));
+    return [0, 1, 2].find((number) => !needed.includes(number))!;
   }
 
   /** Creates the keys that the webhooks among the statements need. */
@@ -196,6 +203,25 @@ export class SimulatedShop implements AsyncDisposable {
     };
     Object.assign(ownCalls, watched);
   }
+}
+
+export const day = (number: number) => `2025-03-0${number}T10:00:00Z`;
+
+export function hook([vendor, topic, payload]: Hook, changes = {}): Statement {
+  return { kind: 'webhook', vendor, topic, payload: { ...payload, ...changes } };
+}
+
+export function order(id: string, who: Name, asOfDay: number, more = {}): Statement {
+  const buyer = typeof who === 'string' ? { customerId: who } : { email: who.value };
+  const order = {
+    id,
+    currency: 'EUR',
+    totalMinor: 4000,
+    paidMinor: 4000,
+    placedAt: new Date(day(1)),
+    ...more,
+  };
+  return { kind: 'report', report: { source: 'till', ...buyer, asOf: new Date(day(asOfDay)), order } };
 }
 
 function keyNameOf({ vendor, shop = 'main' }: Webhook): string {

@@ -1,6 +1,7 @@
 /** What an interrupted move comes to, on any engine. A rule of the model interrupts it. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { customer } from '../../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
@@ -61,7 +62,7 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
     expect(await ordersOf(latest)).toMatchObject([{ isDoubtful: true }]);
     await expect.poll(findings, PATIENTLY).toMatchObject([
       {
-        severity: 'problem',
+        severity: 'warning',
         message: expect.stringContaining(`order ${number} of woocommerce cannot move`),
       },
     ]);

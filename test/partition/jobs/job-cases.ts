@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { customerHash } from '../../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
+import { Marks, marksIndex } from '../../../src/features/reports/sale-marks.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../src/features/segments/aggregates.js';
 import type { JobName } from '../../../src/partition/jobs.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from '../../scenarios/support/customers.js';
@@ -117,6 +118,28 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
   views: [BUILDING_VIEWS],
   expirySweep: [SWEEPING_TOTALS],
   consumer: [CONSUMING],
+  sales: [
+    {
+      work: 'clears the marks of finished sales',
+      withoutReads: 'queries and lookups read for it',
+      prepare: (trial) =>
+        forEach(trial, async (id) => {
+          await placeOrders(trial.node, id, 'order');
+          const marks = new Marks(trial.node.node.people.services);
+          await marks.add(id, marks.create({ kind: 'all' }), anyCall);
+          // A writer searches before it marks, which tells later leaders to look for marks.
+          await trial.node.node.ownCalls.find(
+            { index: marksIndex.name, keys: {}, limit: 1, pageToken: '', isDescending: false },
+            anyCall,
+          );
+        }),
+      isDone: (trial) =>
+        forAll(
+          trial,
+          async (id) => (await new Marks(trial.node.node.people.services).openAt(id, anyCall)).length === 0,
+        ),
+    },
+  ],
   segments: [
     {
       work: 'builds a segment',
