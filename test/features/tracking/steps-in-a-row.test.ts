@@ -98,7 +98,7 @@ describe('the calls in a row of', () => {
 
   it("a new buyer's webhook, and the next one", async () => {
     const { deliver } = await openCounted();
-    expect([await deliver(1), await deliver(2)]).toEqual([12, 19]);
+    expect([await deliver(1), await deliver(2)]).toEqual([10, 17]);
   });
 });
 
