@@ -93,7 +93,8 @@ export class Gathering {
         this.#skip(own, undefined);
         continue;
       }
-      const answer = owners.ask(nodeId, own, this.#query, this.#context);
+      // Sales search the reachable partitions, and each has several keys.
+      const answer = owners.ask(nodeId, own, this.#query, this.#context, this.#coverage === 'reachable');
       if (!(answer instanceof Promise)) {
         this.#pages.push(answer);
         continue;

@@ -68,12 +68,16 @@ export class ViewOwners {
     });
   }
 
-  /** Never throws: a failure is a rejected promise. */
+  /**
+   * Never throws: a failure is a rejected promise.
+   * @param comesWithOthers the search is usually one of several. Only then is a run worth its cost on this node itself.
+   */
   ask(
     nodeId: string | undefined,
     partitions: readonly number[],
     query: ViewQuery,
     context: CallContext,
+    comesWithOthers = false,
   ): KeyPage | Promise<KeyPage> {
     if (nodeId === undefined)
       return Promise.reject(new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment'));
@@ -81,8 +85,9 @@ export class ViewOwners {
     const { ranges } = engine.ownership.map;
     const target = { nodeId, partitions, rangeEnds: partitions.map((number) => ranges[number]!.end) };
     const { definition: index, equals: key } = query;
-    const knowsRuns = nodeId === engine.nodeId || engine.catalog.featureLevel >= FEATURE_LEVELS.searchRuns;
-    if (index?.kind !== 'index' || key === undefined || query.after !== undefined || !knowsRuns)
+    const usesRuns =
+      nodeId === engine.nodeId ? comesWithOthers : engine.catalog.featureLevel >= FEATURE_LEVELS.searchRuns;
+    if (index?.kind !== 'index' || key === undefined || query.after !== undefined || !usesRuns)
       return this.#askAlone(target, query, context);
     return new Promise((resolve, reject) => {
       const settle = (customers: readonly Uint8Array[] | undefined) => {
