@@ -183,6 +183,7 @@ describe('searches for single keys', () => {
     );
     abort.abort();
     await expect(cancelled).rejects.toMatchObject({ code: 'CANCELLED' });
+    expect(cluster.clock.monotonicMs()).toBe(startMs);
     await expect(hurried).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
     expect(cluster.clock.monotonicMs() - startMs).toBeLessThan(SOON_MS);
     expect(idsOf(await patient!)).toHaveLength(PARTITIONS);
