@@ -36,7 +36,13 @@ import { createCustomer, type Stake } from './new-customer.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { isKnown } from './person-graph.js';
 import { likelyReadsOf, storedPerson } from './person-reading.js';
-import { disprovedLinksOf, endDisprovedLinks, endLinksInTheWay, sideOf } from './provisional-links.js';
+import {
+  disprovedLinksOf,
+  endDisprovedLinks,
+  endLinksInTheWay,
+  retractContactsBefore,
+  sideOf,
+} from './provisional-links.js';
 import { Refusals } from './refused-identifiers.js';
 import { recordNamedSale } from './related-customers.js';
 import { givenNames, namesNobody } from './requested-identifiers.js';
@@ -555,11 +561,36 @@ export class Identification {
     if (holder === undefined) {
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.#refusals.add(identifier, 'too-many-identifiers');
+      if (kind === EMAIL) await this.#retractContacts(subject, identifier);
       holder = await this.take(identifier, { customerId: subject.customerId });
       this.hasNewNames ||= kind === EMAIL;
       this.#isSubjectStale = true;
     }
-    if (holder.customerId !== subject.customerId) await this.join(subject, holder, identifier);
+    if (holder.customerId === subject.customerId) return;
+    if (isKnown(holder) && !areLinked(subject, holder))
+      await this.#retractContacts(subject, identifier, holder);
+    await this.join(subject, holder, identifier);
+  }
+
+  /** Precedes a write that may disprove a provisional link. It reads nothing if neither customer has a known partner. */
+  async #retractContacts(
+    subject: CustomerIdentity,
+    identifier: Usable,
+    holder?: CustomerIdentity,
+  ): Promise<void> {
+    const hasPartner = [...subject.links, ...(holder?.links ?? [])].some(({ isAnonymous }) => !isAnonymous);
+    if (!this.marksLinks || (!hasPartner && this.linked.length === 0)) return;
+    // An address that the request attaches later counts already, because it may confirm the link.
+    const own = this.usable.find(
+      (one) => one.kind === EMAIL && (one === identifier || one.removedAtMs === 0),
+    );
+    const link = holder && { customerId: holder.customerId, grounds: { by: identifier.kind, evidence: '' } };
+    await retractContactsBefore(
+      this.services,
+      subject.customerId,
+      { address: own?.value, link },
+      this.context,
+    );
   }
 
   private async join(

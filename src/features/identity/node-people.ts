@@ -59,7 +59,12 @@ import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-grap
 import { PersonHistories, type PersonState } from './person-histories.js';
 import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
-import { endDisprovedLinks, provisionalLinksOf, retractContactOf } from './provisional-links.js';
+import {
+  endDisprovedLinks,
+  provisionalLinksOf,
+  retractContactOf,
+  retractContactsBefore,
+} from './provisional-links.js';
 import { findMentions, redactMentions } from './redact-mentions.js';
 import { relatedCustomers } from './related-customers.js';
 import { unfinishedRemovalOf } from './removal-record.js';
@@ -262,16 +267,16 @@ export class NodePeople implements People {
     // Order the two by id, so that link(a, b) and link(b, a) write to the same stream first.
     const isOneSecond = !isKnown(one) || (isKnown(other) && one.customerId < other.customerId);
     const [first, second] = isOneSecond ? [other, one] : [one, other];
-    const outcome = await links.join(
-      first.customerId,
-      second.customerId,
-      { by: '', evidence: request.evidence, yieldsToUnlink: request.yieldsToUnlink },
-      context,
-    );
+    const grounds = { by: '', evidence: request.evidence, yieldsToUnlink: request.yieldsToUnlink };
+    const hasProvisionalLinks = provisionalLinksOf([...ofOne, ...ofOther]).length > 0;
+    if (hasProvisionalLinks && isKnown(second)) {
+      const link = { customerId: second.customerId, grounds };
+      await retractContactsBefore(this.services, first.customerId, { link }, context);
+    }
+    const outcome = await links.join(first.customerId, second.customerId, grounds, context);
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
     // Check the provisional links again, because the new link may bring in an email address that disproves one.
-    if (provisionalLinksOf([...ofOne, ...ofOther]).length > 0)
-      await endDisprovedLinks(this.services, first.customerId, context);
+    if (hasProvisionalLinks) await endDisprovedLinks(this.services, first.customerId, context);
     await this.profiles.restate(first, context);
     const person = await this.identitiesOf(request.customerId, context);
     const doubts = await doubtfulLinks(this.services, person, context);

@@ -147,18 +147,20 @@ export class OwnAddresses {
   /**
    * Erases these contacts from the profile of the side's first customer, and stores the side's own address instead, if
    * it has one.
+   * @param coming the own address that the side is about to get
    */
   async retract(
     side: readonly CustomerIdentity[],
     contacts: ReadonlySet<string>,
     context: CallContext,
+    coming?: string,
   ): Promise<void> {
     const { customerId } = side[0]!;
     const standIns = (await this.#historyOf(customerId, context)).filter(
       ({ address, isStandIn }) => isStandIn && contacts.has(address),
     );
     if (standIns.length === 0) return;
-    const [own] = await this.everOf(side, context);
+    const [own = coming] = await this.everOf(side, context);
     if (own !== undefined) await this.complete(customerId, own, context, { replaced: contacts });
     for (const { revision } of standIns)
       await this.#services.streams.redact(

@@ -6,7 +6,7 @@ import { untilDecided } from '../../core/retry-budget.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { obstacleTo } from './links.js';
+import { type Grounds, obstacleTo } from './links.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { haveRivalAccounts, isKnown, reachableFrom } from './person-graph.js';
 import type { IdentityServices } from './services.js';
@@ -66,6 +66,44 @@ export async function endDisprovedLinks(
   context: CallContext,
 ): Promise<void> {
   await endEach(services, [customerId], ([person]) => disprovedLinksOf(services, person!, context), context);
+}
+
+/** What a customer is about to get: an own address, a link that is not provisional, or both. */
+export interface ComingEvidence {
+  readonly address?: string | undefined;
+  readonly link?: { readonly customerId: string; readonly grounds: Grounds } | undefined;
+}
+
+/**
+ * Retracts the contacts of the links that the evidence will disprove. Call it before the evidence is stored: readers treat
+ * those links as ended from then on, so a crash would leave a stranger's address in the profile.
+ */
+export async function retractContactsBefore(
+  services: IdentityServices,
+  customerId: string,
+  { address, link }: ComingEvidence,
+  context: CallContext,
+): Promise<void> {
+  const { identities, ownAddresses } = services;
+  const persons = await Promise.all(
+    [customerId, ...(link ? [link.customerId] : [])].map(async (id) =>
+      identities.walkKnown(await identities.read(id, context), context),
+    ),
+  );
+  if (persons.every((person) => provisionalLinksOf(person).length === 0)) return;
+  const sides = persons.map((person) => sideOf(person[0]!, person));
+  if (link && obstacleTo(sides[0]!, sides[1]!, link.grounds) !== undefined) sides.pop();
+  const joined = sides.flat();
+  const own = new Set([...(await ownAddresses.everOf(joined, context)), ...(address ? [address] : [])]);
+  for (const [at, side] of sides.entries()) {
+    const person = persons[at]!;
+    for (const pair of provisionalLinksOf(person)) {
+      const [near, far] = side.includes(pair[0]) ? pair : [pair[1], pair[0]];
+      if (!side.includes(near)) continue;
+      if (haveDifferentAddresses(own, await ownAddresses.everOf(sideOf(far, person), context)))
+        await retractContact(services, sideOf(near, person), far, context, [...own][0]);
+    }
+  }
 }
 
 /**
@@ -171,9 +209,10 @@ async function retractContact(
   side: readonly CustomerIdentity[],
   partner: Pick<CustomerIdentity, 'customerId' | 'identifiers'>,
   context: CallContext,
+  comingAddress?: string,
 ): Promise<void> {
   const contacts = new Set(claimedAddresses(partner));
-  if (contacts.size > 0) await ownAddresses.retract(side, contacts, context);
+  if (contacts.size > 0) await ownAddresses.retract(side, contacts, context, comingAddress);
 }
 
 /** Removes a guest who has nothing but a previously erased address. Only the link had brought that address back. */
