@@ -35,6 +35,7 @@ import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';
 import type { DryRun } from './write/dry-run.js';
+import { FormerBuyers } from './write/former-buyers.js';
 import { RetriedWrites } from './write/retried-writes.js';
 
 /** The options of `ringfold import`. */
@@ -169,12 +170,21 @@ export class FileImport {
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
     const { streams } = writer;
+    const formerBuyers =
+      people &&
+      new FormerBuyers({
+        store,
+        callOptions,
+        policy: policyOf(options),
+        suppressions: people.suppressions,
+        sender,
+      });
     return {
       read,
       badLines,
       target: new ResolveStage(
         sender,
-        { client, people, callOptions, streams, result: resolved, badLines },
+        { client, people, formerBuyers, callOptions, streams, result: resolved, badLines },
         options,
       ),
       leftOutOrders: new LeftOutOrders({

@@ -68,6 +68,8 @@ export interface NumberedAppend extends ImportedAppend {
   isRepeatInFile: boolean;
   /** Describes how its values were converted to fit the model. Undefined if they were not. */
   repair?: string;
+  /** The record names a removed buyer. `customerId` is a holder of its order, who may have to give it up. */
+  hasRemovedBuyer?: true;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
   /** For a sale, the last revision that its comparison has read. Anything later comes from another writer. */

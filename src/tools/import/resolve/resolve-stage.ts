@@ -11,7 +11,7 @@
  * `--identify` selects the `IdScheme` that performs steps 2 and 4. A line that keeps its customer id needs only step 5.
  *
  * Invariants:
- * - Steps 1 to 3 store nothing. A record that they reject creates no customer and claims no identifier.
+ * - Steps 1 to 3 store nothing for a record's buyer. A record that they reject creates no customer and claims no identifier.
  * - Identifiers are claimed before their records are written, so a second import completes an interrupted one.
  * - Records after a line that has stopped the import are ignored.
  * - The chosen ids are stored, so the rules for choosing and deriving them must find the customers of earlier releases.
@@ -25,6 +25,7 @@ import type { BadLines } from '../bad-lines.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
+import type { FormerBuyers } from '../write/former-buyers.js';
 import type { PeopleChecks } from '../write/guarded-writes.js';
 import { EvidenceFinder, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount } from './contact-appends.js';
@@ -47,6 +48,7 @@ interface Parts {
   /** Undefined in a dry run that reaches no node. */
   readonly client: Client | undefined;
   readonly people: PeopleChecks | undefined;
+  readonly formerBuyers: FormerBuyers | undefined;
   readonly callOptions: CallOptions;
   readonly streams: StoredStreams;
   readonly result: ResolveResult;
@@ -79,8 +81,9 @@ export class ResolveStage implements ImportTarget {
   readonly #ids: IdScheme;
   readonly #resolver: PersonResolver;
   readonly #payers: StripePayers;
-  // These three are undefined in a dry run that reaches no node.
+  // These four are undefined in a dry run that reaches no node.
   readonly #people: PeopleChecks | undefined;
+  readonly #formerBuyers: FormerBuyers | undefined;
   readonly #globalIds: ShopifyGlobalIds | undefined;
   readonly #exported: ExportedIdentities | undefined;
 
@@ -94,6 +97,7 @@ export class ResolveStage implements ImportTarget {
     this.#resolver = new PersonResolver(result.remarks, people?.identities, options);
     this.#payers = new StripePayers(result.remarks);
     this.#people = people;
+    this.#formerBuyers = parts.formerBuyers;
     this.#globalIds = people && new ShopifyGlobalIds(people.identities, streams);
     this.#exported = people && new ExportedIdentities(people.identities, result.remarks);
   }
@@ -110,6 +114,7 @@ export class ResolveStage implements ImportTarget {
   async end(): Promise<void> {
     await this.#flush('always');
     await this.#checkAndSend();
+    await this.#formerBuyers?.flush();
     await this.#next.end();
     if (this.#badLines.stoppedAt === undefined) await this.#exported?.claimAll();
   }
@@ -138,7 +143,7 @@ export class ResolveStage implements ImportTarget {
       }),
     );
     for (const [at, appends] of wanted.entries())
-      if (screened[at] === undefined && !this.#isAfterStop(appends)) this.#result.suppressed.add(appends);
+      if (screened[at] === undefined && !this.#isAfterStop(appends)) await this.#drop(appends);
     return screened.filter((appends) => appends !== undefined);
   }
 
@@ -195,7 +200,7 @@ export class ResolveStage implements ImportTarget {
       if (this.#isAfterStop(record.appends)) break;
       const outcome = outcomes.get(record)!;
       if (outcome instanceof RingfoldError) this.#refuse(record.appends[0]!, outcome);
-      else if (outcome === 'suppressed') this.#result.suppressed.add(record.appends);
+      else if (outcome === 'suppressed') await this.#drop(record.appends);
       else assigned.push(outcome);
     }
     return assigned;
@@ -239,7 +244,7 @@ export class ResolveStage implements ImportTarget {
     const answers = await suppressions.ask(records);
     for (const [at, appends] of records.entries()) {
       if (this.#isAfterStop(appends)) return;
-      if (await suppressions.drops(appends, answers[at])) this.#result.suppressed.add(appends);
+      if (await suppressions.drops(appends, answers[at])) await this.#drop(appends);
       else for (const append of appends) await this.#sendAppend(append);
     }
   }
@@ -247,6 +252,11 @@ export class ResolveStage implements ImportTarget {
   #sendAppend(append: NumberedAppend): Promise<void> | undefined {
     this.#exported?.add(append);
     return this.#next.add(this.#payers.withFirstPayer(append));
+  }
+
+  async #drop(appends: readonly NumberedAppend[]): Promise<void> {
+    this.#result.suppressed.add(appends);
+    await this.#formerBuyers?.add(appends);
   }
 
   #refuse({ lineNumber, text, record }: NumberedAppend, error: RingfoldError): void {

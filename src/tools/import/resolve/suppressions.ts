@@ -13,6 +13,7 @@ import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { REMOVED_RECORD } from '../../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
+import type { Report } from '../../../core/shop/sales/report.js';
 import { namesOfPaidOrders, namesToCheck } from '../../../core/shop/sales/suppression-names.js';
 import { accountNameOf, vendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../../../core/shop/vendors.js';
@@ -85,6 +86,11 @@ export class Suppressions {
     // The sale may be stored under its contact address, where the later checks would miss that its buyer was removed.
     const account = { email: person.ownEmail, ...accountOf(person), ...payerOf(person) };
     return precedesRemoval(appends, await this.#removalOf(account, first));
+  }
+
+  /** Whether a sale is suppressed whoever its buyer is. */
+  isSaleRemoved(report: Report, append: NumberedAppend): Promise<boolean> {
+    return this.#hasRemovedName(() => namesToCheck(report), append);
   }
 
   /** Whether the contact address of a sale belonged to a removed person. */

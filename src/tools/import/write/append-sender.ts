@@ -74,6 +74,12 @@ export class AppendSender implements ImportTarget {
     this.#count(await this.#writer.write(restated.filter((append) => !unchanged.has(append))));
   }
 
+  /** Writes for a record that is already counted as dropped, so only its errors count. Call `settle` first. */
+  async sendUncounted(appends: readonly NumberedAppend[]): Promise<void> {
+    const fates = await this.#writer.write(appends);
+    this.#count(new Map([...fates].filter(([, fate]) => fate instanceof RingfoldError)));
+  }
+
   #count(fates: Fates): void {
     let fatal: RingfoldError | undefined;
     const suppressed: NumberedAppend[] = [];

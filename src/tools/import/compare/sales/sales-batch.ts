@@ -12,12 +12,9 @@ import {
   type Target,
 } from '../../../../core/shop/sales/decision.js';
 import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
-import {
-  type MoveStep,
-  nextStep,
-  planSale,
-  type StepOutcome,
-} from '../../../../core/shop/sales/plan-sale.js';
+import { stepsOutOf } from '../../../../core/shop/sales/moves-between-customers.js';
+import { isFormerBuyer } from '../../../../core/shop/sales/order-holders.js';
+import { nextStep, planSale, type StepOutcome } from '../../../../core/shop/sales/plan-sale.js';
 import {
   entryKindOf,
   isMoney,
@@ -42,6 +39,7 @@ import { areMasked, type PlannedLedger, type Versions } from './planned-ledger.j
 import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
 import {
   ITEMS_LEFT_OUT,
+  MOVED_TO_REMOVED,
   NOT_COMPARED,
   PAID_BY_OTHER_ID,
   remarksOn,
@@ -97,6 +95,10 @@ export class SalesBatch {
 
   add({ record, appends, candidates, buyer }: RecordPart): void {
     const first = appends[0]!;
+    if (first.hasRemovedBuyer) {
+      this.#takeFromFormerBuyer(record, appends);
+      return;
+    }
     const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
       customerId,
       isLinked,
@@ -139,6 +141,22 @@ export class SalesBatch {
   /** Ends the batch by deciding on the postponed lines, which may duplicate a stored payment or refund. */
   end(): void {
     for (const submit of this.#postponed) submit();
+  }
+
+  /** Stores the statement before the order leaves, so that an older one cannot bring it back. */
+  #takeFromFormerBuyer(record: SaleRecord, appends: readonly NumberedAppend[]): void {
+    const { report } = record;
+    const first = appends[0]!;
+    const { customerId } = first;
+    const { ledger, lacksStart } = this.#streamOf(customerId);
+    const holder = { customerId, ledger };
+    const isTruncated = this.#context.hasRetention && lacksStart;
+    for (const append of appends) this.decisions.set(append, 'repeated');
+    if (report.asOfMs === undefined || isTruncated || !isFormerBuyer(report, holder)) return;
+    this.#submit(record, appends, customerId, this.#context.policy.onOverlap ?? 'fail');
+    if (appends.some((append) => this.decisions.get(append) instanceof RingfoldError)) return;
+    for (const step of stepsOutOf(report, holder)) this.#addMoveStep(record, appends.at(-1)!, step);
+    record.remark(MOVED_TO_REMOVED, first);
   }
 
   #submit(
@@ -273,7 +291,7 @@ export class SalesBatch {
   }
 
   /** Plans the append for one half of a move. It is sent with `cause`, the line of the file that has led to the move. */
-  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: MoveStep): StepOutcome {
+  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: Step): StepOutcome {
     const { customerId, report } = step;
     const { events, refusal } = asOneAppend(this.#decide(step));
     if (refusal !== undefined) {
@@ -285,7 +303,7 @@ export class SalesBatch {
     if (report.entrance !== 'file') this.#addExtra(cause, customerId, events);
     else if (events.length > 0)
       this.#add(cause, [stream.plan(appendFor(line, customerId, stream.versionsOf(line), events, 'fail'))]);
-    if (step.direction === 'in') {
+    if (report.move === 'in') {
       if (report.source === record.report.source && record.report.asOfMs !== undefined)
         record.remark(WARNING_REMARKS.moved, { ...cause, customerId });
       else record.remark(PAID_BY_OTHER_ID, { ...line, customerId }, report.lines);

@@ -242,3 +242,9 @@ export function remarksOn(
   if (!changesMoney && events.some((event) => event.type === 'order-itemized')) remarks.push([ITEMS_ADDED]);
   return remarks;
 }
+
+export const MOVED_TO_REMOVED: Remark = {
+  code: 'moved-to-removed',
+  text: (count) =>
+    `The file gives ${counted(count, 'stored order')} to removed persons. Such an order leaves its former buyer, and counts for nobody.`,
+};
