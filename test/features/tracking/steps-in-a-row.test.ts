@@ -63,7 +63,13 @@ describe('the calls in a row of', () => {
         : rounds.add(() => ownCalls.get(...given));
     const parts = { ...node.deliveryParts, calls, people };
     const reporter = new Reporter(parts, new SaleWriter(parts));
-    const receiver = new WebhookReceiver({ ...parts, reporter, keys, logger: silentLogger });
+    const receiver = new WebhookReceiver({
+      ...parts,
+      reporter,
+      keys,
+      secrets: { of: async () => [] },
+      logger: silentLogger,
+    });
     await keys.createWriteKey({ ...KEY, webhook: { vendor: 'shopify' } }, anyCall);
     return {
       async track(...batch: object[]) {
@@ -78,9 +84,9 @@ describe('the calls in a row of', () => {
         const body = Buffer.from(JSON.stringify({ ...order, billing_address: { name: 'Ada' }, phone: null }));
         const key = await keys.findWebhook(KEY.name);
         rounds.count = 0;
-        expect(await receiver.store(key!, { headers: { 'x-shopify-topic': topic }, body }, {})).toBe(
-          'stored',
-        );
+        expect(
+          await receiver.store(key!, { headers: { 'x-shopify-topic': topic }, body }, { destroyed: false }),
+        ).toBe('stored');
         return rounds.count;
       },
     };
