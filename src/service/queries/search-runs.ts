@@ -28,6 +28,13 @@ export interface RunSearch extends KeySearch {
   reject(failure: unknown): void;
 }
 
+/** The unsent searches of one target and principal. */
+interface Queue {
+  readonly target: Target;
+  readonly principal: string;
+  readonly searches: RunSearch[];
+}
+
 type SendRun = (
   target: Target,
   searches: readonly KeySearch[],
@@ -45,8 +52,8 @@ export class SearchRuns {
   readonly #ownNodeId: string;
   readonly #clock: Clock;
   readonly #sendRun: SendRun;
-  /** The unsent searches, by target and principal. A queue exists for as long as it is being drained. */
-  readonly #queues = new ChurningMap<string, RunSearch[]>();
+  /** By node. A queue exists for as long as it is being drained. */
+  readonly #queues = new ChurningMap<string, Queue[]>();
 
   constructor(ownNodeId: string, clock: Clock, sendRun: SendRun) {
     this.#ownNodeId = ownNodeId;
@@ -55,24 +62,29 @@ export class SearchRuns {
   }
 
   add(target: Target, search: RunSearch): void {
-    const name = `${target.nodeId} ${target.partitions} ${target.rangeEnds} ${search.context.principal}`;
-    const queue = this.#queues.get(name);
-    if (queue === undefined) void this.#drain(name, target, [search]);
-    else queue.push(search);
+    const { principal } = search.context;
+    const queues = this.#queues.get(target.nodeId) ?? [];
+    const open = queues.find((queue) => queue.principal === principal && hasSameRanges(queue.target, target));
+    if (open === undefined) void this.#drain({ target, principal, searches: [search] });
+    else open.searches.push(search);
   }
 
-  async #drain(name: string, target: Target, queue: RunSearch[]): Promise<void> {
-    this.#queues.set(name, queue);
-    while (queue.length > 0) {
+  async #drain(queue: Queue): Promise<void> {
+    const { target, searches } = queue;
+    this.#queues.set(target.nodeId, [...(this.#queues.get(target.nodeId) ?? []), queue]);
+    while (searches.length > 0) {
       // A packet is worth waiting for the end of the turn. A local read is not.
       await (target.nodeId === this.#ownNodeId
         ? undefined
         : new Promise<void>((resolve) => this.#clock.defer(resolve)));
-      while (queue.length > RUN_SEARCHES_MAX) void this.#send(target, queue.splice(0, RUN_SEARCHES_MAX));
-      const answered = this.#send(target, queue.splice(0));
+      while (searches.length > RUN_SEARCHES_MAX)
+        void this.#send(target, searches.splice(0, RUN_SEARCHES_MAX));
+      const answered = this.#send(target, searches.splice(0));
       if (answered !== undefined) await within(this.#clock, HOLD_MS_MAX, answered);
     }
-    this.#queues.delete(name);
+    const others = this.#queues.get(target.nodeId)!.filter((other) => other !== queue);
+    if (others.length === 0) this.#queues.delete(target.nodeId);
+    else this.#queues.set(target.nodeId, others);
   }
 
   /** Returns undefined if there is no answer to wait for. It never fails. */
@@ -95,6 +107,13 @@ export class SearchRuns {
     }
     return undefined;
   }
+}
+
+function hasSameRanges({ partitions, rangeEnds }: Target, other: Target): boolean {
+  return (
+    partitions.length === other.partitions.length &&
+    partitions.every((number, at) => number === other.partitions[at] && rangeEnds[at] === other.rangeEnds[at])
+  );
 }
 
 function deliver(run: readonly RunSearch[], matches: RunMatches): void {
