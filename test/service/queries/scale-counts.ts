@@ -37,7 +37,12 @@ export function testCounts({ nodes, partitions, callsPerOrderMax, answeredShareM
 
   async function deliver(id: number) {
     const { node, logger } = memberFor(id);
-    const receiver = new WebhookReceiver({ ...node.deliveryParts, keys: node.writeKeys, logger });
+    const receiver = new WebhookReceiver({
+      ...node.deliveryParts,
+      keys: node.writeKeys,
+      logger,
+      secrets: { of: async () => [] },
+    });
     const body = {
       id,
       name: `#${id}`,
@@ -56,7 +61,7 @@ export function testCounts({ nodes, partitions, callsPerOrderMax, answeredShareM
       headers: { 'x-shopify-topic': 'orders/paid' },
       body: Buffer.from(JSON.stringify(body)),
     };
-    return await receiver.store((await node.writeKeys.findWebhook('shop'))!, delivery, {});
+    return await receiver.store((await node.writeKeys.findWebhook('shop'))!, delivery, { destroyed: false });
   }
 
   beforeAll(async () => {
