@@ -8,7 +8,6 @@ import { createModel } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { customer } from '../../../src/core/shop/customer.js';
 import type { VendorName } from '../../../src/core/shop/vendors.js';
-import type { AdmissionQueue } from '../../../src/features/admission/admission-queue.js';
 import { ADMISSION_LIMITS } from '../../../src/features/admission/limits.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
@@ -22,6 +21,7 @@ import { orderReport } from '../../support/reports.js';
 import { trackerOn } from '../../support/tracker.js';
 import { signed } from '../../support/vendor-deliveries.js';
 import { SHOPIFY_ORDER, WOO_ORDER } from '../webhooks/payloads.js';
+import { occupy } from './occupy.js';
 
 const { callsMin, messagesMin, waitingBytesMax } = ADMISSION_LIMITS;
 const model = createModel([customer, activity]);
@@ -40,28 +40,6 @@ async function createKey(node: RingfoldNode): Promise<string> {
   const key = newWriteKey(false, randomBytes);
   await node.store.createWriteKey({ name: 'shop', isBrowser: false, key, rate: 0 }, anyCall);
   return key;
-}
-
-/** Takes all places with calls that make progress, until the returned function is called. */
-function occupy(queue: AdmissionQueue): () => void {
-  let release = () => {};
-  const released = new Promise<void>((resolve) => {
-    release = resolve;
-  });
-  const request = {
-    deadlineMs: Number.POSITIVE_INFINITY,
-    items: 1000,
-    sizeBytes: () => 0,
-    isCancelled: () => false,
-  };
-  for (const _ of range(3))
-    void queue.run(request, async (place) => {
-      const timer = setInterval(() => place.recordStep(), 10);
-      await released;
-      clearInterval(timer);
-    });
-  onTestFinished(release);
-  return release;
 }
 
 it('a report that is refused or cancelled in the queue stores nothing', async () => {
