@@ -460,6 +460,8 @@ export interface RemovedAppend {
 
 /** Counts what became of a restored history. */
 export interface RestoreResult {
+  /** With `settlesSales`: the sales that cannot move to their holder, or that a person's removal has suppressed. */
+  doubtfulSales?: number;
   /** Events written by this call. */
   events: number;
   /** Events that were already stored. */

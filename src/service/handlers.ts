@@ -115,9 +115,11 @@ export function handlersOf({
       people.removePerson(request, context, settleBeforeRemoval(people.services, settler)),
     async restore(history, context) {
       const restored = await store.restore(history, context);
-      if (history.settlesSales)
-        await settler.settleSalesOf(history.customerId, { isRestored: true }, new InnerContext(context));
-      return restored;
+      if (!history.settlesSales) return restored;
+      return {
+        ...restored,
+        doubtfulSales: await settler.settleRestored(history.customerId, new InnerContext(context)),
+      };
     },
     getPerson: (request, context) => people.person(request, context),
     report: (request, context) => reporter.report(request, context),

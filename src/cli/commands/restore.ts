@@ -125,6 +125,11 @@ async function restoreOne(
   if (removal?.isScrubbed === false && totals.events + totals.values > 0)
     await notes.prose(`${printable(removal.text)} This restore has brought that data back.`);
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
+  if (totals.doubtfulSales !== undefined)
+    await notes.prose(
+      `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +
+        'statements out, or the model refuses the move to a later buyer.',
+    );
   if (totals.movedEvents > 0 && !settings.json)
     await notes.prose('Consumers, subscribers and projections treat these events as new.');
   return EXIT.ok;

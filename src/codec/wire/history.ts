@@ -154,6 +154,7 @@ function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreRe
     values: message.values ?? 0,
     repeatedValues: message.repeatedValues ?? 0,
     removedValues: message.removedValues ?? 0,
+    ...(message.doubtfulSales ? { doubtfulSales: message.doubtfulSales } : {}),
     sessionToken: message.sessionToken ?? '',
   };
 }

@@ -74,7 +74,8 @@ export const marksIndex = {
 };
 
 function withMark(open: readonly Mark[], added: Mark): Mark[] {
-  if (open.length < MARKS_PER_CUSTOMER_MAX) return [...open, added];
+  const ofKind = open.filter((one) => one.task.kind === added.task.kind);
+  if (ofKind.length < MARKS_PER_CUSTOMER_MAX) return [...open, added];
   // The id changes with each further mark, and no writer knows it. So only a check that begins later can clear it.
   const all: Mark = { id: `all ${added.id}`, atMs: added.atMs, task: { kind: 'all' } };
   return [...open.filter((one) => one.task.kind !== 'all'), all];

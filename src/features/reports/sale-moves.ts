@@ -1,11 +1,12 @@
 import type { RemovalGuards } from '../../core/guarded-write.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
-import { isOvertaken, type Move, type Step } from '../../core/shop/sales/moves-between-customers.js';
+import type { Move, Step } from '../../core/shop/sales/moves-between-customers.js';
 import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent } from '../../core/shop/sales/report.js';
+import { hasChangedSince } from '../../core/shop/sales/stored-sale.js';
 import { ANY, unchanged } from '../reserved-streams.js';
 import { type Mark, saleMarks } from './sale-marks.js';
-import type { SaleStreams } from './sale-streams.js';
+import type { SaleStreams, Stored } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
 
 /**
@@ -15,7 +16,8 @@ import type { StreamLedger } from './stream-ledgers.js';
 export type MovesEnd = 'stored' | 'blocked' | 'overtaken';
 
 /**
- * Stores the moves of one plan, and stops at the first failure.
+ * Stores the moves of one plan, and stops at the first failure. A step is overtaken if another writer has changed the
+ * sale in its stream, or a part could end up with a customer whom the order has left.
  *
  * Two writers who move an entry in opposite directions could each take it from one customer, and so lose it. So a writer
  * appends to the new holder's marks before it moves anything in. It moves an entry out only while the old holder's marks
@@ -27,19 +29,27 @@ export class SaleMoves {
   hasMovedOut = false;
   readonly #streams: SaleStreams;
   /** The revision of each customer's marks at the time of the plan. Empty if the cluster keeps no marks. */
-  readonly #revisions = new Map<string, number | undefined>();
+  readonly #marksRevisions = new Map<string, number | undefined>();
+  /** The revision of each stream that the plan and this writer's own steps account for. */
+  readonly #revisions: Map<string, number>;
   readonly #fencedIds = new Set<string>();
 
   /** Call it with the plan, before anything is awaited. */
   constructor(streams: SaleStreams, planned: readonly StreamLedger[]) {
     this.#streams = streams;
+    this.#revisions = new Map(planned.map(({ customerId, revision }) => [customerId, revision ?? -1]));
     if (streams.parts.marks.areKept)
-      for (const { customerId, marksRevision } of planned) this.#revisions.set(customerId, marksRevision);
+      for (const { customerId, marksRevision } of planned)
+        this.#marksRevisions.set(customerId, marksRevision);
   }
 
-  /** @param markedId a customer whom the caller has marked since the plan */
-  async store(moves: readonly Move[], markedId?: string): Promise<MovesEnd> {
-    if (markedId !== undefined) this.#fencedIds.add(markedId);
+  /** Records that the caller has stored the plan's report and a mark. The mark serves as that customer's fence. */
+  recordReport(customerId: string, { appended }: Stored): void {
+    this.#fencedIds.add(customerId);
+    if (appended !== undefined) this.#revisions.set(customerId, appended.lastRevision);
+  }
+
+  async store(moves: readonly Move[]): Promise<MovesEnd> {
     for (let step = nextStep(moves, 'report', 'stored'); step; step = nextStep(moves, step, 'stored')) {
       const end = step.direction === 'in' ? await this.#moveIn(step, moves) : await this.step(step);
       if (end !== 'stored') return end;
@@ -77,9 +87,12 @@ export class SaleMoves {
   ): Promise<MovesEnd | undefined> {
     const { customerId, report } = step;
     const stream = await this.#streams.read(customerId);
-    const isFenced = report.move === 'out' && this.#revisions.has(customerId);
-    const revision = this.#revisions.get(customerId);
-    if (isOvertaken(step, stream.ledger) || (isFenced && stream.marksRevision !== revision))
+    const isFenced = report.move === 'out' && this.#marksRevisions.has(customerId);
+    const revision = this.#marksRevisions.get(customerId);
+    if (
+      hasChangedSince(stream.ledger, step, this.#revisions.get(customerId) ?? Number.POSITIVE_INFINITY) ||
+      (isFenced && stream.marksRevision !== revision)
+    )
       return 'overtaken';
     if (stream.revision === undefined) return 'blocked';
     const guards = isFenced
@@ -87,6 +100,7 @@ export class SaleMoves {
       : undefined;
     const stored = await this.#streams.store(stream, report, removalGuards, { guards, mark });
     if (stored === undefined) return undefined;
+    if (stored.appended !== undefined) this.#revisions.set(customerId, stored.appended.lastRevision);
     if (report.move === 'in') this.events.push(...stored.events);
     const isPartial = stored.warnings.some((code) => code === 'filtered' || code === 'not-stored');
     if (stored.refusal !== undefined || isPartial) return 'blocked';
@@ -103,13 +117,13 @@ export class SaleMoves {
   }
 
   async #fence(customerId: string, moves: readonly Move[]): Promise<boolean> {
-    if (!this.#revisions.has(customerId) || this.#fencedIds.has(customerId)) return true;
+    if (!this.#marksRevisions.has(customerId) || this.#fencedIds.has(customerId)) return true;
     const { parts, context } = this.#streams;
     // A linked customer may both get and lose entries. This fence must then not hide another writer's.
     const isSource = moves.some(({ moveOut }) => moveOut.customerId === customerId);
-    const expected = isSource ? unchanged({ revision: this.#revisions.get(customerId) }) : ANY;
+    const expected = isSource ? unchanged({ revision: this.#marksRevisions.get(customerId) }) : ANY;
     const revision = await parts.marks.fence(customerId, expected, context);
-    this.#revisions.set(customerId, revision);
+    this.#marksRevisions.set(customerId, revision);
     this.#fencedIds.add(customerId);
     return revision !== undefined;
   }

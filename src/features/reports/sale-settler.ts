@@ -1,21 +1,25 @@
 /** Finishes stored sales without their senders: docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. */
+
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
-import { stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
+import { type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
 import { isFormerBuyer } from '../../core/shop/sales/order-holders.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import {
   canHaveOtherHolders,
   copiesIn,
-  countsNothing,
+  isTakenBackByHand,
   mainEntryAt,
   statementOf,
 } from '../../core/shop/sales/stored-sale.js';
+import { saleNameOf } from '../../core/shop/sales/suppression-names.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { searchHolders } from '../find-customers-by-index.js';
 import { IDENTITY_LIMITS } from '../identity/limits.js';
+import { entriesHeldBy } from '../identity/sales-for-removal.js';
 import { InnerContext } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { finishAccountClaim } from '../webhooks/imported-account.js';
@@ -75,8 +79,8 @@ export class SaleSettler {
     const shared = await this.#sharedSales(customerId, options, context).catch(unlessTooLarge);
     // Marks come first, because they know which copy has arrived last.
     const blocked: BlockedSale[] = [];
-    for (const id of new Set(shared.flatMap(({ holderIds }) => holderIds)))
-      blocked.push(...(await this.finishMarks(id, context)));
+    for (const id of new Set([customerId, ...shared.flatMap(({ holderIds }) => holderIds)]))
+      blocked.push(...(await this.finishMarks(id, context).catch(unlessTooLarge)));
     const before = options.isRestored ? 'left' : 'held';
     for (const { entry } of shared) {
       if (blocked.some((sale) => sale.entry.id === entry.id && concerns(sale, customerId))) continue;
@@ -87,6 +91,33 @@ export class SaleSettler {
         await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
     }
     return blocked.filter((sale) => concerns(sale, customerId));
+  }
+
+  /** Gives a blocked sale's entries to their new holder, as far as the model allows. Call it before the old one is removed. */
+  async handOver({ entry }: BlockedSale, stepsIn: readonly Step[], context: CallContext): Promise<void> {
+    for (const step of stepsIn)
+      await new SaleMoves(this.#streamsOfSale(context), [])
+        .step(step)
+        .catch((thrown) => blockedBy(thrown, entry));
+  }
+
+  /**
+   * Settles a restored customer's sales. Returns how many may be wrong: they cannot move, or a person's removal keeps
+   * their later statements out.
+   */
+  async settleRestored(customerId: string, context: CallContext): Promise<number> {
+    const { people, model } = this.#parts;
+    if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return 0;
+    let count = (await this.settleSalesOf(customerId, { isRestored: true }, context)).length;
+    const held = (await entriesHeldBy(people.services, customerId, context)).filter(canHaveOtherHolders);
+    const names = [...new Set(held.flatMap((entry) => saleNameOf(entry) ?? []))];
+    while (names.length > 0) {
+      const checks = names
+        .splice(0, SEARCHES_AT_ONCE_MAX)
+        .map((name) => people.isRecordRemoved([name], context));
+      count += (await Promise.all(checks)).filter(Boolean).length;
+    }
+    return count;
   }
 
   /**
@@ -167,9 +198,11 @@ export class SaleSettler {
       const stream = await streams.read(entry.customerId);
       // The ledger may add a millisecond to a report's date.
       const isGivenBack = copiesIn(stream.ledger, entry).some((copy) => (copy.asOfMs ?? 0) > asOfMs + 1);
-      const steps = isGivenBack ? [] : stepsOutOf(statementOf(stream.ledger, entry), stream);
+      const steps = stepsOutOf(statementOf(stream.ledger, entry), stream).filter(
+        (step) => !isGivenBack && !isTakenBackByHand(stream.ledger, step),
+      );
       const end = await new SaleMoves(streams, [stream]).takeOut(steps);
-      if (end === 'blocked') return steps.filter((step) => !countsNothing(stream.ledger, step));
+      if (end === 'blocked') return steps;
       return end === 'stored' ? [] : undefined;
     });
     return stepsOut.length === 0 ? undefined : { entry, stepsOut };

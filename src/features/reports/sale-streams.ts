@@ -7,8 +7,10 @@ import { unlessConflict } from '../../core/retry-budget.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
+import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { type Buyer, type Holder, hasSaleOf } from '../../core/shop/sales/order-holders.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
+import { copiesIn, type Possession } from '../../core/shop/sales/stored-sale.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { CustomerLocks } from '../admission/customer-locks.js';
 import { ANY, appendWith, unchanged } from '../reserved-streams.js';
@@ -38,6 +40,13 @@ export interface NamedBuyer extends Recipient {
 /** A customer who may have a part of a sale. */
 export interface Candidate extends Holder {
   readonly stream: StreamLedger;
+}
+
+/** A copy of a sale that came to its customer with a write that is not finished. It may not belong there. */
+export interface MarkedCopy {
+  readonly entry: LedgerEntry;
+  readonly before: Possession;
+  readonly atMs: number;
 }
 
 export interface Stored {
@@ -103,6 +112,26 @@ export class SaleStreams {
         buyer: buyers.get(customerId),
       };
     });
+  }
+
+  /** Returns the candidates' marked copies of a sale, oldest first. */
+  async markedCopies(candidates: readonly Candidate[], main: LedgerEntry): Promise<MarkedCopy[]> {
+    const marked: MarkedCopy[] = [];
+    for (const { customerId, ledger, stream } of candidates) {
+      const copies =
+        stream.marksRevision === undefined ? [] : copiesIn(ledger, main).filter(({ move }) => move !== 'out');
+      if (copies.length === 0) continue;
+      const own = (await this.parts.marks.openAt(customerId, this.context)).flatMap(({ task, atMs }) => {
+        if (task.kind !== 'sale' || task.before === 'held') return [];
+        return copies
+          .filter(({ id }) => id === task.entryId)
+          .map((entry) => ({ entry, before: task.before, atMs }));
+      });
+      marked.push(...own.slice(-1));
+    }
+    return marked.sort(
+      (one, other) => one.atMs - other.atMs || (one.entry.customerId < other.entry.customerId ? -1 : 1),
+    );
   }
 
   /**

@@ -20,11 +20,13 @@ import { type MovesEnd, SaleMoves } from './sale-moves.js';
 import { SaleSettler } from './sale-settler.js';
 import {
   type Candidate,
+  type MarkedCopy,
   type NamedBuyer,
   SaleStreams,
   type Stored,
   type WriteParts,
 } from './sale-streams.js';
+import { settleInOrder } from './settlement.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
@@ -106,6 +108,8 @@ class SaleWrite {
   /** The stream that the last plan has chosen. */
   #holder: StreamLedger | undefined;
   #outcome: SaleOutcome | undefined;
+  /** What has come of the sale's unfinished writes. Undefined if this pass has met none. */
+  #earlierWrites: 'moved' | 'not-moved' | undefined;
 
   constructor(parts: WriteParts, request: SaleRequest, context: CallContext) {
     this.#parts = parts;
@@ -142,7 +146,12 @@ class SaleWrite {
     const { report, customerId } = this.#request;
     const holderId = () => this.#holder?.customerId ?? customerId;
     const begun = await this.#streams.untilStored(holderId, (guards) => this.#begin(guards));
+    if (Array.isArray(begun)) {
+      this.#earlierWrites = (await settleInOrder(this.#streams, begun)) === undefined ? 'moved' : 'not-moved';
+      return undefined;
+    }
     this.#record('plan' in begun ? this.#outcomeOf(begun) : begun);
+    this.#earlierWrites = undefined;
     if (!('plan' in begun) || begun.stored.refusal !== undefined) return false;
     const { plan, stored } = begun;
     const end = plan.moves.length === 0 ? undefined : await this.#storeMoves(begun);
@@ -161,12 +170,21 @@ class SaleWrite {
     return missing === undefined && customerIds.every((id) => knownIds.includes(id));
   }
 
-  /** Plans, and stores the report with its mark. Returns undefined after a conflict. */
-  async #begin(guards: RemovalGuards): Promise<Begun | SaleOutcome | undefined> {
+  /**
+   * Plans, and stores the report with its mark. Returns undefined after a conflict, and the sale's marked copies if they
+   * must be settled first.
+   */
+  async #begin(guards: RemovalGuards): Promise<Begun | SaleOutcome | MarkedCopy[] | undefined> {
     const { report, appendId, isRemoved } = this.#request;
-    const candidates = await this.#reachableCandidates();
+    const found = await this.#reachableCandidates();
+    const marked = found.every(({ isLinked }) => isLinked) ? [] : await this.#markedCopies(found);
     if (await isRemoved?.()) return { ...NOTHING_STORED, customerId: '', isRemoved: true };
     const { missing } = this.#search;
+    if (marked.length > 0 && missing === undefined) return marked;
+    // A marked copy may yet go to the missing partition, so it neither gets this report nor loses the sale.
+    const candidates = found.filter(
+      (one) => one.isLinked || !marked.some(({ entry }) => entry.customerId === one.customerId),
+    );
     const plan = this.#plan(report, candidates);
     const { customerId } = plan;
     // An order that has moved since the search also seems to have moved to nobody.
@@ -190,6 +208,15 @@ class SaleWrite {
     if (stored === undefined) return undefined;
     if (mark !== undefined && stored.refusal === undefined) this.#marks.push({ customerId, mark });
     return { plan, stored, moves, mark };
+  }
+
+  /** Returns the marked copies that could mislead the plan. */
+  async #markedCopies(found: readonly Candidate[]): Promise<MarkedCopy[]> {
+    const main = mainEntryAt(found[0]!, this.#request.report);
+    const holders = found.filter(({ ledger }) => possessionOf(ledger, main) === 'held');
+    const isContested = holders.length > 1 && holders.some(({ isLinked }) => !isLinked);
+    const isOpen = this.#search.missing !== undefined || (isContested && this.#earlierWrites === undefined);
+    return isOpen ? await this.#streams.markedCopies(holders, main) : [];
   }
 
   /** After an incomplete search, an entry that seems to have moved to nobody may be in the missing partition. */
@@ -237,10 +264,11 @@ class SaleWrite {
     return streams.filter((stream) => hasOrderOf(report, stream));
   }
 
-  async #storeMoves({ plan, moves, mark }: Begun): Promise<MovesEnd> {
+  async #storeMoves({ plan, stored, moves, mark }: Begun): Promise<MovesEnd> {
     if (mark === undefined) await this.#markAfterwards();
+    moves.recordReport(plan.customerId, stored);
     try {
-      const end = await moves.store(plan.moves, plan.customerId);
+      const end = await moves.store(plan.moves);
       if (end === 'blocked') this.#warn('not-moved');
       return end;
     } finally {
@@ -269,6 +297,7 @@ class SaleWrite {
 
   #outcomeOf({ plan, stored: { decision, ...stored } }: Begun): SaleOutcome {
     const warnings = new Set([...plan.warnings, ...stored.warnings]);
+    if (this.#earlierWrites !== undefined) warnings.add(this.#earlierWrites);
     if (this.#search.hasMore) warnings.add('common-id');
     if (this.#search.lacksIndex && mayBeElsewhere(this.#request.report, decision))
       warnings.add('not-searched');

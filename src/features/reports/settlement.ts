@@ -2,20 +2,20 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
-import { type Move, type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
+import { type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
 import { planSale } from '../../core/shop/sales/plan-sale.js';
+import { best } from '../../core/shop/sales/rank.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import {
   copiesIn,
-  countsNothing,
+  isTakenBackByHand,
   type Possession,
-  possessionOf,
   statementOf,
 } from '../../core/shop/sales/stored-sale.js';
 import { searchHolders } from '../find-customers-by-index.js';
 import { entryFieldsOf } from './sale-marks.js';
 import { SaleMoves } from './sale-moves.js';
-import type { Candidate, SaleStreams } from './sale-streams.js';
+import type { Candidate, MarkedCopy, SaleStreams } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
 
 /**
@@ -36,6 +36,8 @@ export interface Arrival {
   readonly before: Possession;
   /** Whether the order is voided if a later statement has given it to a removed buyer. */
   readonly mayVoid: boolean;
+  /** For `settleInOrder`: the customers whose copies have arrived later. They are left out. */
+  readonly laterIds?: readonly string[];
 }
 
 /** A sale that cannot be finished until somebody changes the model or the customers. */
@@ -43,8 +45,23 @@ export interface BlockedSale {
   readonly entry: LedgerEntry;
   /** The steps that would take its entries from their former holders. */
   readonly stepsOut: readonly Step[];
+  /** The steps that would give them to their new holders. */
+  readonly stepsIn?: readonly Step[];
   /** Undefined if a move was refused. */
   readonly failure?: RingfoldError;
+}
+
+/** Settles marked copies in the order of their arrival, as if no partition had been down. */
+export async function settleInOrder(
+  streams: SaleStreams,
+  marked: readonly MarkedCopy[],
+): Promise<BlockedSale | undefined> {
+  for (const [at, { entry, before }] of marked.entries()) {
+    const laterIds = marked.slice(at + 1).map((later) => later.entry.customerId);
+    const blocked = await new Settlement(streams, entry, { before, mayVoid: true, laterIds }).run();
+    if (blocked !== undefined) return blocked;
+  }
+  return undefined;
 }
 
 /** Plans one stored sale as if its statement had just arrived, and stores the moves, until a plan has none. */
@@ -53,48 +70,82 @@ export class Settlement {
   readonly #mayVoid: boolean;
   #entry: LedgerEntry;
   #before: Possession;
+  /** Undefined until the marked copies of other customers are settled. */
+  #laterIds: readonly string[] | undefined;
   #planCount = 0;
-  #stepsOut: readonly Step[] = [];
+  /** The steps of the last plan. */
+  #open: Omit<BlockedSale, 'entry'> | undefined;
 
-  constructor(streams: SaleStreams, entry: LedgerEntry, { before, mayVoid }: Arrival) {
+  constructor(streams: SaleStreams, entry: LedgerEntry, { before, mayVoid, laterIds }: Arrival) {
     this.#streams = streams;
     this.#entry = entry;
     this.#before = before;
     this.#mayVoid = mayVoid;
+    this.#laterIds = laterIds;
   }
 
   /** Returns undefined if the sale is finished. @throws a failure that will pass */
   async run(): Promise<BlockedSale | undefined> {
     try {
       await untilDecided('the holder of the sale', this.#streams.context, () => this.#pass());
-      return this.#stepsOut.length === 0 ? undefined : { entry: this.#entry, stepsOut: this.#stepsOut };
+      const open = this.#open;
+      return open?.stepsOut.length || open?.failure ? { ...open, entry: this.#entry } : undefined;
     } catch (thrown) {
-      return blockedBy(thrown, this.#entry, this.#stepsOut);
+      return { ...blockedBy(thrown, this.#entry), ...this.#open };
     }
   }
 
   /** Returns undefined if the sale needs another pass. */
   async #pass(): Promise<true | undefined> {
-    const { parts, context } = this.#streams;
-    const { customerId } = this.#entry;
-    this.#stepsOut = [];
-    const searched = statementOf((await this.#streams.read(customerId)).ledger, this.#entry);
-    const { customerIds } = await searchHolders(parts, searched, context);
-    const { streams, linkedIds } = await parts.ledgers.readPerson(customerId, customerIds, context);
-    const candidates = await this.#streams.candidates(searched, streams, linkedIds);
+    this.#open = undefined;
+    const candidates = await this.#candidates();
+    const marked =
+      this.#laterIds === undefined && candidates.length > 1
+        ? await this.#streams.markedCopies(candidates, this.#entry)
+        : [];
     const [own, ...others] = candidates as [Candidate, ...Candidate[]];
+    if (marked.some(({ entry }) => entry.customerId !== own.customerId))
+      return await this.#settleMarked(marked);
     const entry = entryOf(entryFieldsOf(this.#entry), own);
     if (entry === undefined) return true;
     if (entry.move === 'out') return this.#follow(entry, others);
 
     if (++this.#planCount > YIELDING_PLANS_MAX) this.#before = 'held';
     const report = statementOf(own.ledger, entry);
-    const plan = planSale(report, own, others, parts.clock.nowMs(), this.#before);
-    const moves = new SaleMoves(this.#streams, streams);
-    if (plan.isOutdated) return await this.#void(report, own, moves);
-    if (plan.moves.length === 0) return true;
-    this.#stepsOut = plan.moves.filter((move) => changesSums(move, candidates)).map(({ moveOut }) => moveOut);
-    return (await moves.store(plan.moves)) === 'blocked' || undefined;
+    const plan = planSale(report, own, others, this.#streams.parts.clock.nowMs(), this.#before);
+    const writer = new SaleMoves(
+      this.#streams,
+      candidates.map(({ stream }) => stream),
+    );
+    if (plan.isOutdated) return await this.#void(report, own, writer);
+    const at = ({ customerId }: Step) => candidates.find((one) => one.customerId === customerId)!;
+    const moves = plan.moves.filter(({ moveOut }) => !isTakenBackByHand(at(moveOut).ledger, moveOut));
+    if (moves.length === 0) return true;
+    // A sale counts once for linked customers, so it is finished even if a move between them is refused.
+    const needed = moves.filter(({ moveIn, moveOut }) => !at(moveIn).isLinked || !at(moveOut).isLinked);
+    this.#open = {
+      stepsOut: needed.map(({ moveOut }) => moveOut),
+      stepsIn: needed.map(({ moveIn }) => moveIn),
+    };
+    return (await writer.store(moves)) === 'blocked' || undefined;
+  }
+
+  async #candidates(): Promise<Candidate[]> {
+    const { parts, context } = this.#streams;
+    const { customerId } = this.#entry;
+    const report = statementOf((await this.#streams.read(customerId)).ledger, this.#entry);
+    const foundIds = (await searchHolders(parts, report, context)).customerIds.filter(
+      (id) => !this.#laterIds?.includes(id),
+    );
+    const { streams, linkedIds } = await parts.ledgers.readPerson(customerId, foundIds, context);
+    return await this.#streams.candidates(report, streams, linkedIds);
+  }
+
+  async #settleMarked(marked: readonly MarkedCopy[]): Promise<true | undefined> {
+    this.#laterIds = [];
+    this.#before = 'held';
+    this.#open = await settleInOrder(this.#streams, marked);
+    return this.#open !== undefined || undefined;
   }
 
   /** Goes on at the entry's new holder, because other parts of the sale may have to follow it. */
@@ -111,18 +162,22 @@ export class Settlement {
       this.#before = 'held';
       return undefined;
     }
-    const steps = stepsOutOf(report, own);
-    // The streams were not read at one moment. An order that has just moved would seem to have no holder.
-    const { customerIds } = await searchHolders(this.#streams.parts, report, this.#streams.context);
-    for (const id of new Set(customerIds))
-      if (
-        id !== own.customerId &&
-        possessionOf((await this.#streams.read(id)).ledger, this.#entry) === 'held'
-      )
-        return undefined;
+    const stepsOut = stepsOutOf(report, own).filter((step) => !isTakenBackByHand(own.ledger, step));
+    if (await this.#hasLaterHolder(report)) {
+      this.#laterIds = [];
+      return undefined;
+    }
     this.#planCount = 0;
-    this.#stepsOut = steps.filter((step) => !countsNothing(own.ledger, step));
-    return steps.length === 0 || (await moves.takeOut(steps)) === 'blocked' || undefined;
+    this.#open = { stepsOut };
+    return stepsOut.length === 0 || (await moves.takeOut(stepsOut)) === 'blocked' || undefined;
+  }
+
+  /** Reads the copies again. They were not read at one moment, so an order that has just moved seems to have no holder. */
+  async #hasLaterHolder(report: Report): Promise<boolean> {
+    const { customerIds } = await searchHolders(this.#streams.parts, report, this.#streams.context);
+    const streams = await Promise.all([...new Set(customerIds)].map((id) => this.#streams.read(id)));
+    const copies = streams.flatMap(({ ledger }) => copiesIn(ledger, this.#entry));
+    return best(copies, ({ asOfMs = 0, move }) => [asOfMs, move !== 'out'])?.move !== 'out';
   }
 }
 
@@ -135,16 +190,8 @@ export function entryOf(
 }
 
 /** @throws the failure, if it will pass */
-export function blockedBy(thrown: unknown, entry: LedgerEntry, stepsOut: readonly Step[] = []): BlockedSale {
+export function blockedBy(thrown: unknown, entry: LedgerEntry): BlockedSale {
   const failure = RingfoldError.from(thrown);
   if (!isModelFault(thrown) && !LASTING_FAILURES.includes(failure.code)) throw thrown;
-  return { entry, stepsOut, failure };
-}
-
-/** A sale counts once for linked customers, wherever its entries are. */
-function changesSums({ moveIn, moveOut }: Move, candidates: readonly Candidate[]): boolean {
-  const [to, from] = [moveIn, moveOut].map(
-    (step) => candidates.find((one) => one.customerId === step.customerId)!,
-  );
-  return !(to!.isLinked && from!.isLinked) && !countsNothing(from!.ledger, moveOut);
+  return { entry, stepsOut: [], failure };
 }

@@ -1,10 +1,13 @@
 /** Sales on a cluster in which a node is killed or a partition is down. No sender repeats anything. */
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
 import { shopifyOrder, stripeCharge, wooOrder } from '../webhooks/connected-shop.js';
+import { WOO_CUSTOMER } from '../webhooks/payloads.js';
 import { day, hook, type Name, order, SimulatedShop, type Statement } from './simulated-shop.js';
 
+const BUSY = new RingfoldError('UNAVAILABLE', 'the leader has changed');
 const PARTITIONS = 12;
 const NOTHING = { netSalesMinor: 0, paidMinor: 0, refundedMinor: 0 };
 const WHOLE = { netSalesMinor: 4000, paidMinor: 4000, refundedMinor: 0 };
@@ -159,10 +162,67 @@ it('voids an older statement of an order that has gone to a removed buyer', asyn
   for (const { first } of stories) expect(await shop.sumsOf(first)).toEqual(NOTHING);
 });
 
-async function importAccount(number: string): Promise<string> {
+/** Ends the outage, and keeps the job from writing while `act` runs. */
+async function beforeTheJob(act: () => Promise<unknown>): Promise<void> {
+  shop.beforeJobWrite = (_id, _type, { principal }) => principal === '' && Promise.reject(BUSY);
+  shop.cluster.network.heal();
+  await shop.cluster.settled();
+  await shop.pass(500);
+  await act();
+  shop.beforeJobWrite = undefined;
+  await shop.rest();
+}
+
+it('settles a marked copy before it plans the next statement', async () => {
+  const stories = await inOutage(async (id) => {
+    const [account, guest] = [newId('down'), email(`guest-${id}@example.com`)];
+    await shop.send(order(id, account, 1));
+    return { account, guest, last: order(id, guest, 2) };
+  });
+  await beforeTheJob(() => Promise.all(stories.map(({ last }) => shop.send(last))));
+  for (const { account, guest } of stories) expect(await sumsOf(account, guest)).toEqual([WHOLE, NOTHING]);
+});
+
+it('settles the statements of one outage in their order', async () => {
+  const stories = await inOutage(async (id) => {
+    const buyers = [newId('down'), email(`guest-${id}@example.com`), newId('up')] as const;
+    await shop.send(order(id, buyers[0], 1));
+    await shop.node.store.identify({ customerId: buyers[2], identifiers: [] }, shop.context);
+    return { buyers, last: order(id, buyers[1], 2), next: order(id, buyers[2], 3) };
+  });
+  const answers = await Promise.all(stories.map(({ next }) => shop.send(next)));
+  await shop.rest();
+  expect(answers).toContain('stored unfinished');
+  for (const { buyers } of stories.filter((_, at) => answers[at] !== undefined))
+    expect(await sumsOf(...buyers)).toEqual([NOTHING, NOTHING, WHOLE]);
+});
+
+it('moves no payment to a buyer whom the order has just left', async () => {
+  const [id, first, second, third] = [String(++serial), newId('up'), newId('up'), newId('up')];
+  const { nodes } = shop.cluster;
+  const otherNode = nodes.find((one) => one !== shop.cluster.leaderOf(shop.cluster.partitionOf(second)));
+  await shop.node.store.identify({ customerId: second, identifiers: [] }, shop.context);
+  await shop.send(order(id, first, 1));
+  let writeCount = 0;
+  shop.beforeJobWrite = async (_, aggregateType) => {
+    if (aggregateType === 'customer' || writeCount > 0) writeCount++;
+    if (writeCount === 1) await shop.send(order(id, third, 3, { paidMinor: undefined }), otherNode);
+    if (writeCount === 3) throw BUSY;
+  };
+  await shop.send(order(id, second, 2, { paidMinor: undefined }), undefined, 1);
+  await shop.rest();
+  shop.beforeJobWrite = undefined;
+  expect(await sumsOf(first, second, third)).toEqual([NOTHING, NOTHING, WHOLE]);
+});
+
+async function importAccount(number: string, source = 'shopify'): Promise<string> {
   const customerId = newId('down');
-  const metadata = Buffer.from(JSON.stringify({ source: 'shopify', customerNumber: number }));
-  const registered = { ...anEvent('registered', { email: `old-${number}@example.com` }), metadata };
+  const metadata = Buffer.from(JSON.stringify({ source, customerNumber: number }));
+  const registered = {
+    ...anEvent('registered', { email: `old-${number}@example.com` }),
+    metadata,
+    occurredAtMs: Date.parse(day(1)),
+  };
   await shop.node.store.append(anAppend(customerId, [registered]), shop.context);
   return customerId;
 }
@@ -177,6 +237,19 @@ it('links an imported account whose partition was down at its first webhook', as
   });
   await shop.rest();
   for (const { importedId } of stories) expect(await shop.ordersOf(importedId)).toHaveLength(1);
+});
+
+it('does not remove an imported account without the customer that its webhook has created', async () => {
+  const stories = await inOutage(async (id) => {
+    const account = { ...WOO_CUSTOMER, id: +id, email: `new-${id}@example.com` };
+    return {
+      importedId: await importAccount(id, 'woocommerce'),
+      last: hook(['woocommerce', 'customer.updated', account]),
+    };
+  });
+  await beforeTheJob(() =>
+    expect(removePerson(stories[0]!.importedId)).rejects.toThrow('has changed since it was listed'),
+  );
 });
 
 it('applies an opt-out to all who can be reached, and then fails', async () => {

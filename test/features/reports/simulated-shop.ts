@@ -29,7 +29,7 @@ const KILLED = new RingfoldError('CLOSED', 'the node was killed');
 export class SimulatedShop implements AsyncDisposable {
   readonly cluster: MemoryCluster;
   /** Sees each write that no sender waits for. It can delay or fail the write. */
-  beforeJobWrite: ((customerId: string, aggregateType: string) => unknown) | undefined;
+  beforeJobWrite: ((customerId: string, aggregateType: string, context: CallContext) => unknown) | undefined;
   /** The writes that each doomed call may still make. */
   readonly #writesLeft = new WeakMap<RequestTrace, number>();
   readonly #keyNames = new Set<string>();
@@ -190,8 +190,9 @@ export class SimulatedShop implements AsyncDisposable {
 
   #watchWrites({ node: { ownCalls } }: MemoryNode): void {
     const { append, write } = ownCalls;
-    const admit = async ({ trace }: CallContext, customerId: string, aggregateType: string) => {
-      if (trace === undefined) return await this.beforeJobWrite?.(customerId, aggregateType);
+    const admit = async (context: CallContext, customerId: string, aggregateType: string) => {
+      const { trace } = context;
+      if (trace === undefined) return await this.beforeJobWrite?.(customerId, aggregateType, context);
       const writesLeft = this.#writesLeft.get(trace) ?? Infinity;
       this.#writesLeft.set(trace, writesLeft - 1);
       if (writesLeft <= 0) throw KILLED;

@@ -105,6 +105,17 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
     },
   );
 
+  it("keeps a charge's refund if its move is refused and the payer is removed", async () => {
+    const [payer, buyer] = newBuyers();
+    isRefused = true;
+    await connected.send(
+      stripeCharge('ch_refunded', null, payer, { amount_refunded: 1000 }),
+      changed(wooOrder(number, buyer), { transaction_id: 'ch_refunded' }),
+    );
+    await connected.erase(payer);
+    expect(await sumsOf(buyer)).toEqual([[30, 40]]);
+  });
+
   it('takes the order from its former buyer before the latest one is removed', async () => {
     const [former, latest] = await halfMove();
     isRefused = false;
@@ -117,6 +128,9 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
     const [former, latest] = await halfMove();
     await connected.erase(latest);
     expect(await ordersOf(former)).toMatchObject([{ isDoubtful: true }]);
+    expect(await connected.send(wooOrder(number, 'deleted@site.invalid', day(3), '[deleted]'))).toEqual([
+      'suppressed',
+    ]);
     isRefused = false;
     await expect.poll(() => sumsOf(former), PATIENTLY).toEqual([[0, 0]]);
   });
@@ -154,6 +168,19 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
       ]);
     },
   );
+
+  it('warns of a restored order whose later buyer was erased', async () => {
+    const [former, latest] = newBuyers();
+    const backup = join(await temporaryDirectory(), 'backup');
+    isRefused = false;
+    await connected.send(wooOrder(number, former));
+    const formerId = (await connected.idOf({ email: former }))!;
+    await run('backup', backup);
+    await connected.send(wooOrder(number, latest, day(2)));
+    await connected.erase(latest);
+    await connected.shop.client.remove(formerId);
+    expect((await run('restore', backup, '--customer', formerId)).stderr).toContain('Check 1 sale');
+  });
 
   it('finishes a move in a cluster that is restored from a backup with its mark', async () => {
     const buyers = await halfMove();

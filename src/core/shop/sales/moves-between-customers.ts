@@ -1,7 +1,6 @@
 /** Describes the move of an entry from one customer to another as two reports, one for each stream. */
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
-import type { Ledger } from './ledger.js';
 import { isManual, type LedgerEntry, SAME_AS, SEPARATE_FROM } from './ledger-entry.js';
 import type { Order } from './match-orders.js';
 import { salesOf } from './match-payments.js';
@@ -46,12 +45,6 @@ export function stepsOutOf(report: Report, holder: Omit<Holder, 'isLinked'>): St
   const fresh = entriesOf(report, { customerId: holder.customerId, nowMs: 0 });
   const entries = holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [];
   return partsOfOrder(fresh[0]!, entries).map((entry) => moveOf(entry, holder).moveOut);
-}
-
-/** Whether another writer has updated the entry since its move out was planned. The step must then not be stored. */
-export function isOvertaken({ customerId, report }: Step, ledger: Ledger): boolean {
-  const stored = ledger.find(customerId, report, report.lines[0]!);
-  return report.move === 'out' && stored !== undefined && stored.asOfMs !== report.asOfMs;
 }
 
 export function moveOf(entry: LedgerEntry, to: Pick<Holder, 'customerId'>): Move {

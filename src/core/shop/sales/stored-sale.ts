@@ -4,7 +4,7 @@ import { groupBy } from '../../../lib/collections/group-by.js';
 import { isSameCharge } from './choose-payment-holder.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
-import { countedBy, isAdHoc, isCharge, type LedgerEntry } from './ledger-entry.js';
+import { countedBy, isAdHoc, isCharge, isManual, type LedgerEntry } from './ledger-entry.js';
 import { placesOrder } from './match-orders.js';
 import { moveOf, type Step } from './moves-between-customers.js';
 import { type Holder, isCopy } from './order-holders.js';
@@ -68,10 +68,20 @@ export function statementOf(ledger: Ledger, entry: LedgerEntry): Report {
   return { ...report, move: undefined, lines };
 }
 
-/** Whether a sale that should move out adds nothing to the customer's sums, as after a correction by hand. */
-export function countsNothing(ledger: Ledger, { customerId, report }: Step): boolean {
-  const entries = entriesAround(ledger, mainEntryAt({ customerId, ledger }, report));
-  return [...groupBy(entries, ({ kind }) => kind).values()].every((ofKind) => isNothing(countedBy(ofKind)));
+/** Whether appended corrections have taken back all sums of a sale. Moving it out would take them back again. */
+export function isTakenBackByHand(ledger: Ledger, step: Step): boolean {
+  const entries = entriesOfStep(ledger, step);
+  const kinds = [...groupBy(entries, ({ kind }) => kind).values()];
+  return entries.some(isManual) && kinds.every((ofKind) => isNothing(countedBy(ofKind)));
+}
+
+/** Whether the stream has an event of the step's sale after this revision. */
+export function hasChangedSince(ledger: Ledger, step: Step, revision: number): boolean {
+  return entriesOfStep(ledger, step).some(({ events }) => (events.at(-1)?.revision ?? -1) > revision);
+}
+
+function entriesOfStep(ledger: Ledger, { customerId, report }: Step): LedgerEntry[] {
+  return entriesAround(ledger, mainEntryAt({ customerId, ledger }, report));
 }
 
 function isSameSale(entry: LedgerEntry, main: LedgerEntry): boolean {

@@ -52,6 +52,8 @@ export function noTotals(): RestoredTotals {
 
 /** Restores histories in their order, one request after the other. */
 export class HistoryWriter {
+  /** See `RestoreResult`. */
+  doubtfulSales = 0;
   readonly #client: RestoreTarget;
   readonly #callOptions: CallOptions;
   readonly #totals: RestoredTotals;
@@ -102,6 +104,7 @@ export class HistoryWriter {
       const outcomes = await this.#client.restore(histories, this.#callOptions);
       for (const outcome of outcomes) {
         if (outcome instanceof RingfoldError) continue;
+        this.doubtfulSales += outcome.doubtfulSales ?? 0;
         for (const name of Object.keys(this.#totals) as (keyof RestoredTotals)[])
           this.#totals[name] += outcome[name];
       }

@@ -33,7 +33,9 @@ export interface RestoreCustomerOptions {
  * @returns undefined if the backup does not have the customer
  * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
  */
-export async function restoreCustomer(options: RestoreCustomerOptions): Promise<RestoredTotals | undefined> {
+export async function restoreCustomer(
+  options: RestoreCustomerOptions,
+): Promise<(RestoredTotals & { doubtfulSales?: number }) | undefined> {
   const { client, customerId, callOptions, redactions = [] } = options;
   const present = await presentAppends(client, customerId, callOptions);
   const missing = new Set<string>();
@@ -97,7 +99,8 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   await writer.flush();
   if (present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER)) await writer.add(settlingHistory(customerId));
   await writer.flush();
-  return withOwnRetries(totals, known);
+  const { doubtfulSales } = writer;
+  return { ...withOwnRetries(totals, known), ...(doubtfulSales > 0 && { doubtfulSales }) };
 }
 
 /** Returns a history that stores nothing. It takes from the customer the sales that have moved on since the backup. */
