@@ -92,7 +92,9 @@ export async function retractContactsBefore(
   );
   if (persons.every((person) => provisionalLinksOf(person).length === 0)) return;
   const sides = persons.map((person) => sideOf(person[0]!, person));
-  if (link && obstacleTo(sides[0]!, sides[1]!, link.grounds) !== undefined) sides.pop();
+  // A link by phone or by hand ends no provisional link that is in its way, so the whole persons must allow it.
+  const [one, other] = link?.grounds.by === 'phone' || link?.grounds.by === '' ? persons : sides;
+  if (link && obstacleTo(one!, other!, link.grounds) !== undefined) sides.pop();
   const joined = sides.flat();
   const own = new Set([...(await ownAddresses.everOf(joined, context)), ...(address ? [address] : [])]);
   for (const [at, side] of sides.entries()) {

@@ -45,9 +45,12 @@ export async function cancelDeletedOrder(
   context: CallContext,
 ): Promise<NodeReportResult> {
   const keys = { orders: [], payments: paymentKeys([], [reference], undefined) };
-  const { customerIds } = await searchSale(parts, keys, context);
   const hasId = ({ line }: LedgerEntry) => internalIdIn(line.metadata) === reference;
-  const order = await storedOrderOf(parts, customerIds, origin, hasId, context);
+  const find = async () =>
+    storedOrderOf(parts, (await searchSale(parts, keys, context)).customerIds, origin, hasId, context);
+  const found = await find();
+  // The order may have moved to its new buyer since the search.
+  const order = found?.main.move === 'out' ? await find() : found;
   if (order !== undefined && order.main.move !== 'out') {
     const result = await cancel(parts, order, context);
     if (result.warnings.some(({ code }) => code === 'deletion-undated')) onLoss();

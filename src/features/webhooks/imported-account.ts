@@ -9,6 +9,7 @@ import { vendorOf } from '../../core/shop/vendors.js';
 import { claim } from '../identity/aggregates.js';
 import { EMAIL } from '../identity/identifiers.js';
 import type { NodePeople } from '../identity/node-people.js';
+import { sideOf } from '../identity/provisional-links.js';
 import type { IdentityServices } from '../identity/services.js';
 import { customersOfNumber, numbersOf } from '../identity/vendor-number-lookup.js';
 import { Marks, type TaskOf } from '../reports/sale-marks.js';
@@ -86,7 +87,9 @@ export async function finishAccountClaim(
   const account = { number: { vendor, shop, number: value }, identifier: { kind, value }, registeredAtMs };
   const { customerIds } = await customersOfNumber(services, account.number, context);
   if (customerIds.length === 0) return true;
-  const emails = [...(await ownAddresses.everOf(await identities.walkKnown(holder!, context), context))];
+  // Leave out provisional links, because they lead to the addresses on receipts.
+  const side = sideOf(holder!, await identities.walkKnown(holder!, context));
+  const emails = [...(await ownAddresses.everOf(side, context))];
   await claimFor(people, customerIds, { account, emails }, context);
   return true;
 }

@@ -6,7 +6,7 @@ import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { decide } from '../../../src/core/shop/sales/decide.js';
 import { asOneAppend, ENTRIES_PER_SALE_MAX, type Target } from '../../../src/core/shop/sales/decision.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
-import { isOvertaken, stepsOutOf } from '../../../src/core/shop/sales/moves-between-customers.js';
+import { stepsOutOf } from '../../../src/core/shop/sales/moves-between-customers.js';
 import { nextStep, planSale, type StepOutcome } from '../../../src/core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import {
@@ -15,6 +15,7 @@ import {
   type SaleReport,
 } from '../../../src/core/shop/sales/report-request.js';
 import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
+import { hasChangedSince } from '../../../src/core/shop/sales/stored-sale.js';
 
 const aggregate = customerModel.aggregate('customer');
 const day = (number: number) => Date.UTC(2025, 0, number);
@@ -270,9 +271,10 @@ it('a move out is overtaken by a later statement for the former buyer', () => {
     customerId: 'ana',
     ledger: ledger(),
   }).at(-1)!;
-  expect(isOvertaken(moveOut, ledger())).toBe(false);
+  const { revision } = ana.events.at(-1)!;
+  expect(hasChangedSince(ledger(), moveOut, revision)).toBe(false);
   ana.report(order(3));
-  expect(isOvertaken(moveOut, ledger())).toBe(true);
+  expect(hasChangedSince(ledger(), moveOut, revision)).toBe(true);
 });
 
 it("moves a payer's refund to a linked customer who has its charge", () => {

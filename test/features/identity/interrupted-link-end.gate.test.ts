@@ -4,6 +4,7 @@ import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { NodePeople } from '../../../src/features/identity/node-people.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';
+import { anAppend, anEvent } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
 
 interface Payer {
@@ -58,3 +59,15 @@ it.for([
     }
   },
 );
+
+it("a link by phone that is refused puts no stranger's address into the profile", async () => {
+  const { node, identify } = await openFeatureNode(builtInModel);
+  const { ownAddresses } = node.people.services;
+  const [stripe, phone, contact] = ['cus_Ann', '+4915112345678', 'ann@example.com'];
+  const { customerId } = await identify({ stripe }, { contact });
+  await ownAddresses.complete(customerId, contact, anyCall, { firstWrite: {} });
+  await identify({ stripe, phone });
+  await node.store.append(anAppend('bob', [anEvent('registered', { email: 'bob@example.com' })]), anyCall);
+  expect(await identify({ phone }, { customerId: 'bob' })).toMatchObject({ linked: [] });
+  expect(await ownAddresses.inProfile(customerId, anyCall)).toMatchObject({ address: contact });
+});

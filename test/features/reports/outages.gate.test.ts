@@ -239,6 +239,42 @@ it('links an imported account whose partition was down at its first webhook', as
   for (const { importedId } of stories) expect(await shop.ordersOf(importedId)).toHaveLength(1);
 });
 
+it("does not take the address on a payer's receipt for proof of an imported account", async () => {
+  const stories = await inOutage(async (id) => {
+    const [bookkeeper, address] = [newId('down'), `books-${id}@example.com`];
+    const metadata = Buffer.from(JSON.stringify({ source: 'stripe', customerNumber: `cus_${id}` }));
+    const paid = {
+      ...anEvent('payment-received', { amount: { amountMinor: 100, currency: 'EUR' } }),
+      metadata,
+    };
+    await shop.node.store.append(
+      anAppend(bookkeeper, [anEvent('registered', { email: address }), paid]),
+      shop.context,
+    );
+    return { bookkeeper, last: hook(stripeCharge(`ch_${id}`, `cus_${id}`, address)) };
+  });
+  await shop.rest();
+  for (const { bookkeeper } of stories)
+    expect(await shop.sumsOf(bookkeeper)).toMatchObject({ paidMinor: 100 });
+});
+
+it("cancels a deleted order that moves between the deletion's search and its read", async () => {
+  const id = ++serial;
+  const [from, to] = [`from-${id}@example.com`, `to-${id}@example.com`];
+  await shop.send(hook(wooOrder(id, from)));
+  const { ownCalls } = shop.node;
+  const { find } = ownCalls;
+  const findThenMove: typeof find = async (request, context) => {
+    Object.assign(ownCalls, { find });
+    const page = await find(request, context);
+    await shop.send(hook(wooOrder(id, to, day(2))));
+    return page;
+  };
+  Object.assign(ownCalls, { find: findThenMove });
+  await shop.send(hook(['woocommerce', 'order.deleted', { id }]));
+  expect(await shop.ordersOf(email(to))).toMatchObject([{ netSalesMinor: 0 }]);
+});
+
 it('does not remove an imported account without the customer that its webhook has created', async () => {
   const stories = await inOutage(async (id) => {
     const account = { ...WOO_CUSTOMER, id: +id, email: `new-${id}@example.com` };

@@ -501,7 +501,8 @@ class RestoredHistory(_Message):
     values: int
     repeated_values: int
     removed_values: int
-    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ...) -> None: ...
+    doubtful_sales: int
+    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ...) -> None: ...
 
 class WriteRequest(_Message):
     class Stream(_Message):
