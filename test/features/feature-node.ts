@@ -28,7 +28,7 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
   const reader = new NodePeople({ ...environment, readCustomer }, node.engine.catalog);
 
   /** Makes the matching requests of the second node fail. */
-  function fail<Name extends 'get' | 'find' | 'redact' | 'explain'>(
+  function fail<Name extends 'get' | 'find' | 'findReachable' | 'redact' | 'explain'>(
     name: Name,
     code: ErrorCode,
     matches: (request: Parameters<FeatureCalls[Name]>[0]) => boolean = () => true,

@@ -127,6 +127,9 @@ describe('a lease', () => {
     });
     await cluster.settle();
     const [owner] = await cluster.placement(1);
+    // A node's status has read a customer of the new partition. Let that lease end, and renew the old partition's.
+    await cluster.pass(2 * PROMISE_MS);
+    await cluster.run(stateOf(leader.node.store, ADA));
     await placeOrder(cluster, owner!, leaving, 'after');
     const before = probes.length;
     expect((await cluster.run(stateOf(leader.node.store, leaving))).state.orders.placed).toBe(2);

@@ -6,6 +6,7 @@ import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metric
 import { AdmissionQueues } from '../../src/features/admission/admission-queues.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
+import { LostWebhooks } from '../../src/features/webhooks/lost-webhooks.js';
 import { CopyFoldCache, FoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
@@ -16,6 +17,7 @@ import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.j
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';
+import { seededRandom } from '../support/seeds.js';
 
 const open = () => new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
 
@@ -131,6 +133,16 @@ describe('the table of metrics', () => {
     const key = { name: 'shop', isBrowser: false, key: '', rate: 1, createdAtMs: 0, digest: 'webhook:1' };
     deliveries.retain(new Map([[key.digest, { ...key, webhook: { vendor: 'stripe' } }]]));
     metrics.onScrape((report) => deliveries.scrape(report));
+    // Below its feature level, the list is kept in memory alone.
+    const parts = {
+      catalog: { featureLevel: 1 },
+      clock: new ManualClock(),
+      random: seededRandom,
+      logger: silentLogger,
+    };
+    const losses = new LostWebhooks({ ...parts, streams: undefined as never });
+    losses.record('shop', 'model', 0);
+    metrics.onScrape((report) => losses.scrape(report));
     const shown = parseExposition(await scraped({}, metrics));
     expect([...shown.keys()]).toEqual(NODE_METRIC_DEFINITIONS.map(({ name }) => name));
     for (const { name, kind, help } of NODE_METRIC_DEFINITIONS) {

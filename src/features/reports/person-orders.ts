@@ -6,7 +6,7 @@ import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
 import type { SalesParts } from './dependencies.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
-import { isOrderMarked, type Mark, Marks } from './sale-marks.js';
+import { isOrderMarked, type Mark, Marks, saleMarks } from './sale-marks.js';
 
 /** The approximate memory of one item in a list's `orders`, and of one in its `copies`. */
 const MEMORY_BYTES = { order: 400, copy: 80 };
@@ -39,8 +39,10 @@ export function listOrders(
 /** A marked order is doubtful, because it may also count for another customer. */
 async function withMarks({ people }: SalesParts, orders: readonly ListedOrder[], reading: Reading) {
   const marks = new Marks(people.services);
+  if (!marks.areKept) return orders;
   const open: Mark[] = [];
-  for (const id of new Set(orders.map(({ customerId }) => customerId)))
+  // Most customers never had a mark, which their pinned heads show without another call.
+  for (const id of (await reading.glanceAt(orders, saleMarks.type)).keys())
     open.push(...(await marks.openAt(id, reading)));
   if (open.length === 0) return orders;
   return orders.map((order) => (isOrderMarked(open, order.id) ? { ...order, isDoubtful: true } : order));

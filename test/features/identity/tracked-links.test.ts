@@ -153,7 +153,7 @@ describe("a guest's address in the context", () => {
   it("stores an order with a warning if the device's guests cannot be searched", async () => {
     const { node, people, fail, server, person } = await openShop(builtInModel);
     await server(page('ana'));
-    fail('find', 'UNAVAILABLE');
+    fail('findReachable', 'UNAVAILABLE');
     const key = newWriteKey(false, randomBytes);
     await node.store.createWriteKey({ name: 'till', isBrowser: false, key, rate: 0 }, anyCall);
     await trackerOn(node, { people }).track((await node.writeKeys.find(key))!, 'track', PLAIN);
