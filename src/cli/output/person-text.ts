@@ -25,9 +25,9 @@ export function ordersText(
   { latest, count, netSales, isPartial }: PersonOrders,
 ): string {
   const sums = netSales.map(({ amountMinor, currency }) => moneyText(amountMinor, currency)).join(' + ');
-  const rows = latest.map(({ id, placedAt, totalMinor, netSalesMinor, currency }) =>
+  const rows = latest.map(({ id, placedAt, totalMinor, netSalesMinor, currency, isDoubtful }) =>
     [
-      id,
+      isDoubtful ? `${id} (doubtful)` : id,
       placedAt?.toISOString() ?? UNDATED_TEXT,
       moneyText(totalMinor, currency),
       moneyText(netSalesMinor, currency),

@@ -59,7 +59,9 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
 
   it('shows a move that cannot go on, and finishes it as soon as it can', async () => {
     const [former, latest] = await halfMove();
-    expect(await ordersOf(latest)).toMatchObject([{ isDoubtful: true }]);
+    expect((await run('person', `email=${latest}`, '--orders', '1')).stdout).toContain(
+      `${number} (doubtful)`,
+    );
     await expect.poll(findings, PATIENTLY).toMatchObject([
       {
         severity: 'warning',

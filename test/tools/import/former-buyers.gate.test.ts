@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { ConnectedShop, type Hook, wooOrder } from '../../features/webhooks/connected-shop.js';
 
 const day = (number: number) => `2025-03-0${number}T10:00:00Z`;
@@ -51,3 +51,15 @@ it.for([
     expect(await sums()).toEqual(bought);
   },
 );
+
+it("counts a moved order once in the summary of an export's import", async () => {
+  const own = await ConnectedShop.start();
+  onTestFinished(() => own.shop.close());
+  await own.send(wooOrder(1, 'ann@example.com'), wooOrder(1, 'bob@example.com', '2025-03-02T10:00:00Z'));
+  const { reconciliation } = await own.shop.import((await own.run('export')).stdout);
+  expect(reconciliation).toMatchObject({
+    orders: 1,
+    netSalesMinor: { EUR: 4000 },
+    sums: { EUR: { placedMinor: 4000, paidMinor: 4000 } },
+  });
+});

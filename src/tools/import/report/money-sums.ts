@@ -6,6 +6,11 @@ const MONEY_EVENTS: ReadonlyMap<string, { kind: MoneyKind; field: string }> = ne
   ['order-cancelled', { kind: 'cancelled', field: 'total' }],
   ['payment-received', { kind: 'paid', field: 'amount' }],
   ['payment-refunded', { kind: 'refunded', field: 'amount' }],
+  ['order-voided', { kind: 'placed', field: 'total' }],
+  ['order-corrected', { kind: 'placed', field: 'total' }],
+  ['cancellation-corrected', { kind: 'cancelled', field: 'total' }],
+  ['payment-corrected', { kind: 'paid', field: 'amount' }],
+  ['refund-corrected', { kind: 'refunded', field: 'amount' }],
 ]);
 const CURRENCY = /^\s*[a-z]{3}\s*$/i;
 const DIGITS = /^\s*\d+\s*$/;
@@ -21,6 +26,8 @@ export interface Movement {
   readonly amountMinor: number;
   readonly currency: string;
   readonly orderId: string | undefined;
+  /** The order no longer counts for this customer. */
+  readonly isVoid: boolean;
 }
 
 /** Returns the money that an event moves, if any. */
@@ -34,9 +41,11 @@ export function movementOf({ type, data }: MoneyEvent): Movement | undefined {
     typeof amountMinor === 'string' && DIGITS.test(amountMinor) ? Number(amountMinor) : amountMinor;
   if (typeof minor !== 'number' || !Number.isSafeInteger(minor)) return undefined;
   if (typeof currency !== 'string' || !CURRENCY.test(currency)) return undefined;
+  const isVoid = type === 'order-voided';
   return {
     kind: known.kind,
-    amountMinor: minor,
+    isVoid,
+    amountMinor: isVoid ? -minor : minor,
     currency: currency.trim().toUpperCase(),
     orderId: typeof orderId === 'string' || typeof orderId === 'number' ? String(orderId) : undefined,
   };

@@ -49,7 +49,11 @@ export class OrderBalances {
   #orderCount = 0;
   #hasForgotten = false;
 
-  add(customerId: string, { kind, amountMinor, currency, orderId }: Movement, lineNumber: number): void {
+  add(
+    customerId: string,
+    { kind, amountMinor, currency, orderId, isVoid }: Movement,
+    lineNumber: number,
+  ): void {
     if (orderId === undefined) return;
     const key = `${customerId}\0${orderId}\0${currency}`;
     let balance = this.#balances.get(key);
@@ -62,6 +66,7 @@ export class OrderBalances {
       this.#balances.set(key, balance);
     }
     balance[kind] = (balance[kind] ?? 0) + amountMinor;
+    if (isVoid && balance.placed === 0) balance.placed = undefined;
   }
 
   /** Subtracts an amount of a record that was refused. */
