@@ -112,11 +112,11 @@ test.each([[['a']], [['a', 'b', 'c']]])(
           expect(found).toEqual(await cluster.run(scanForEmail(node, step.email)));
         } else if (step.kind === 'split') {
           await cluster.run(admin.splitPartition({ partition: step.partition }));
-          await cluster.settle();
+          await cluster.untilSettled({ isLedAsPlaced: false });
         } else {
           node.crash();
           await cluster.run(node.start());
-          await cluster.settle();
+          await cluster.untilSettled({ isLedAsPlaced: false });
         }
       }
     });

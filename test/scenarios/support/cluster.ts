@@ -126,7 +126,8 @@ export class Cluster {
     return ids.find((id) => this.node(id).isRunning);
   }
 
-  private async untilSettled({ isLedAsPlaced }: { isLedAsPlaced: boolean }): Promise<void> {
+  /** As `settle`. A node that has failed several times in a row gets no partitions back, so it does not lead as placed. */
+  async untilSettled({ isLedAsPlaced }: { isLedAsPlaced: boolean }): Promise<void> {
     await this.eventually('the cluster has settled', async () => {
       for (const node of this.running) if (!(await this.isSettledOn(node, isLedAsPlaced))) return false;
       return true;
