@@ -111,7 +111,11 @@ test.each([[['a']], [['a', 'b', 'c']]])(
           expect(found.toSorted()).toEqual(expected.toSorted());
           expect(found).toEqual(await cluster.run(scanForEmail(node, step.email)));
         } else if (step.kind === 'split') {
+          const count = node.node.map.inOrder.length;
           await cluster.run(admin.splitPartition({ partition: step.partition }));
+          await cluster.until('all nodes know of the split', () =>
+            nodes.every((one) => one.node.map.inOrder.length > count),
+          );
           await cluster.untilSettled({ isLedAsPlaced: false });
         } else {
           node.crash();
