@@ -3,11 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { Agent, get, request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freeAddress } from '../../bench/free-ports.js';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
+import { secretVariableOf } from '../../src/core/write-keys.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/ports/node-metrics.js';
 import type { Readiness } from '../../src/server/metrics-pages.js';
@@ -26,6 +27,7 @@ import { seededPrng } from '../support/seeds.js';
 import { silentSocket } from '../support/silent-clients.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
+import { signed } from '../support/vendor-deliveries.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const servers: MetricsServer[] = [];
@@ -304,9 +306,12 @@ describe('a node', () => {
     );
     // Stages, webhook keys and consumers have samples by their names.
     await using admin = connectAdmin(node.controlAddress);
-    await admin.writeKeys.create('shop', { webhook: { vendor: 'stripe' } });
-    // A node reads the keys with its first request.
-    await (await fetch(`${node.trackingUrl}/v1/webhooks/shop`, { method: 'POST', body: '{}' })).text();
+    await admin.writeKeys.create('shop', { webhook: { vendor: 'woocommerce' } });
+    // A node reads the keys with its first request. The deletion of an unknown order also counts as a loss.
+    vi.stubEnv(secretVariableOf('shop'), 'secret');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const deletion = signed('woocommerce', 'order.deleted', { id: 1 }, 'secret');
+    await (await fetch(`${node.trackingUrl}/v1/webhooks/shop`, { method: 'POST', ...deletion })).text();
     await using client = connectClient(node.address);
     await using _consumer = client.consume('mail', () => undefined);
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();

@@ -101,6 +101,12 @@ it('finishes the move to a removed buyer after a kill', async () => {
   expect(await sumsOf(from, to)).toEqual([NOTHING, NOTHING]);
 });
 
+it("makes three writes for a new buyer's order, and one for the next", async () => {
+  const buyer = email(`usual-${++serial}@example.com`);
+  expect(await shop.send(order(String(++serial), buyer, 1), undefined, 3)).toBe('stored');
+  expect(await shop.send(order(String(++serial), buyer, 1), undefined, 1)).toBe('stored');
+});
+
 it('marks no usual order, and clears the mark of a move before it answers', async () => {
   const [id, from, to] = [String(++serial), newId('up'), newId('up')];
   await shop.send(order(id, from, 1));
