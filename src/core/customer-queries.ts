@@ -55,7 +55,7 @@ export interface CustomerQueries {
   readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage>;
 }
 
-/** Whether a query needs all of its partitions, or goes on without those that are down. */
+/** Whether a query needs all of its partitions, or skips a partition that is down. */
 export type Coverage = 'complete' | 'reachable';
 
 /** A page of the customers in the partitions that could be reached. */
