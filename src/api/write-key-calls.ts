@@ -14,9 +14,13 @@ const DELIVERIES = plain(v1.WebhookDeliveries, {
   },
 });
 
-const NEW_WRITE_KEY = plain(v1.CreateWriteKeyRequest, { webhook: WEBHOOK });
+const NEW_WRITE_KEY = plain(v1.CreateWriteKeyRequest, { dropsCrawlers: ABSENT_IF_EMPTY, webhook: WEBHOOK });
 
-const WRITE_KEY = plain(v1.WriteKey, { webhook: WEBHOOK, deliveries: optional(DELIVERIES) });
+const WRITE_KEY = plain(v1.WriteKey, {
+  dropsCrawlers: ABSENT_IF_EMPTY,
+  webhook: WEBHOOK,
+  deliveries: optional(DELIVERIES),
+});
 
 const REJECTED_MESSAGE = plain(v1.ListRejectedMessagesResponse.Message, {
   reason: (reason) => reason as RejectionReason,

@@ -22,6 +22,8 @@ export interface CreateWriteKeyOptions extends CallOptions {
   isBrowser?: boolean | undefined;
   /** Messages per second that each node accepts. Default: 1,000 for a browser, and 50,000 for a server. */
   rate?: number | undefined;
+  /** Drops messages whose user agent names a crawler. Needs `isBrowser`. Default: false. */
+  dropsCrawlers?: boolean | undefined;
   /** Creates a key for a vendor's webhooks, which has no text (docs/reference/webhooks.md). */
   webhook?: WebhookSettings | undefined;
 }

@@ -58,6 +58,8 @@ export interface WriteKey {
   /** Messages per second that each node accepts. */
   readonly rate: number;
   readonly createdAtMs: number;
+  /** True if messages whose user agent names a crawler are dropped. */
+  readonly dropsCrawlers?: boolean | undefined;
   /** Present if the key takes webhooks. Such a key has no text, and takes no tracked messages. */
   readonly webhook?: WebhookSettings | undefined;
   /** Present for a webhook key in a list. */
@@ -74,6 +76,8 @@ export interface NewWriteKey {
   readonly key: string;
   /** 0 means the default. */
   readonly rate: number;
+  /** Needs `isBrowser`. */
+  readonly dropsCrawlers?: boolean | undefined;
   readonly webhook?: WebhookSettings | undefined;
 }
 

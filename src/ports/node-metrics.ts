@@ -131,7 +131,8 @@ export const NODE_METRICS = {
     'ringfold_tracked_messages_total',
     'Messages in answered tracking requests, by result.',
     {
-      result: '`stored`, `repeated`, `suppressed` (removed person), or the reason for a rejection',
+      result:
+        '`stored`, `repeated`, `suppressed` (removed person), `crawler` (dropped), or the reason for a rejection',
     },
   ),
   trackingWarnings: counter(

@@ -25,7 +25,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   api: { layers: ['codec', 'core', 'lib'], packages: [], builtins: false },
   features: {
     layers: ['api', 'sources', 'ports', 'core', 'lib'],
-    packages: ['zod', 'lru-cache'],
+    packages: ['zod', 'lru-cache', 'isbot'],
     builtins: true,
   },
   service: {

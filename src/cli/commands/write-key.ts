@@ -20,6 +20,7 @@ import { setAction } from '../session.js';
 
 interface KeyOptions extends ControlOptions {
   browser?: boolean;
+  dropCrawlers?: boolean;
   rate?: number;
   from?: string;
   shop?: string;
@@ -31,7 +32,7 @@ type Work = (session: Session, keys: WriteKeyControl, options: KeyOptions, name:
 const EXAMPLES = {
   create: `
   $ ringfold write-key create shop
-  $ ringfold write-key create website --browser
+  $ ringfold write-key create website --browser --drop-crawlers
   $ ringfold write-key create payments --from stripe`,
   list: `
   $ ringfold write-key list
@@ -71,6 +72,7 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   };
   add('create', 'Create a write key and print it.', create)
     .option('--browser', 'a public key, which can only add activity')
+    .option('--drop-crawlers', 'with --browser: drop the messages of declared crawlers')
     .addOption(
       new Option('--from <vendor>', "a key for this vendor's webhooks")
         .choices(VENDOR_NAMES)
@@ -116,9 +118,15 @@ async function webhookOf({ from: vendor, shop, mapping }: KeyOptions): Promise<W
 /** Only the key goes to stdout, for `KEY=$(…)`. */
 const create: Work = async (session, keys, options, name) => {
   const { settings, out, notes, callOptions } = session;
-  const { browser, rate } = options;
+  const { browser, rate, dropCrawlers: dropsCrawlers } = options;
   const webhook = await webhookOf(options);
-  const created = await keys.create(name, { ...callOptions, isBrowser: browser, rate, webhook });
+  const created = await keys.create(name, {
+    ...callOptions,
+    isBrowser: browser,
+    rate,
+    webhook,
+    dropsCrawlers,
+  });
   if (settings.json) return await out.line(keyJson(created));
   if (webhook) return await printNewWebhookKey(session, created);
   await out.line(created.key);
@@ -137,12 +145,12 @@ const list: Work = async (session, keys) => {
     await session.notes.prose('There are no write keys. To create one: `ringfold write-key create shop`');
   } else {
     const columns = ['name', 'for', 'messages/s', 'created'].map((head) => ({ head }));
-    const rows = all.map(({ name, isBrowser, rate, createdAtMs, webhook }) => [
+    const rows = all.map(({ name, isBrowser, rate, createdAtMs, webhook, dropsCrawlers }) => [
       printable(name),
       webhook
         ? printable([webhook.vendor, webhook.shop].filter(Boolean).join(': '))
         : isBrowser
-          ? 'browser'
+          ? `browser${dropsCrawlers ? ', no crawlers' : ''}`
           : 'server',
       String(rate),
       new Date(createdAtMs).toISOString(),
@@ -215,13 +223,14 @@ async function printNotices(
 }
 
 function keyJson(writeKey: WriteKey): string {
-  const { name, isBrowser, key, rate, createdAtMs } = writeKey;
+  const { name, isBrowser, key, rate, createdAtMs, dropsCrawlers } = writeKey;
   return JSON.stringify({
     name,
     isBrowser,
     key: key || null,
     rate,
     createdAt: new Date(createdAtMs),
+    dropsCrawlers,
     ...webhookFields(writeKey),
   });
 }

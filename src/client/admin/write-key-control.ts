@@ -7,7 +7,7 @@ import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 import type { WriteKeyControl } from '../write-key-types.js';
 
-const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate', 'webhook'];
+const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate', 'webhook', 'dropsCrawlers'];
 const UINT32_MAX = 2 ** 32 - 1;
 
 /** Checks the options, builds the request once, and sends it with retries. */
@@ -27,19 +27,22 @@ export function writeKeyControl(call: Call): WriteKeyControl {
     async create(name, options = {}) {
       let key = '';
       const request = () => {
-        const { isBrowser = false, rate, webhook } = options;
+        const { isBrowser = false, rate, webhook, dropsCrawlers = false } = options;
         checkText(name, 'name');
         checkOneOf(isBrowser, [true, false], 'isBrowser');
+        checkOneOf(dropsCrawlers, [true, false], 'dropsCrawlers');
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
         // A webhook's `key` stays empty. An older node, which ignores `webhook`, then refuses the request instead of
         // creating a key for tracking.
         if (webhook === undefined) key = newWriteKey(isBrowser, randomBytes);
         else checkWebhook(webhook);
-        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook };
+        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook, dropsCrawlers };
       };
       try {
-        return { ...(await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS)), key };
+        const created = await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS);
+        if (options.dropsCrawlers && !created.dropsCrawlers) throw ignoredSetting(name, 'drop crawlers');
+        return { ...created, key };
       } catch (thrown) {
         if (key !== '' || !String(Object(thrown).message).startsWith('the key must be')) throw thrown;
         throw invalid('this node is too old for webhooks: update all nodes, and run `ringfold upgrade`');
@@ -58,6 +61,13 @@ export function writeKeyControl(call: Call): WriteKeyControl {
       });
     },
   };
+}
+
+/** An older node ignores a setting that it does not know, and creates the key without it. */
+function ignoredSetting(name: string, action: string): Error {
+  return invalid(
+    `this node is too old to ${action}, and has created '${name}' without that setting: revoke the key, update all nodes, and run \`ringfold upgrade\``,
+  );
 }
 
 function checkWebhook(webhook: unknown): void {

@@ -4,6 +4,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { IdentifyRequest } from '../../core/people.js';
+import type { WriteKey } from '../../core/write-keys.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';
@@ -12,6 +13,7 @@ import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import { forCustomers, type GuardedRound } from '../identity/write-for-sender.js';
 import { InnerContext } from '../reserved-streams.js';
 import { anonymousAppendIds } from './anonymous-retries.js';
+import { isFromCrawler } from './crawlers.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
 import { canKeepMessages } from './order-writer.js';
@@ -29,8 +31,8 @@ import {
 } from './tracked-message.js';
 import type { Warning } from './warnings.js';
 
-/** `suppressed`: the message belongs to a removed person. */
-export type Outcome = 'stored' | 'repeated' | 'suppressed' | Rejection;
+/** `suppressed`: the message belongs to a removed person. `crawler`: its key has dropped it. */
+export type Outcome = 'stored' | 'repeated' | 'suppressed' | 'crawler' | Rejection;
 
 export interface GroupResult {
   /** The outcome of each message. After a failure, some are missing. */
@@ -70,7 +72,7 @@ interface Item {
  */
 export class MessageGroup {
   readonly #parts: GroupParts;
-  readonly #isBrowser: boolean;
+  readonly #key: WriteKey;
   readonly #envelope: Envelope;
   readonly #context: CallContext;
   readonly #slice: TimeSlice;
@@ -85,9 +87,9 @@ export class MessageGroup {
   /** The first failure that is no message's fault. */
   #failure: unknown;
 
-  constructor(parts: GroupParts, isBrowser: boolean, envelope: Envelope, context: CallContext) {
+  constructor(parts: GroupParts, key: WriteKey, envelope: Envelope, context: CallContext) {
     this.#parts = parts;
-    this.#isBrowser = isBrowser;
+    this.#key = key;
     this.#envelope = envelope;
     this.#context = context;
     this.#slice = new TimeSlice(parts.clock, 'tracking');
@@ -105,7 +107,7 @@ export class MessageGroup {
   /** @param firstIndex the place of the first message in the request */
   async store(messages: readonly unknown[], firstIndex: number): Promise<void> {
     const items = await this.#read(messages, firstIndex);
-    if (this.#isBrowser) {
+    if (this.#key.isBrowser) {
       const ofUsers = items.filter(
         ({ tracked: { message } }) => message.userId && message.anonymousId && message.messageId,
       );
@@ -147,17 +149,21 @@ export class MessageGroup {
     for (const [at, sent] of messages.entries()) {
       const index = firstIndex + at;
       if (index > 0 && this.#slice.isOver) await this.#slice.next();
+      if (this.#key.dropsCrawlers && isFromCrawler(sent, this.#envelope.shared?.fields)) {
+        this.#outcomes[index] = 'crawler';
+        continue;
+      }
       try {
         const message = readMessage(sent, this.#envelope);
-        const tracked = this.#isBrowser
+        const tracked = this.#key.isBrowser
           ? fromBrowser(message)
           : this.#times.ordered(fromServer(message, canKeep));
-        const sender = senderOf(tracked, this.#isBrowser);
+        const sender = senderOf(tracked, this.#key.isBrowser);
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
           : undefined;
         const context = new InnerContext(this.#context);
-        const writer = new MessageWriter(this.#parts, this.#isBrowser, context);
+        const writer = new MessageWriter(this.#parts, this.#key.isBrowser, context);
         items.push({
           tracked,
           index,
@@ -256,7 +262,7 @@ export class MessageGroup {
       const items = await this.#screenByDevice(sent);
       if (items.length === 0) return;
       const isFromBrowser =
-        this.#isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
+        this.#key.isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
       const { context } = items[0]!;
       const admitted = await round.admit({ ...requestOf(items), isFromBrowser }, context);
       if (admitted === 'suppressed') {

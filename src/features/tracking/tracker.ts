@@ -18,6 +18,7 @@ import { Deadlines } from '../../ports/deadlines.js';
 import type { Metrics } from '../../ports/metrics.js';
 import type { AdmissionRequest } from '../admission/admission-queue.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
+import { isCrawler } from './crawlers.js';
 import { KeyRates } from './key-rate-limits.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { mentionedNames } from './mentioned-identifiers.js';
@@ -44,7 +45,9 @@ export interface TrackerParts extends WriterParts {
 }
 
 /** What the port knows about a request. */
-export type Upload = Pick<AdmissionRequest, 'sizeBytes' | 'isCancelled'>;
+export interface Upload extends Pick<AdmissionRequest, 'sizeBytes' | 'isCancelled'> {
+  readonly userAgent?: string | undefined;
+}
 
 const NO_UPLOAD: Upload = { sizeBytes: () => 0, isCancelled: () => false };
 
@@ -79,10 +82,15 @@ export class Tracker {
     type: MessageType | undefined,
     body: Fields,
     trace?: RequestTrace,
-    { sizeBytes, isCancelled } = NO_UPLOAD,
+    { sizeBytes, isCancelled, userAgent } = NO_UPLOAD,
   ): Promise<Map<number, Rejection>> {
     const { clock, keys, admission } = this.#parts;
     const messages = type === undefined ? messagesOf(body, key) : [body];
+    // This comes before the rate, so that a crawl does not use up the share of real visitors.
+    if (key.dropsCrawlers && isCrawler(userAgent)) {
+      for (const _ of messages) this.meters.countMessage('crawler');
+      return new Map();
+    }
     const items = Math.max(1, messages.length);
     this.#rates.take(key, items);
     const receivedAtMs = clock.nowMs();
@@ -140,7 +148,7 @@ export class Tracker {
     envelope: Envelope,
     context: CallContext,
   ): Promise<GroupResult> {
-    const group = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
+    const group = new MessageGroup(this.#parts, key, envelope, context);
     let storedCount = 0;
     for (const batch of batchesOf(messages, MESSAGES_AT_ONCE_MAX)) {
       if (storedCount > 0 && this.#parts.clock.monotonicMs() >= context.deadlineMs) throw tooSlow();

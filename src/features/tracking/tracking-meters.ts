@@ -13,6 +13,7 @@ const RESULTS = [
   'stored',
   'repeated',
   'suppressed',
+  'crawler',
   ...TRACKING_REJECTION_REASONS.filter((reason) => reason !== 'refused-request'),
 ];
 /** These series begin at 0, so that an alert sees their first increase. */

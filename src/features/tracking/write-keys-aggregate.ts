@@ -29,6 +29,7 @@ export const writeKeysAggregate = defineReserved({
         key: z.string(),
         digest: z.string(),
         rate: z.int(),
+        dropsCrawlers: z.boolean().optional(),
         webhook: z
           .strictObject({ vendor: z.string(), shop: z.string().optional(), mapping: z.string().optional() })
           .optional(),

@@ -103,7 +103,7 @@ export class WriteKeys implements WriteKeyAdmin {
 
   async createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey> {
     this.#checkNew(request);
-    const { name, isBrowser, key, webhook } = request;
+    const { name, isBrowser, key, webhook, dropsCrawlers } = request;
     const { browserRateDefault, serverRateDefault, keysMax } = TRACKING_LIMITS;
     const rate = request.rate || (isBrowser ? browserRateDefault : serverRateDefault);
     const digest = webhook
@@ -120,7 +120,14 @@ export class WriteKeys implements WriteKeyAdmin {
       if (keys.length >= keysMax)
         throw invalidArgument(`a cluster has at most ${keysMax} write keys; revoke one first`);
       if (webhook) checkOwnVariable(name, keys);
-      const created = { name, isBrowser, key: isBrowser ? key : '', rate, ...(webhook && { webhook }) };
+      const created = {
+        name,
+        isBrowser,
+        key: isBrowser ? key : '',
+        rate,
+        ...(webhook && { webhook }),
+        ...(dropsCrawlers && { dropsCrawlers }),
+      };
       const createdAtMs = this.#options.clock.nowMs();
       return {
         ...changeOf('created', { ...created, digest }, createdAtMs),
@@ -252,6 +259,12 @@ export class WriteKeys implements WriteKeyAdmin {
     if (this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates)
       throw invalidArgument(
         'this cluster cannot keep write keys yet: run `ringfold upgrade` once all its nodes have the new software',
+      );
+    if (request.dropsCrawlers && !isBrowser)
+      throw invalidArgument("only a browser's key can drop crawlers; add --browser (`isBrowser`)");
+    if (request.dropsCrawlers && this.#options.catalog.featureLevel < FEATURE_LEVELS.crawlerFilters)
+      throw invalidArgument(
+        'this cluster cannot drop crawlers yet: run `ringfold upgrade` once all its nodes have the new software',
       );
   }
 

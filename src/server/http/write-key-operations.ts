@@ -31,10 +31,10 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       parameters: {},
       body: NewKey,
       answer: Key,
-      async run(_, { body: { name, isBrowser = false, rate = 0, webhook }, context }) {
+      async run(_, { body: { name, isBrowser = false, rate = 0, webhook, dropsCrawlers }, context }) {
         const key = webhook ? '' : newWriteKey(isBrowser, randomBytes);
         return keyJson({
-          ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook }, context)),
+          ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook, dropsCrawlers }, context)),
           key,
         });
       },
@@ -98,13 +98,23 @@ function noticeJson<Notice extends { atMs: number }>({ atMs, ...rest }: Notice) 
   return { at: new Date(atMs).toISOString(), ...rest };
 }
 
-function keyJson({ name, isBrowser, key, rate, createdAtMs, webhook, deliveries }: WriteKey): Key {
+function keyJson({
+  name,
+  isBrowser,
+  key,
+  rate,
+  createdAtMs,
+  dropsCrawlers,
+  webhook,
+  deliveries,
+}: WriteKey): Key {
   return {
     name,
     isBrowser,
     key: key || undefined,
     rate,
     createdAt: new Date(createdAtMs).toISOString(),
+    dropsCrawlers,
     webhook,
     deliveries: deliveries && {
       lastAt: deliveries.lastAtMs === 0 ? undefined : new Date(deliveries.lastAtMs).toISOString(),

@@ -5,6 +5,9 @@ import { named, time } from './schemas.js';
 export const name = z.string().min(1).describe('The name of the write key.');
 const rate = z.int().min(1).describe('Messages per second that each node accepts.');
 const isBrowser = z.boolean().describe('The key is public, and can only add activity.');
+const dropsCrawlers = z
+  .boolean()
+  .describe("A browser's key drops messages whose user agent names a crawler.");
 
 const Webhook = named(
   'WebhookSettings',
@@ -30,6 +33,7 @@ export const Key = named(
     key: z.string().optional().describe("A server's key is shown only when it is created."),
     rate,
     createdAt: time,
+    dropsCrawlers: dropsCrawlers.optional(),
     webhook: Webhook.optional(),
     deliveries: Deliveries.optional(),
   }),
@@ -41,6 +45,7 @@ export const NewKey = named(
     name,
     isBrowser: isBrowser.optional(),
     rate: rate.optional(),
+    dropsCrawlers: dropsCrawlers.optional(),
     webhook: Webhook.optional(),
   }),
 );

@@ -206,6 +206,7 @@ class TrackingRoutes {
     const upload = {
       sizeBytes: () => request.lastHeldBytes,
       isCancelled: () => request.incoming.socket.destroyed,
+      userAgent: request.incoming.headers['user-agent'],
     };
     const rejections = await this.#traced(call, route, (trace) =>
       tracker.track(key, type, body, trace, upload),
