@@ -1,6 +1,7 @@
 import { ownField } from '../core/model/label-maps.js';
 import type { ListRow } from '../core/shop/profile/lists/list-row.js';
 import { isSame } from '../lib/json/json-equality.js';
+import { plainWord } from '../lib/text/normalize-name.js';
 import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 import { evaluate, holds } from './evaluate-mapping.js';
@@ -10,6 +11,8 @@ import type { Remark } from './remark.js';
 
 const LIST_TYPES = ['registered', 'consent-given', 'consent-withdrawn', 'tagged', 'note-added'];
 const REGISTRATION_FIELDS = ['name', 'email', 'phone', 'address', 'channel'];
+/** A plain "no" is not among these, because Shopify's CSV also writes it for a customer who has opted out. */
+const UNASKED_WORDS = ['notsubscribed', 'neversubscribed', 'nonsubscribed', 'pending'];
 
 export const SHORT_ROW: Remark = {
   code: 'short-row',
@@ -58,7 +61,7 @@ export function listCellsOf(
 
 function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'refusals' | 'refusedAtMs'> {
   const refusedAtMs = new Map<string, number>();
-  const refusals = new Map<string, 'no' | 'blank'>();
+  const refusals = new Map<string, 'no' | 'unasked' | 'blank'>();
   for (const { type, when = [], data, time } of events) {
     if (type !== 'consent-given') continue;
     const failed = when.filter(
@@ -67,7 +70,9 @@ function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'r
     const purpose =
       failed.length === 0 || data.purpose === undefined ? '' : evaluate(data.purpose, { record });
     if (typeof purpose !== 'string' || purpose === '' || refusals.get(purpose) === 'no') continue;
-    refusals.set(purpose, failed.some(({ column }) => record.text(column) !== '') ? 'no' : 'blank');
+    const texts = failed.map(({ column }) => record.text(column)).filter((text) => text !== '');
+    const answer = texts.every((text) => UNASKED_WORDS.includes(plainWord(text))) ? 'unasked' : 'no';
+    refusals.set(purpose, texts.length > 0 ? answer : (refusals.get(purpose) ?? 'blank'));
     // The consent's time column may hold the sign-up time. It dates a refusal only if the mapping uses it for
     // withdrawals too.
     const datesAnswer =

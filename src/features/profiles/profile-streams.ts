@@ -15,6 +15,7 @@ import {
   RESTATED,
   timesOf,
 } from '../../core/shop/profile/change.js';
+import { restatedConsents } from '../../core/shop/profile/decide-consents.js';
 import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
 import { overriddenFacts, overriddenTimes, restatements } from '../../core/shop/profile/restate.js';
@@ -66,6 +67,11 @@ export class ProfileStreams {
     const { model, catalog } = this.#parts;
     const customer = model.aggregates.find(({ type }) => type === CUSTOMER);
     return catalog.featureLevel >= FEATURE_LEVELS.profiles && 'changedAtMs' in Object(customer?.initial);
+  }
+
+  /** Whether `$profile` keeps each source's answers about consents. Otherwise the latest statement wins. */
+  get keepsAnswers(): boolean {
+    return this.keepsTimes && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.consentSources;
   }
 
   /** Whether an address with empty parts can be stored. A custom model may require every part. */
@@ -213,19 +219,28 @@ export class ProfileStreams {
   /**
    * Appends values again where the combined state of linked customers would show an outdated one. Call it after each
    * statement and each link. If two of those run concurrently, at least one call then sees both.
+   * @param purposes the consents to check, if the customers' states may not name them all
+   * @returns the profiles as they are afterwards
    */
-  async restate(customerIds: readonly string[], context: CallContext, isImported?: boolean): Promise<void> {
-    if (customerIds.length < 2 || !this.keepsTimes) return;
+  async restate(
+    customerIds: readonly string[],
+    context: CallContext,
+    isImported?: boolean,
+    purposes?: readonly string[],
+  ): Promise<ReadProfile[]> {
+    if (!this.keepsTimes) return [];
     // A value that is appended again may override one that another writer has just stored. So repeat until a round
     // writes nothing.
     const written = new Set<string>();
-    await untilDecided('the profile', context, async () => {
+    return await untilDecided('the profile', context, async () => {
       const snapshots = await this.#snapshotsOf(customerIds, context);
       const profiles = snapshots.map(({ input }) => input);
       const countBefore = written.size;
-      const changes = restatements(profiles, ({ customerId }, fact) =>
-        canRestate(this.#parts.model, customerId, fact),
-      );
+      const { keepsAnswers } = this;
+      const isAllowed = ({ customerId }: ReadProfile, fact: NewFact) =>
+        canRestate(this.#parts.model, customerId, fact);
+      const changes = restatements(profiles, isAllowed, ({ kind }) => kind !== 'consents' || !keepsAnswers);
+      const consents = keepsAnswers ? restatedConsents(profiles, isAllowed, purposes) : [];
       const tags =
         this.canStoreTags && mayShareTags(profiles)
           ? restatedTags(await this.withTagEvents(profiles, context))
@@ -233,10 +248,10 @@ export class ProfileStreams {
       for (const [at, { events, times }] of changes.entries()) {
         const { customerId } = profiles[at]!;
         const change = {
-          events: [...events, ...(tags[at]?.events ?? [])],
-          times: { ...times, ...tags[at]?.times },
+          events: [...events, ...(consents[at]?.events ?? []), ...(tags[at]?.events ?? [])],
+          times: { ...times, ...consents[at]?.times, ...tags[at]?.times },
         };
-        const key = JSON.stringify([customerId, times, tags[at]]);
+        const key = JSON.stringify([customerId, times, consents[at]?.events, tags[at]]);
         if (change.events.length === 0 || written.has(key)) continue;
         const streams = this.streamsOf(profiles[at]!, change, RESTATED);
         const isSettled = await snapshots[at]!.write({ streams, isImported }).then(
@@ -246,7 +261,7 @@ export class ProfileStreams {
         if (!isSettled) return undefined;
         written.add(key);
       }
-      return written.size === countBefore || undefined;
+      return written.size === countBefore ? profiles : undefined;
     });
   }
 }

@@ -12,11 +12,13 @@
 import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
+import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
   type ProfileDecision,
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
+import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
@@ -53,6 +55,11 @@ export interface ProfileOutcome extends ProfileDecision {
   readonly wasRemoved: boolean;
   /** Whether an intake stage of the model has dropped some of the events. */
   readonly isFiltered: boolean;
+  readonly doubts?: readonly ConsentDoubt[];
+}
+
+interface DecidedOutcome extends ProfileOutcome {
+  readonly inputs?: DecisionInputs | undefined;
 }
 
 const REPEATED: ProfileOutcome = {
@@ -72,6 +79,8 @@ interface DecisionInputs {
   readonly own: ReadProfile & TracedProfile;
   /** The person's other customers, if the statement needs them. */
   readonly linked: readonly ReadProfile[];
+  /** As `ProfileStreams.keepsAnswers`, at the time of the read. */
+  readonly keepsAnswers: boolean;
   /** The statement, as far as the model and the cluster can store it. */
   readonly statement: ProfileStatement;
   /** The paths of the fields that the model or the cluster cannot store. */
@@ -113,12 +122,16 @@ export class ProfileWriter {
   /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
     const { customerId, isDryRun, isImported } = request;
-    const outcome = await this.#writes.run(customerId, context, () => this.#store(request, context));
+    const { inputs, ...outcome } = await this.#writes.run(customerId, context, () =>
+      this.#store(request, context),
+    );
     // Do this for a repeated statement too, because its first attempt may have failed at this point.
-    if (!isDryRun) await this.restate(request, context, isImported);
+    const person = isDryRun ? (inputs?.linked ?? []) : await this.restate(request, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
       await this.#parts.settleLinks(customerId, context);
-    return outcome;
+    if (!inputs?.keepsAnswers) return outcome;
+    const linked = person.filter((other) => other.customerId !== customerId);
+    return { ...outcome, doubts: consentDoubts(inputs.own, linked, inputs.statement) };
   }
 
   /**
@@ -138,19 +151,32 @@ export class ProfileWriter {
     return { decision, streams: this.streams.streamsOf(own, decision, request.metadata) };
   }
 
-  /** As `ProfileStreams.restate`, for the person of a customer. */
-  async restate(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<void> {
-    if (!this.streams.keepsTimes) return;
+  /** As `ProfileStreams.restate`, for the person of a customer. It returns no profiles if there is only one. */
+  async restate(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
+    if (!this.streams.keepsTimes) return [];
     const { customerIds, profiledIds } = await this.#parts.personOf(recipient, context);
     // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
-    if (profiledIds.length > 1) await this.streams.restate(customerIds, context, isImported);
+    return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
+  }
+
+  /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
+  async restateApart(customers: readonly Recipient[], context: CallContext): Promise<void> {
+    if (!this.streams.keepsAnswers) return;
+    const persons: (readonly string[])[] = [];
+    for (const { customerId } of customers) {
+      const { profiledIds } = await this.#parts.personOf({ customerId }, context);
+      persons.push(profiledIds.length > 0 ? profiledIds : [customerId]);
+    }
+    const purposes = purposesOf(await this.streams.readAll(persons.flat(), context));
+    if (purposes.length === 0) return;
+    for (const customerIds of persons) await this.streams.restate(customerIds, context, undefined, purposes);
   }
 
   /**
    * Stores a statement. If an older plain append has overridden stated contact data, that data is restored first. This
    * is tried only once, because the model may refuse it.
    */
-  async #store(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
+  async #store(request: ProfileRequest, context: CallContext): Promise<DecidedOutcome> {
     try {
       const outcome = await this.#update(request, { awaitsRestore: !request.isDryRun }, context);
       if (outcome !== undefined) return outcome;
@@ -171,7 +197,7 @@ export class ProfileWriter {
     request: ProfileRequest,
     { awaitsRestore }: { awaitsRestore: boolean },
     context: CallContext,
-  ): Promise<ProfileOutcome | undefined> {
+  ): Promise<DecidedOutcome | undefined> {
     const { customerId, aloneAt, notRemovedAfter, onStreamBegun, isImported, message, metadata } = request;
     const wanted = this.streams.wanted(customerId, async (own, reading) => {
       if (awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0) return undefined;
@@ -179,9 +205,11 @@ export class ProfileWriter {
         aloneAt !== undefined && (await reading.head(customerId, identity.type))?.lastRevision === aloneAt;
       return await this.#readInputs(request, { own, isAlone }, reading, context);
     });
-    const decide = (inputs: DecisionInputs | undefined): Change & { profile?: ProfileDecision } => {
+    const decide = (
+      inputs: DecisionInputs | undefined,
+    ): Change & { profile?: ProfileDecision & { inputs: DecisionInputs } } => {
       if (inputs === undefined) return NO_CHANGE;
-      const profile = this.#decide(request, inputs);
+      const profile = { ...this.#decide(request, inputs), inputs };
       if (request.isDryRun) return { ...NO_CHANGE, profile };
       const streams = [
         ...(message ? [message.activity] : []),
@@ -207,7 +235,7 @@ export class ProfileWriter {
    * revisions anyway. `restate` makes up for a concurrent change to them.
    */
   async #readInputs(
-    { customerId, likelyReads, statement, isAccount, isImported, message }: ProfileRequest,
+    { customerId, likelyReads, statement, isAccount, isImported, isDryRun, message }: ProfileRequest,
     { own, isAlone }: { own: ReadProfile; isAlone: boolean },
     reading: CallContext,
     context: CallContext,
@@ -225,8 +253,13 @@ export class ProfileWriter {
     const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !own.state?.registeredAtMs;
     const { address } = statement.profile;
     const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
+    const keepsAnswers = own.keepsTimes && streams.keepsAnswers;
+    const weighsConsents =
+      keepsAnswers && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement));
     const linked =
-      own.keepsTimes && (isFirstLogIn || mayBeKnown || !statement.isDated) ? await readOthers() : [];
+      own.keepsTimes && (isFirstLogIn || mayBeKnown || weighsConsents || !statement.isDated)
+        ? await readOthers()
+        : [];
     const registeredAtMs = isFirstLogIn ? firstRegistration(statement, linked) : statement.registeredAtMs;
     const staged = message
       ? withStagedTraits(model, customerId, statement.profile, message.activity.events[0]!)
@@ -250,6 +283,7 @@ export class ProfileWriter {
     return {
       own: isTraced ? { ...own, events: await streams.eventsOf(customerId, PROFILE_TYPES, reading) } : own,
       linked,
+      keepsAnswers,
       statement: { ...statement, profile, registeredAtMs },
       unsupported,
       tagged,
@@ -258,9 +292,10 @@ export class ProfileWriter {
 
   #decide(
     { customerId, message }: ProfileRequest,
-    { own, linked, statement, unsupported, tagged }: DecisionInputs,
+    { own, linked, keepsAnswers, statement, unsupported, tagged }: DecisionInputs,
   ): ProfileDecision {
-    const decision = decideProfile(own, statement, {
+    const consents = keepsAnswers ? decideConsents(own, linked, statement) : undefined;
+    const decision = decideProfile(own, consents ? { ...statement, consents: [] } : statement, {
       canStore: (type) => this.streams.canStore(type),
       canRestate: (fact) => canRestate(this.#parts.model, customerId, fact),
       keepsTimes: own.keepsTimes,
@@ -270,9 +305,9 @@ export class ProfileWriter {
     const tags = tagged && decideTags(tagged, statement.tags!, statement.asOfMs);
     return {
       ...decision,
-      events: [...decision.events, ...(tags?.events ?? [])],
-      times: { ...decision.times, ...tags?.times },
-      outdated: [...decision.outdated, ...(tags?.outdated ?? [])],
+      events: [...decision.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
+      times: { ...decision.times, ...consents?.times, ...tags?.times },
+      outdated: [...decision.outdated, ...(consents?.outdated ?? []), ...(tags?.outdated ?? [])],
       unsupported: [...decision.unsupported, ...unsupported],
     };
   }

@@ -1,6 +1,8 @@
+import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
 
 const NAMED_FIELDS_MAX = 10;
@@ -12,6 +14,14 @@ const CAUSES = {
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
   outdated: 'These fields keep their values, because a later statement has set them',
+  'withdrawal-stands':
+    'These consents stay withdrawn, because the yes has no date of its own, and its source has not said no since the withdrawal. If the customer has agreed again, report that with `at`',
+  'withdrawal-overridden':
+    'These consents are in force despite a withdrawal, because of a later yes without `at`. If that yes only repeats an old answer, report the withdrawal again without a time, and send `at` with each yes',
+  'consent-stands':
+    'These consents stay in force, because this source has no answer from the customer, and the source of the yes is unknown. If the customer has opted out, report the withdrawal',
+  'consent-overridden':
+    "These consents are withdrawn despite another source's yes, because a later list or webhook says no without a date of its own. If the customer has agreed, correct the source that says no",
 } as const;
 
 /** A warning about profile fields. Its message names the fields, and never their values. */
@@ -50,6 +60,15 @@ function sentenceOf(cause: string, paths: readonly string[]): string {
     .map((path) => JSON.stringify(shorten(path, PATH_LENGTH_MAX)));
   const rest = paths.length > named.length ? ` and ${paths.length - named.length} more` : '';
   return `${cause}: ${named.join(', ')}${rest}.`;
+}
+
+export function consentWarnings(doubts: readonly ConsentDoubt[]): FieldWarning[] {
+  return [...groupBy(doubts, ({ code }) => code)].flatMap(([code, same]) =>
+    fieldWarning(
+      code,
+      same.map(({ path }) => path),
+    ),
+  );
 }
 
 export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {

@@ -9,6 +9,7 @@ import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
+import { withListedConsents } from '../../core/shop/profile/lists/listed-consents.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { itemCountOf, type SaleReport } from '../../core/shop/sales/report-request.js';
@@ -60,7 +61,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     throw invalid('order.items', `must have at most ${ORDER_ITEMS_MAX} items`);
   const { consents, traits } = Object(Object(json).profile);
   const { consentsMax } = CUSTOMER_STATE_LIMITS;
-  if (fieldCountOf(consents) > consentsMax)
+  if (Math.max(fieldCountOf(consents), fieldCountOf(Object(json).import?.consents)) > consentsMax)
     throw invalid('profile.consents', `must have at most ${consentsMax} purposes`);
   if (fieldCountOf(traits) > REPORTED_TRAITS_MAX)
     throw invalid(
@@ -97,7 +98,10 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
   };
   // Only an order, a payment or a registration brings a removed person back. A source that touches an old record must not.
   if (profile) {
-    const statement = statementOf(profile, data.asOf, nowMs);
+    const stated = statementOf(profile, data.asOf, nowMs);
+    const statement = data.import
+      ? withListedConsents(stated, data.import)
+      : { ...stated, consentSource: { name: source, shop: data.shop?.toString() } };
     const { registeredAtMs, asOfMs } = statement;
     const customer = {
       ...named,

@@ -12,7 +12,7 @@ import {
 import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
-import { fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
+import { consentWarnings, fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
@@ -64,8 +64,11 @@ export async function reportProfile(
     result = await tryWrite(withdrawal);
     if (result && result.status !== 'suppressed') result = withWarnings(result, ['before-removal']);
   }
-  if (result?.status === 'suppressed') {
-    const withdrawals = withdrawing.consents.map(({ purpose, atMs = statement.asOfMs }) => ({
+  // A source that has never had an answer speaks only for its own record.
+  const { keepsAnswers } = parts.people.profiles.streams;
+  const optOuts = withdrawing.consents.filter(({ basis }) => basis !== 'unasked' || !keepsAnswers);
+  if (result?.status === 'suppressed' && optOuts.length > 0) {
+    const withdrawals = optOuts.map(({ purpose, atMs = statement.asOfMs }) => ({
       purpose,
       atMs,
     }));
@@ -75,9 +78,10 @@ export async function reportProfile(
   }
   const named = customer.customerId === undefined ? customer.identifiers[0] : undefined;
   const address = checked.optOutPhone === undefined ? named : { kind: 'phone', value: checked.optOutPhone };
-  const warnings = address
-    ? await withdrawAtAddress(parts, withdrawal, address, result?.customerId ?? '', tryWrite, context)
-    : [];
+  const warnings =
+    address && optOuts.length > 0
+      ? await withdrawAtAddress(parts, withdrawal, address, result?.customerId ?? '', tryWrite, context)
+      : [];
   if (unreached !== undefined) throw unreached;
   if (refusal !== undefined) throw withOutcome(refusal, 'the withdrawals that no rule refuses were stored');
   return withWarnings(result!, warnings);
@@ -86,11 +90,12 @@ export async function reportProfile(
 async function storeRow(
   { people: { profiles } }: SalesParts,
   { source, statement, customer }: Addressed,
-  { tags, ...imported }: NonNullable<CheckedProfile['import']>,
+  { tags, consents, ...imported }: NonNullable<CheckedProfile['import']>,
   context: CallContext,
 ): Promise<NodeReportResult> {
   if (!profiles.streams.keepsTimes) throw keepsNoTimes();
   if (tags && !profiles.streams.takesListedTags) throw takesNoTags();
+  if (consents && !profiles.streams.keepsAnswers) throw keepsNoAnswers();
   const customerId = customer.customerId!;
   const metadata = { source, ...imported.metadata };
   const request = {
@@ -197,7 +202,11 @@ export function profileResult(
     customerId,
     namedId: customerId,
     events: outcome.events.map(({ type, data }) => ({ type, data })),
-    warnings: [...fieldWarning('outdated', outcome.outdated), ...unstoredWarnings(outcome)],
+    warnings: [
+      ...fieldWarning('outdated', outcome.outdated),
+      ...consentWarnings(outcome.doubts ?? []),
+      ...unstoredWarnings(outcome),
+    ],
   };
   return withWarnings(result, outcome.isFiltered ? [...codes, 'filtered'] : codes);
 }
@@ -205,6 +214,11 @@ export function profileResult(
 function takesNoTags(): RingfoldError {
   const message =
     'dated tags need feature level 9 and the events tagged and untagged: run `ringfold upgrade`';
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
+}
+
+function keepsNoAnswers(): RingfoldError {
+  const message = 'the sources of consents need feature level 10: run `ringfold upgrade`';
   return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
 }
 

@@ -181,7 +181,7 @@ describe('a consent', () => {
     expect(await consent()).toHaveProperty('withdrawnAtMs');
   });
 
-  it('that a dated list gives again is named by the import', async () => {
+  it('that a dated list only repeats is named by the import', async () => {
     id = `${id}@example.com`;
     await report(1, { consents: { 'email-marketing': false } });
     const result = await shop.import(
@@ -189,7 +189,7 @@ describe('a consent', () => {
       '--as-of',
       '2024-02-01',
     );
-    expect(JSON.stringify(result)).toContain('given-again');
+    expect(JSON.stringify(result)).toContain('withdrawal-stands');
   });
 
   it('keeps the evidence of a later decision, once', async () => {

@@ -3,6 +3,8 @@
  * all come here. A *statement* is what one source says about one customer at one time. It is split into *facts*, one
  * for each contact field, trait and consent, and each is compared with the stored fact for that field.
  *
+ * Where the cluster keeps each source's answers, `decide-consents.ts` decides on the consents instead.
+ *
  * Invariants (docs/reference/profiles.md lists the exceptions):
  * - The latest fact wins, and ties are decided by value. So the order of arrival does not matter.
  * - A repeated value adds no event to `customer`. Its time goes to `$profile`, so that an older statement still loses.
@@ -18,6 +20,7 @@ import {
   timesOf,
   valuesOf,
 } from './change.js';
+import type { ConsentSource } from './consent-answers.js';
 import {
   compareFacts,
   type Fact,
@@ -51,6 +54,8 @@ const NEW_TRAITS_MAX = 300;
 export interface ProfileStatement {
   readonly profile: StatedProfile;
   readonly consents: readonly StatedConsent[];
+  /** Undefined if the source of the consents is unknown. */
+  readonly consentSource?: ConsentSource | undefined;
   readonly asOfMs: number;
   /** If false, `asOfMs` is the time of arrival, and the statement overrides whatever is stored. */
   readonly isDated: boolean;
@@ -71,6 +76,8 @@ export interface StatedConsent {
   /** When the customer gave or withdrew the consent. Default: the statement's `asOfMs`. */
   readonly atMs?: number | undefined;
   readonly evidence?: string | undefined;
+  /** In a dated list or a webhook: whether the answer has a date of its own, or the customer has never answered. */
+  readonly basis?: 'dated' | 'undated' | 'unasked' | undefined;
 }
 
 export interface ProfilePolicy {

@@ -8,6 +8,7 @@ import { CONTACT_FIELDS } from '../customer-profile.js';
 import { eventsOf, type NewFact, type ProfileChange, timesOf } from './change.js';
 import {
   compareFacts,
+  type Field,
   fieldsOf,
   isRedacted,
   isSameValue,
@@ -22,9 +23,15 @@ import {
 export function restatements<Profile extends StoredProfile>(
   profiles: readonly Profile[],
   canRestate: (profile: Profile, fact: NewFact) => boolean,
+  isWanted: (field: Field) => boolean,
 ): ProfileChange[] {
   const restated = profiles.map((): NewFact[] => []);
-  const fields = new Map(profiles.flatMap(fieldsOf).map((field) => [pathOf(field), field]));
+  const fields = new Map(
+    profiles
+      .flatMap(fieldsOf)
+      .filter(isWanted)
+      .map((field) => [pathOf(field), field]),
+  );
   for (const field of fields.values()) {
     const ranked = profiles.map((profile, at) => ({ ...storedFact(profile, field), at })).sort(compareFacts);
     // Put the events of all values in order, not only the winner's, so that the state stays right if the winner is
@@ -80,7 +87,7 @@ export function overriddenFacts(
 /**
  * Returns the time that a new event needs to beat the `overridden` values, or undefined if the fact needs no new event.
  */
-function timeAfter(overridden: readonly StoredFact[], fact: StoredFact): number | undefined {
+export function timeAfter(overridden: readonly StoredFact[], fact: StoredFact): number | undefined {
   if (!fact.isStated) return undefined;
   const rivalsMs = overridden.flatMap(({ value, eventAtMs }) => {
     const isRival =

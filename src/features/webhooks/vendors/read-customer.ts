@@ -1,4 +1,5 @@
 import { customerEvents } from '../../../core/shop/customer-events.js';
+import type { ConsentSource } from '../../../core/shop/profile/consent-answers.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import { readProfile, type StatedProfile } from '../../../core/shop/profile/fields.js';
 import { consentsOf } from '../../../core/shop/profile/lists/dated-row.js';
@@ -28,6 +29,7 @@ export function readCustomer(
     const registration = events.find(({ type }) => type === 'registered')!;
     const statement = {
       consents: consentsOf(events, row, nowMs),
+      consentSource: consentSourceOf(record, customerId),
       // Date a creation a millisecond earlier, so that a change in the same second wins. Vendors send whole seconds.
       asOfMs: content.isCreation ? asOfMs - 1 : asOfMs,
       registeredAtMs: registration.occurredAtMs,
@@ -145,10 +147,16 @@ export function readConsent(record: DeliveredRecord, asOfMs: number, nowMs: numb
     const customer = { ...record.customer(customerId, []), occurredAtMs: asOfMs };
     const optOutPhone = record.person(customerId).phone || undefined;
     const contact = optOutPhone && consents.some(({ isGiven }) => isGiven) ? { phone: optOutPhone } : {};
+    const statement = { consents, consentSource: consentSourceOf(record, customerId), asOfMs };
     return consents.length === 0
       ? []
-      : [{ ...profileWrite(record, customer, contact, { consents, asOfMs }), optOutPhone }];
+      : [{ ...profileWrite(record, customer, contact, statement), optOutPhone }];
   });
+}
+
+function consentSourceOf(record: DeliveredRecord, customerId: string): ConsentSource {
+  const { vendor, shop } = record.source;
+  return { name: vendor, shop, account: record.person(customerId).number };
 }
 
 export function readDeletion(record: DeliveredRecord): Meaning {

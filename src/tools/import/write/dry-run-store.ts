@@ -137,9 +137,9 @@ export class DryRunStore implements ImportStore {
 
   /** The node decides which events a statement needs. Of these, this store drops the ones that it has planned already. */
   async report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
-    const { metadata, isDryRun, tags } = report.import;
+    const { metadata, isDryRun, tags, consents } = report.import;
     const result = await this.#node.report(
-      { ...report, import: { metadata, isDryRun: true, tags } },
+      { ...report, import: { metadata, isDryRun: true, tags, consents } },
       options,
     );
     if (result.events.length === 0) return result;

@@ -30,6 +30,8 @@ import type { GuardedWrites } from './guarded-writes.js';
 const CUSTOMERS_AT_ONCE_MAX = 32;
 /** The node's warnings that an import counts field by field. */
 const COUNTED_WARNINGS = ['outdated', 'too-many-traits'];
+/** The node's warnings about rows that are stored in full. */
+const CONSENT_WARNINGS = ['withdrawal-overridden', 'consent-stands', 'consent-overridden'];
 
 /** Sends the statements of list rows to the node, and counts what became of them. */
 export class StatementWriter {
@@ -103,9 +105,12 @@ export class StatementWriter {
     // Report a value as outdated only if the node has warned of that. Otherwise its event is missing for another
     // reason, such as a concurrent import that has written it.
     const hasLost = warnings.some(({ code }) => code === 'outdated');
+    const isHeld = warnings.some(({ code }) => code === 'withdrawal-stands');
     this.#count(
       row,
-      outcomes.filter(({ fate }) => hasLost || fate !== 'outdated'),
+      outcomes.filter(
+        ({ fate, kind }) => fate !== 'outdated' || (hasLost && !(isHeld && kind === 'consents')),
+      ),
     );
     for (const { type, data } of statement.tags === undefined ? [] : row.tagChanges) {
       if (!events.some((event) => event.type === type && isSame(event.data, data)))
@@ -115,7 +120,14 @@ export class StatementWriter {
         });
     }
     for (const { code, message } of warnings) {
-      if (!COUNTED_WARNINGS.includes(code))
+      if (code === 'withdrawal-stands')
+        this.#result.skip(listRemark(code), { ...append, events: [{ type: 'consent-given', data: {} }] });
+      else if (CONSENT_WARNINGS.includes(code))
+        this.#result.remarks.add(
+          { code, text: (count) => `Check ${counted(count, 'row')}. ${message}` },
+          append,
+        );
+      else if (!COUNTED_WARNINGS.includes(code))
         this.#result.remarks.add(
           { code, text: (count) => `${counted(count, 'row')} not fully stored. ${message}` },
           append,

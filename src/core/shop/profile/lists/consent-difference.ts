@@ -36,7 +36,7 @@ export function compareConsents(
   }
   for (const [purpose, answer] of row.refusals) {
     if (stated.some((event) => fieldOf(event, 'purpose') === purpose)) continue;
-    new StoredConsent(purpose, history, isTruncated, difference).refuse(answer);
+    new StoredConsent(purpose, history, isTruncated, difference).refuse(answer === 'blank' ? answer : 'no');
   }
 }
 

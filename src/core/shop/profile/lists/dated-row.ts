@@ -132,10 +132,14 @@ export function consentsOf(
     if (other === undefined || outranks(consent, other)) byPurpose.set(consent.purpose, consent);
   }
   for (const [purpose, answer] of row.refusals) {
-    if (answer === 'no' && !byPurpose.has(purpose))
-      byPurpose.set(purpose, { purpose, isGiven: false, atMs: plausible(row.refusedAtMs.get(purpose)) });
+    if (answer === 'blank' || byPurpose.has(purpose)) continue;
+    const atMs = plausible(row.refusedAtMs.get(purpose));
+    byPurpose.set(purpose, { purpose, isGiven: false, atMs, ...(answer === 'unasked' && { basis: answer }) });
   }
-  return [...byPurpose.values()];
+  return [...byPurpose.values()].map((one) => ({
+    basis: one.atMs === undefined ? 'undated' : 'dated',
+    ...one,
+  }));
 }
 
 /** Chooses between two answers of one row. The later wins if both have dates, and otherwise the no. */

@@ -37,8 +37,8 @@ export interface ListRow {
   readonly metadata: Readonly<Record<string, unknown>>;
   /** For each event of the row but its traits, the append id derived from its key. */
   readonly appendIds: readonly string[];
-  /** Purposes without consent: the cell has something other than a yes (`no`), or is empty (`blank`). */
-  readonly refusals: ReadonlyMap<string, 'no' | 'blank'>;
+  /** Purposes without consent: the cell is empty (`blank`), says that no answer was given (`unasked`), or has another text (`no`). */
+  readonly refusals: ReadonlyMap<string, 'no' | 'unasked' | 'blank'>;
   /** By purpose: when the customer said no, if the row has the date of the answer. */
   readonly refusedAtMs: ReadonlyMap<string, number>;
   /** Parts of the profile whose columns exist but are empty. */

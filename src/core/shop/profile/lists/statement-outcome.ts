@@ -58,7 +58,9 @@ export function outcomesOf(
     const endsSomething = isConsent ? value === true && fact.value === false : fact.value === null;
     if (written.some((event) => storesFact(event, fact)))
       return endsSomething ? 'takenBack' : isConsent && value === false ? 'givenAgain' : 'written';
-    if (isSameValue(value, fact.value)) return 'repeated';
+    const isUnasked =
+      isConsent && statement.consents.some((one) => one.purpose === fact.name && one.basis === 'unasked');
+    if (isUnasked || isSameValue(value, fact.value)) return 'repeated';
     return surplus.has(pathOf(fact)) ? 'surplus' : 'outdated';
   };
   return factsOf(statement).map((fact) => ({ ...fact, fate: fateOf(fact) }));

@@ -6,7 +6,7 @@ import type { Remark } from '../../../../sources/remark.js';
 const TEXTS: Record<RowRemark, Remark['text']> = {
   'withdrawal-stands': (count) =>
     `${counted(count, 'consent')} not given: the customer has withdrawn it, and the file has no later date for the yes. ` +
-    'If the customer has agreed again, append consent-given, or import a newer export with its time as --as-of.',
+    'If the customer has agreed again, append consent-given, or import a file with the date.',
   'refusal-stands': (count) =>
     `${counted(count, 'consent')} not given: another list or row says no, and the file has no date for the yes. ` +
     'If the customer has agreed since, append consent-given, or import a file with the date.',

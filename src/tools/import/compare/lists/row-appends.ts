@@ -26,7 +26,7 @@ export function rowAppends(
   const isDated = row.list.asOfMs !== undefined;
   const taken = new Set(stored.map(({ appendId }) => appendId));
   const sinceMs = stated.find(({ type }) => type === 'registered')?.occurredAtMs ?? UNDATED_AT_MS;
-  const refused = [...row.refusals].flatMap(([purpose, answer]) => (answer === 'no' ? [purpose] : []));
+  const refused = [...row.refusals].flatMap(([purpose, answer]) => (answer === 'blank' ? [] : [purpose]));
   const marked = (event: RowEvent): NewEvent => ({
     ...newEventOf(event),
     metadata: {

@@ -26,6 +26,7 @@ export function reportOf(
     purpose,
     { given: isGiven, at: new Date(atMs), source: evidence },
   ]);
+  const bases = consents.flatMap(({ purpose, basis }) => (basis ? [[purpose, basis] as const] : []));
   return {
     source: SOURCE,
     customerId,
@@ -33,11 +34,17 @@ export function reportOf(
     profile: { ...profile, consents: Object.fromEntries(answers) },
     import: {
       ...options,
+      ...(bases.length > 0 && { consents: Object.fromEntries(bases) }),
       ...(tags && {
         tags: { kind: tags.kind === 'all' ? 'all' : 'some', names: tags.names, sinceMs: tags.sinceMs },
       }),
     },
   };
+}
+
+/** Prepares a statement for a cluster that would refuse the bases of its consents. */
+export function withoutBases(statement: ProfileStatement): ProfileStatement {
+  return { ...statement, consents: statement.consents.map(({ basis: _, ...consent }) => consent) };
 }
 
 /** The inverse of `reportOf`. */

@@ -1,3 +1,4 @@
+import type { ImportedProfileReport } from '../../../../client/report-types.js';
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history.js';
@@ -17,6 +18,7 @@ export class ListSupport {
   readonly #asOfMs: number | undefined;
   #hasTraits: Promise<boolean> | undefined;
   #hasStatements: Promise<boolean> | undefined;
+  #takesBases: Promise<boolean> | undefined;
   #takesTags: Promise<boolean> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions, asOfMs: number | undefined) {
@@ -42,17 +44,22 @@ export class ListSupport {
 
   /** Whether the node decides on the tags of a dated list. Call it only if `hasStatements` is true. */
   takesTags(): Promise<boolean> {
-    this.#takesTags ??= this.#askForTags();
+    this.#takesTags ??= this.#accepts({ tags: { kind: 'some', names: [] } });
     return this.#takesTags;
   }
 
-  async #askForTags(): Promise<boolean> {
+  /** Whether the node tells a dated consent from a repeated one. Call it only if `hasStatements` is true. */
+  takesConsentBases(): Promise<boolean> {
+    this.#takesBases ??= this.#accepts({ consents: {} });
+    return this.#takesBases;
+  }
+
+  async #accepts(fields: Partial<ImportedProfileReport['import']>): Promise<boolean> {
     const metadata = { [LIST_FIELD]: { name: ANY_CUSTOMER } };
-    const tags = { kind: 'some', names: [], metadata } as const;
-    const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs!, isDated: true, tags };
+    const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs!, isDated: true };
     try {
       await this.#store.report(
-        reportOf(ANY_CUSTOMER, statement, { metadata, isDryRun: true }),
+        reportOf(ANY_CUSTOMER, statement, { ...fields, metadata, isDryRun: true }),
         this.#callOptions,
       );
       return true;

@@ -1,5 +1,5 @@
 /** The right profile for a set of statements. It shares no code with Ringfold, and never sees the order of arrival. */
-import type { Contact, Statement } from './statements.js';
+import { type Contact, isRow, type Statement } from './statements.js';
 
 const RISING_TYPES = ['boolean', 'number', 'object', 'string'];
 
@@ -23,19 +23,34 @@ export function rightProfileOf(statements: readonly Statement[]): RightProfile {
     statements.flatMap((one) =>
       Object.entries(one[part]).map(([name, value]) => ({ name, value, atMs: one.asOfMs })),
     );
-  const answers = statements.flatMap((one) =>
-    one.answers.map(({ purpose, isGiven, atMs = one.asOfMs }) => ({
-      name: purpose,
-      value: isGiven || null,
-      atMs,
-    })),
-  );
   return {
     contact: winnersOf(claimsOf('contact')),
     traits: winnersOf(claimsOf('traits')),
-    consents: Object.keys(winnersOf(answers)).sort(),
+    consents: consentsOf(statements),
     tags: tagsOf(statements),
   };
+}
+
+/** A yes must follow every no. If a row has no date for it, the row's own list must have said no in between. */
+function consentsOf(statements: readonly Statement[]): string[] {
+  const answers = statements.flatMap((from) =>
+    from.answers.map((one) => ({ ...one, from, timeMs: one.atMs ?? from.asOfMs })),
+  );
+  const numberOf = ({ entrance, resident }: Statement) =>
+    entrance === 'account-list' ? undefined : resident.number;
+  const isSameSource = (one: Statement, other: Statement) =>
+    isRow(other) &&
+    (one.entrance === 'account-list') === (other.entrance === 'account-list') &&
+    (numberOf(one) === undefined || numberOf(other) === undefined || numberOf(one) === numberOf(other));
+  const counting = answers.filter((yes) => {
+    const noes = answers.filter(({ isGiven, purpose }) => !isGiven && purpose === yes.purpose);
+    const isNewSince = (timeMs: number) =>
+      yes.atMs !== undefined ||
+      !isRow(yes.from) ||
+      noes.some((no) => no.timeMs >= timeMs && isSameSource(yes.from, no.from));
+    return yes.isGiven && noes.every(({ timeMs }) => timeMs < yes.timeMs && isNewSince(timeMs));
+  });
+  return [...new Set(counting.map(({ purpose }) => purpose))].sort();
 }
 
 /** Each list has its own tags for a resident. In a tie, a removal wins over a mention, and a mention over an omission. */

@@ -148,6 +148,6 @@ function report({ who, asOfMs, contact, traits, answers }: Statement, random: Pr
   const profile = { ...contact, traits: Object(traits), consents: Object.fromEntries(consents) };
   return {
     kind: 'report',
-    report: { source: random.pick(['crm', 'shopify']), ...who, asOf: new Date(asOfMs), profile },
+    report: { source: random.pick(['crm', 'mailer']), ...who, asOf: new Date(asOfMs), profile },
   };
 }

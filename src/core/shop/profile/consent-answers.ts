@@ -1,0 +1,127 @@
+/**
+ * What each source has answered about a consent, and which yes counts. docs/reference/profiles.md states the rule.
+ * It needs only the latest answer of each kind and source, so neither repeats nor the order of arrival matter.
+ */
+import { ownField } from '../../model/label-maps.js';
+import { hashedKey, type StatedTimes, type StoredFact, type StoredProfile, storedFact } from './facts.js';
+
+/**
+ * These names are stored in the keys of `$profile`.
+ * - `yes`, `no`: a decision, at its own time.
+ * - `plain-yes`: a report's `true` without `at`. It counts as a decision, although it may be a repeat.
+ * - `listed-yes`, `listed-no`: the state in a list or webhook. The customer decided at some earlier time.
+ * - `unasked`: the source has no answer from the customer.
+ */
+export type AnswerKind = 'yes' | 'plain-yes' | 'listed-yes' | 'no' | 'listed-no' | 'unasked';
+
+/** The system that states a consent. A shop's customer list and its webhooks are one source. */
+export interface ConsentSource {
+  readonly name: string;
+  readonly shop?: string | undefined;
+  /** The customer's number there. Two accounts in one shop do not know each other's answers. */
+  readonly account?: string | undefined;
+}
+
+/** The hashes of a `ConsentSource`. An unknown part is empty. */
+export interface Origin {
+  readonly source: string;
+  readonly account: string;
+}
+
+export interface Answer extends Origin {
+  readonly kind: AnswerKind;
+  readonly atMs: number;
+}
+
+/** One customer's consent to one purpose. */
+export interface ConsentRecord {
+  readonly fact: StoredFact;
+  readonly answers: readonly Answer[];
+}
+
+/** `$profile` marks the event that the answers have led to, so that any other event is recognised as a new answer. */
+const MARKS = { withdrawn: 0, given: 1, lapsed: 2 } as const;
+
+export function originOf(from: ConsentSource | undefined): Origin {
+  return {
+    source: from ? hashedKey(JSON.stringify([from.name, from.shop ?? ''])) : '',
+    account: from?.account ? hashedKey(from.account) : '',
+  };
+}
+
+export function isYes({ kind }: Pick<Answer, 'kind'>): boolean {
+  return kind === 'yes' || kind === 'plain-yes' || kind === 'listed-yes';
+}
+
+export function isWithdrawal({ kind }: Answer): boolean {
+  return kind === 'no' || kind === 'listed-no';
+}
+
+/** A missing account matches any, because some exports lack the numbers. An unknown source matches none. */
+export function isSameSource(one: Origin, other: Origin): boolean {
+  if (one.source === '' || one.source !== other.source) return false;
+  return one.account === other.account || one.account === '' || other.account === '';
+}
+
+export function latestMs(answers: readonly Answer[]): number {
+  return answers.reduce((atMs, answer) => Math.max(atMs, answer.atMs), Number.NEGATIVE_INFINITY);
+}
+
+/** Returns each yes among `candidates` that no answer in `all` defeats. */
+export function inForce(candidates: readonly Answer[], all = candidates): Answer[] {
+  const withdrawnAtMs = latestMs(all.filter(isWithdrawal));
+  return candidates.filter((answer) => {
+    if (!isYes(answer) || answer.atMs <= withdrawnAtMs) return false;
+    const ownNoAtMs = latestMs(all.filter((other) => !isYes(other) && isSameSource(answer, other)));
+    return answer.atMs > ownNoAtMs && (answer.kind !== 'listed-yes' || ownNoAtMs >= withdrawnAtMs);
+  });
+}
+
+/** Reads a consent. An event from an append or an earlier release counts as the answer of an unknown source. */
+export function consentRecordOf(stored: StoredProfile, purpose: string): ConsentRecord {
+  const fact = storedFact(stored, { kind: 'consents', name: purpose });
+  const markKey = markKeyOf(purpose);
+  const answers = Object.entries(stored.times).flatMap(([key, [, atMs]]) => {
+    if (key === markKey || !key.startsWith(markKey)) return [];
+    const [source = '', account = '', kind] = key.slice(markKey.length).split(':');
+    return { source, account, kind: kind as AnswerKind, atMs };
+  });
+  const [mark, markedAtMs] = stored.times[markKey] ?? [];
+  // A full `$profile` forgets its oldest answers, so check that one is left to explain the event.
+  const isExplained =
+    markedAtMs === fact.eventAtMs &&
+    mark === markOf({ fact, answers }) &&
+    answers.some((answer) => isYes(answer) === fact.value || mark === MARKS.lapsed);
+  if (fact.value === null || isExplained) return { fact, answers };
+  const kind = !fact.value ? 'no' : fact.isStated ? 'plain-yes' : 'yes';
+  // An append without a time also ends a consent that a fast clock has dated in the future.
+  const { givenAtMs = fact.statedAtMs } = ownField(stored.state?.consents ?? {}, purpose)!;
+  const atMs = Math.max(fact.statedAtMs, givenAtMs);
+  return { fact, answers: [...answers, { ...originOf(undefined), kind, atMs }] };
+}
+
+/** Returns the entries that `$profile` lacks for a record. */
+export function consentTimes(stored: StoredProfile, record: ConsentRecord): StatedTimes {
+  const { name, eventAtMs } = record.fact;
+  const markKey = markKeyOf(name);
+  const times: Record<string, StatedTimes[string]> = {};
+  for (const { source, account, kind, atMs } of record.answers) {
+    const key = `${markKey}${source}:${account}:${kind}`;
+    const known = times[key] ?? stored.times[key];
+    // The first number is unused. It is not null, because a full `$profile` forgets such entries first.
+    if (known === undefined || atMs > known[1]) times[key] = [0, atMs];
+  }
+  const [mark, markedAtMs] = stored.times[markKey] ?? [];
+  if (eventAtMs !== null && (mark !== markOf(record) || markedAtMs !== eventAtMs))
+    times[markKey] = [markOf(record), eventAtMs];
+  return times;
+}
+
+function markOf({ fact, answers }: ConsentRecord): number {
+  if (fact.value) return MARKS.given;
+  return answers.some(isWithdrawal) ? MARKS.withdrawn : MARKS.lapsed;
+}
+
+function markKeyOf(purpose: string): string {
+  return `${hashedKey(purpose)}:`;
+}

@@ -1,0 +1,28 @@
+import { ownField } from '../../../model/label-maps.js';
+import type { ProfileStatement, StatedConsent } from '../decide.js';
+import { LIST_FIELD, type ListName } from './list-row.js';
+import { storedNumber } from './shopify-ids.js';
+
+interface ImportedRow {
+  readonly metadata: Readonly<Record<string, unknown>>;
+  readonly consents?: Readonly<Record<string, StatedConsent['basis']>> | undefined;
+}
+
+/** Adds the source and the basis of the consents to the statement that an import has sent for a row. */
+export function withListedConsents(statement: ProfileStatement, row: ImportedRow): ProfileStatement {
+  const list: Partial<ListName> = Object(row.metadata[LIST_FIELD]);
+  const name = textOf(row.metadata.source) ?? textOf(list.name);
+  const account = textOf(storedNumber(row.metadata));
+  // Earlier releases send no basis, and give an undated answer the list's date.
+  const basisOf = ({ purpose, atMs }: StatedConsent) =>
+    ownField(row.consents ?? {}, purpose) ?? (atMs === list.asOfMs ? 'undated' : 'dated');
+  return {
+    ...statement,
+    consents: statement.consents.map((consent) => ({ ...consent, basis: basisOf(consent) })),
+    consentSource: name === undefined ? undefined : { name, shop: textOf(list.source), account },
+  };
+}
+
+function textOf(value: unknown): string | undefined {
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
+}

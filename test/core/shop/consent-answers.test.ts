@@ -1,0 +1,120 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { FoldedEvent } from '../../../src/core/model/aggregate.js';
+import { customer } from '../../../src/core/shop/customer.js';
+import { type CustomerState, noCustomer } from '../../../src/core/shop/customer-state.js';
+import type { ProfileChange, ProfileEvent } from '../../../src/core/shop/profile/change.js';
+import { consentDoubts } from '../../../src/core/shop/profile/consent-doubts.js';
+import type { ProfileStatement } from '../../../src/core/shop/profile/decide.js';
+import {
+  decideConsents,
+  isConsentRepeat,
+  restatedConsents,
+} from '../../../src/core/shop/profile/decide-consents.js';
+import { mergedOrder } from '../../../src/features/identity/merge-events.js';
+
+const anySaying = fc.record({
+  customerAt: fc.nat(2),
+  source: fc.constantFrom('shop', 'mailer', 'crm'),
+  word: fc.constantFrom('agreed', 'true', 'still yes', 'still yes', 'opted out', 'still no', 'never asked'),
+  atMs: fc.integer({ min: 1, max: 12 }),
+});
+type Saying = typeof anySaying extends fc.Arbitrary<infer Value> ? Value : never;
+
+const saysYes = ({ word }: Saying) => ['agreed', 'true', 'still yes'].includes(word);
+
+/** The oracle compares every yes with every no. */
+function mayMail(sayings: readonly Saying[]): boolean {
+  const noes = sayings.filter((one) => !saysYes(one));
+  const beats = (yes: Saying, no: Saying) => {
+    if (no.source === yes.source) return no.atMs < yes.atMs;
+    if (no.word === 'never asked') return true;
+    if (yes.word !== 'still yes') return no.atMs < yes.atMs;
+    return noes.some(({ source, atMs }) => source === yes.source && no.atMs <= atMs && atMs < yes.atMs);
+  };
+  return sayings.filter(saysYes).some((yes) => noes.every((no) => beats(yes, no)));
+}
+
+function statementOf(saying: Saying): ProfileStatement {
+  const { source, word, atMs } = saying;
+  const basis = word === 'never asked' ? 'unasked' : word.startsWith('still') ? 'undated' : undefined;
+  return {
+    profile: {},
+    consents: [
+      { purpose: 'news', isGiven: saysYes(saying), atMs: word === 'agreed' ? atMs : undefined, basis },
+    ],
+    consentSource: { name: source },
+    asOfMs: atMs,
+    isDated: true,
+  };
+}
+
+function fold(events: readonly ProfileEvent[]): CustomerState {
+  const folded = events.map((event) => ({ ...event, version: 1, isTimeGiven: true }) as FoldedEvent);
+  return folded.reduce((state, event) => customer.fold(state, event) as CustomerState, noCustomer);
+}
+
+class Profile {
+  readonly events: ProfileEvent[] = [];
+  readonly times = {};
+  state = noCustomer;
+
+  write({ events, times }: ProfileChange): void {
+    this.events.push(...events);
+    Object.assign(this.times, times);
+    this.state = fold(this.events);
+  }
+}
+
+function isMailed(person: readonly Profile[]): boolean {
+  const streams = person.map(({ events }) => [...events]);
+  const order = mergedOrder(streams.map((events) => events.map(({ occurredAtMs }) => occurredAtMs)));
+  const { news } = fold([...order].map((at) => streams[at]!.shift()!)).consents;
+  return news !== undefined && news.withdrawnAtMs === undefined;
+}
+
+function restate(person: readonly Profile[]): void {
+  const changes = () => restatedConsents(person, () => true, ['news']);
+  for (const [at, change] of changes().entries()) person[at]!.write(change);
+  expect(changes().flatMap(({ events }) => events)).toEqual([]);
+}
+
+it('gives the consent of the oracle after each statement, link and unlink', () => {
+  const anyGrouping = fc.constantFrom([[0, 1, 2]], [[0, 1], [2]], [[0], [2, 1]], [[0], [1], [2]]);
+  const anyStep = fc.oneof({ arbitrary: anySaying, weight: 4 }, anyGrouping);
+  const property = fc.property(
+    anyGrouping,
+    fc.array(anyStep, { minLength: 4, maxLength: 14 }),
+    (first, steps) => {
+      const profiles = [new Profile(), new Profile(), new Profile()];
+      const personOf = (group: readonly number[]) => group.map((at) => profiles[at]!);
+      const said: Saying[] = [];
+      const saidIn = (group: readonly number[]) =>
+        said.filter(({ customerAt }) => group.includes(customerAt));
+      let groups: readonly (readonly number[])[] = first;
+      for (const step of steps) {
+        if ('word' in step) {
+          const group = groups.find((one) => one.includes(step.customerAt))!;
+          const [own, person, statement] = [profiles[step.customerAt]!, personOf(group), statementOf(step)];
+          const linked = person.filter((other) => other !== own);
+          const doubts = consentDoubts(own, linked, statement).map(({ code }) => code);
+          own.write(decideConsents(own, isConsentRepeat(own, statement) ? [] : linked, statement));
+          said.push(step);
+          if (step.word === 'still yes' && !mayMail(saidIn(group))) {
+            expect(isMailed(person)).toBe(false);
+            if (saidIn(group).every((one) => saysYes(one) || one.atMs < step.atMs))
+              expect(doubts).toEqual(['withdrawal-stands']);
+          }
+          if (linked.length > 0) restate(person);
+          const { events, times } = decideConsents(own, linked, statement);
+          expect([events, times]).toEqual([[], {}]);
+        } else {
+          groups = step;
+          for (const group of groups) restate(personOf(group));
+        }
+        for (const group of groups) expect(isMailed(personOf(group))).toBe(mayMail(saidIn(group)));
+      }
+    },
+  );
+  fc.assert(property, { numRuns: 600 });
+});
