@@ -425,6 +425,8 @@ export interface CustomerHistory extends RemovalGuarded {
   revivesValues?: boolean;
   /** For `restore`: afterwards, bring each of the customer's sales to one holder. A restored copy may have moved since. */
   settlesSales?: boolean;
+  /** For `restore`: afterwards, lift the customer's suppressions by the removals of its person since this time. */
+  undoesRemovalsSinceMs?: number;
   /** Only lists of removals have this field, so that the redactions can be applied to earlier backups. */
   redactions?: readonly Redaction[];
 }
@@ -458,8 +460,22 @@ export interface RemovedAppend {
   requestDigest: Uint8Array;
 }
 
+/** What is left of a person's removal after the suppressions of one of its customers were lifted. */
+export interface UndoneRemoval {
+  /** Linked customers that are still removed. */
+  removedIds: string[];
+  /** The number of other known customers that are still removed. No restored link leads to them. */
+  unnamedCustomers: number;
+  /** Customers that have begun anew with one of the identifiers, and are not linked to this one. */
+  returnedIds: string[];
+  /** False if the removal has not recorded the names and withdrawals that the backup lacks. */
+  isRecorded: boolean;
+}
+
 /** Counts what became of a restored history. */
 export interface RestoreResult {
+  /** With `undoesRemovalsSinceMs`. Absent if there was no such removal, or the cluster cannot lift it. */
+  undoneRemoval?: UndoneRemoval;
   /** With `settlesSales`: the sales that cannot move to their holder, or that a person's removal has suppressed. */
   doubtfulSales?: number;
   /** Events written by this call. */

@@ -120,6 +120,8 @@ export const FEATURE_LEVELS = {
   definitionLeases: 10,
   /** Lost webhooks are listed in a reserved aggregate, which older software does not know. */
   storedLosses: 10,
+  /** A removal records its scope, and `restore --customer` lifts its suppressions. Older software lacks these events. */
+  liftings: 10,
   /** `$profile` keeps each source's answers about a consent. Older software would restate a yes that is only repeated. */
   consentSources: 10,
   /** A browser's key can drop crawlers. Older software would store their messages. */

@@ -26,6 +26,7 @@ import type { Directory } from '../features/directory/directory.js';
 import { personOverview } from '../features/directory/person-overview.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
+import { RemovalUndo } from '../features/identity/undo-removal.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
@@ -115,10 +116,15 @@ export function handlersOf({
       people.removePerson(request, context, settleBeforeRemoval(people.services, settler)),
     async restore(history, context) {
       const restored = await store.restore(history, context);
-      if (!history.settlesSales) return restored;
+      const { customerId, settlesSales, undoesRemovalsSinceMs: sinceMs } = history;
+      if (!settlesSales && sinceMs === undefined) return restored;
+      const inner = new InnerContext(context);
+      const undoneRemoval =
+        sinceMs === undefined ? undefined : await new RemovalUndo(people, customerId, sinceMs, inner).run();
       return {
         ...restored,
-        doubtfulSales: await settler.settleRestored(history.customerId, new InnerContext(context)),
+        ...(undoneRemoval && { undoneRemoval }),
+        ...(settlesSales && { doubtfulSales: await settler.settleRestored(customerId, inner) }),
       };
     },
     getPerson: (request, context) => people.person(request, context),

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
@@ -11,6 +12,7 @@ import { restoreTarget } from '../../tools/backup/restore/restore-target.js';
 import { parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { SUPPRESSION_STAYS, undoneRemovalNotes, WITHDRAWALS_UNKNOWN } from '../output/undone-removal.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
@@ -94,7 +96,7 @@ async function restoreOne(
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
-  const { restoreCustomer } = await import('../../tools/backup/restore/restore-customer.js');
+  const { backedUpAtMs, restoreCustomer } = await import('../../tools/backup/restore/restore-customer.js');
   const { checkReaches } = await import('../../tools/backup/restore/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
@@ -110,7 +112,9 @@ async function restoreOne(
       untilMs: until?.getTime(),
       callOptions,
     });
-    if (restored !== undefined) await reclaimIdentifiers(session, client, customerId);
+    if (restored === undefined || restored.undoneRemoval !== undefined) return restored;
+    await reclaimIdentifiers(session, client, customerId);
+    await warnIfSuppressed(session, client, customerId, backedUpAtMs(chain, customerId));
     return restored;
   });
   const name = printable(customerId);
@@ -125,6 +129,11 @@ async function restoreOne(
   if (removal?.isScrubbed === false && totals.events + totals.values > 0)
     await notes.prose(`${printable(removal.text)} This restore has brought that data back.`);
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
+  const { undoneRemoval } = totals;
+  for (const note of undoneRemoval ? undoneRemovalNotes(customerId, undoneRemoval) : [])
+    await notes.prose(note);
+  if (undoneRemoval ? !undoneRemoval.isRecorded : totals.movedEvents > 0 && !settings.json)
+    await notes.prose(WITHDRAWALS_UNKNOWN);
   if (totals.doubtfulSales !== undefined)
     await notes.prose(
       `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +
@@ -154,6 +163,26 @@ async function reclaimIdentifiers(
     const { message } = RingfoldError.from(thrown);
     const command = `ringfold identify customerId=${customerId}`;
     await notes.prose(printable(`Its identifiers do not find it yet: ${message}. Run \`${command}\`.`));
+  }
+}
+
+/** A cluster that cannot store a lifting leaves the suppression in force. */
+async function warnIfSuppressed(
+  { callOptions, notes }: Session,
+  client: Client,
+  customerId: string,
+  sinceMs: number,
+): Promise<void> {
+  const level = await client.featureLevel(callOptions);
+  if (level < FEATURE_LEVELS.reservedAggregates || level >= FEATURE_LEVELS.liftings) return;
+  try {
+    const { removedAt } = await client.identify({ customerId }, { ...callOptions, dryRun: true });
+    if (removedAt !== undefined && removedAt.getTime() >= sinceMs) await notes.prose(SUPPRESSION_STAYS);
+  } catch (thrown) {
+    const { message } = RingfoldError.from(thrown);
+    await notes.prose(
+      printable(`Could not check whether a removal still suppresses the customer: ${message}.`),
+    );
   }
 }
 

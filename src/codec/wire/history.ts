@@ -12,6 +12,7 @@ import type {
   RemovedAppend,
   RestoreResult,
   StreamRemoval,
+  UndoneRemoval,
 } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
 import { ringfold } from '../generated/messages.js';
@@ -77,6 +78,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     notRemovedAfter: history.notRemovedAfter,
     revivesValues: history.revivesValues,
     settlesSales: history.settlesSales,
+    undoesRemovalsSinceMs: history.undoesRemovalsSinceMs,
     redactions: history.redactions?.map(redactionToWire),
   };
 }
@@ -99,6 +101,7 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     ...(message.knownAppends.length > 0 && { knownAppends: message.knownAppends.map(knownAppendFromWire) }),
     ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
     ...(message.settlesSales && { settlesSales: true }),
+    ...(message.undoesRemovalsSinceMs != null && { undoesRemovalsSinceMs: message.undoesRemovalsSinceMs }),
     ...(message.revivesValues && { revivesValues: true }),
     ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
   };
@@ -154,9 +157,15 @@ function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreRe
     values: message.values ?? 0,
     repeatedValues: message.repeatedValues ?? 0,
     removedValues: message.removedValues ?? 0,
+    ...(message.undoneRemoval && { undoneRemoval: undoneRemovalFromWire(message.undoneRemoval) }),
     ...(message.doubtfulSales ? { doubtfulSales: message.doubtfulSales } : {}),
     sessionToken: message.sessionToken ?? '',
   };
+}
+
+function undoneRemovalFromWire(message: ringfold.v1.IUndoneRemoval): UndoneRemoval {
+  const { removedIds, unnamedCustomers, returnedIds, isRecorded } = message as ringfold.v1.UndoneRemoval;
+  return { removedIds, unnamedCustomers, returnedIds, isRecorded };
 }
 
 export const exportCodec = {

@@ -8,6 +8,7 @@ import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index
 import type { CustomerKind, Identifier, Refusal } from '../../core/people.js';
 import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import { LIFTING, LIFTINGS_MAX } from '../../core/suppression.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 const identifier = { kind: z.string(), value: z.string() };
@@ -70,6 +71,11 @@ export const identity = defineReserved({
         removedAtMs: Math.max(state.removedAtMs, data.removedAtMs),
         isIdentified: state.isIdentified || data.isIdentified,
       }),
+    },
+    /** The removal after which the customer began anew was undone. `removedAtMs` is the latest one that remains. */
+    'removal-undone': {
+      schema: z.strictObject({ removedAtMs: z.number() }),
+      fold: (state, { data: { removedAtMs } }) => ({ ...state, removedAtMs }),
     },
     'identifier-added': {
       schema: z.strictObject({ ...identifier, claimId: z.string() }),
@@ -148,12 +154,14 @@ export const claim = defineReserved({
 });
 
 export interface Restriction {
-  /** When the identifier's person was removed, or 0 if that never happened. */
+  /** When the identifier's person was removed, or 0 if that never happened or was undone. */
   readonly removedAtMs: number;
   readonly isBlocked: boolean;
   /** The hidden customers in which its latest removals were recorded. A finished removal has no record. */
   readonly recordIds?: readonly string[];
-  /** By purpose: when a consent was withdrawn after the removal. It applies if the person comes back. */
+  /** The times of the removals that were undone. */
+  readonly liftedMs?: readonly number[];
+  /** By purpose: the latest withdrawal. It applies if the removal is undone, or if it is later and the person comes back. */
   readonly withdrawals?: Readonly<Record<string, number>>;
 }
 
@@ -175,11 +183,29 @@ export const restriction = defineReserved({
       schema: z.strictObject({ atMs: z.number(), recordId: z.string().optional() }),
       fold: (state, { data: { atMs, recordId } }) => ({
         ...state,
-        removedAtMs: Math.max(state.removedAtMs, atMs),
+        removedAtMs: Math.max(state.removedAtMs, state.liftedMs?.includes(atMs) ? 0 : atMs),
         ...(recordId !== undefined && {
           recordIds: [...new Set([recordId, ...(state.recordIds ?? [])])].slice(0, RECORD_IDS_MAX),
         }),
       }),
+    },
+    /** The same append repeats the removals that remain (`eventsToAdd`). */
+    lifted: {
+      schema: LIFTING,
+      fold: (state, { data: { removedAtMs } }) => ({
+        ...state,
+        removedAtMs: state.removedAtMs === removedAtMs ? 0 : state.removedAtMs,
+        liftedMs: [...new Set([...(state.liftedMs ?? []), removedAtMs])].slice(-LIFTINGS_MAX),
+      }),
+    },
+    /** For a customer's id: the hidden customers of its suppressed names, and of the person's other known customers. */
+    'scope-recorded': {
+      schema: z.strictObject({
+        atMs: z.number(),
+        nameIds: z.array(z.string()),
+        partnerIds: z.array(z.string()),
+      }),
+      fold: (state) => state,
     },
     withdrawn: {
       schema: z.strictObject({ purpose: z.string(), atMs: z.number() }),

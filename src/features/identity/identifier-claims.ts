@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { NEVER_REMOVED, removalPositionOf } from '../../core/stream/removal-guard.js';
+import type { Withdrawal } from '../../core/suppression.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
 import type { Random } from '../../ports/random.js';
 import {
@@ -31,13 +32,10 @@ import { TakeBack } from './undo-unguarded-writes.js';
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
 export type Claimant = Omit<Claim, 'claimId'>;
 
-export interface Withdrawal {
-  readonly purpose: string;
-  readonly atMs: number;
-}
-
 /** An identifier's restriction, combined from its hidden customers under all digest keys. */
-export interface CheckedRestriction extends Required<Omit<Restriction, 'withdrawals'>> {
+export interface CheckedRestriction
+  extends Required<Pick<Restriction, 'removedAtMs' | 'isBlocked' | 'recordIds'>> {
+  readonly hasWithdrawals: boolean;
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
 }
@@ -230,19 +228,16 @@ export class Claims {
     );
   }
 
-  /** Keeps the withdrawals that are later than the identifier's removal. */
+  /** Keeps withdrawals for a suppressed identifier. One from before the removal counts only if that is undone. */
   async keepWithdrawals(
     identifier: Identifier,
     withdrawals: readonly Withdrawal[],
     context: CallContext,
   ): Promise<void> {
     const { removedAtMs } = await this.restrictionOf(identifier, context);
-    const kept = await this.withdrawalsOf(identifier, context);
+    const kept = await this.withdrawalsOf(identifier, context, Number.NEGATIVE_INFINITY);
     const events = withdrawals
-      .filter(
-        ({ purpose, atMs }) =>
-          atMs > removedAtMs && !kept.some((one) => one.purpose === purpose && one.atMs >= atMs),
-      )
+      .filter(({ purpose, atMs }) => !kept.some((one) => one.purpose === purpose && one.atMs >= atMs))
       .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
     if (removedAtMs > 0 && events.length > 0)
       await this.streams.append(
@@ -253,13 +248,14 @@ export class Claims {
       );
   }
 
-  async withdrawalsOf(identifier: Identifier, context: CallContext): Promise<Withdrawal[]> {
+  /** @param afterMs by default, the time of the removal */
+  async withdrawalsOf(identifier: Identifier, context: CallContext, afterMs?: number): Promise<Withdrawal[]> {
     const restrictions = await Promise.all(
       this.hiddenIds.of(identifier).map((id) => this.streams.get(id, restriction, context)),
     );
     return restrictions.flatMap((found) =>
       Object.entries(found?.state.withdrawals ?? {}).flatMap(([purpose, atMs]) =>
-        atMs > found!.state.removedAtMs ? { purpose, atMs } : [],
+        atMs > (afterMs ?? found!.state.removedAtMs) ? { purpose, atMs } : [],
       ),
     );
   }
@@ -428,7 +424,8 @@ function combined(restrictions: readonly (Revised<Restriction> | undefined)[]): 
     isBlocked ||= found.state.isBlocked;
     recordIds.push(...(found.state.recordIds ?? []));
   }
-  return { removedAtMs, isBlocked, recordIds, revision: restrictions[0]?.revision };
+  const hasWithdrawals = restrictions.some((found) => found?.state.withdrawals !== undefined);
+  return { removedAtMs, isBlocked, hasWithdrawals, recordIds, revision: restrictions[0]?.revision };
 }
 
 function overtaken(): RingfoldError {

@@ -114,9 +114,15 @@ export class Identification {
     this.#refusals = new Refusals(services, this.#takeBack, context);
   }
 
-  /** The names in the request that a removal has suppressed, except for devices. */
-  get removedNames(): readonly Identifier[] {
-    return this.usable.filter(({ kind, removedAtMs }) => kind !== ANONYMOUS && removedAtMs > 0);
+  /**
+   * Returns the names in the request that may have a removed person's withdrawals. After a lifting, only a new customer
+   * lacks them.
+   */
+  namesWithWithdrawals({ status }: IdentifyResult): readonly Identifier[] {
+    return this.usable.filter(
+      ({ kind, removedAtMs, hasWithdrawals }) =>
+        kind !== ANONYMOUS && (removedAtMs > 0 || (hasWithdrawals && status === 'created')),
+    );
   }
 
   /** Whether the person has every name in the request, apart from junk and blocked ones. */

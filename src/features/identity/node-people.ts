@@ -37,6 +37,7 @@ import type {
   RemovePersonResult,
 } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
+import type { Withdrawal } from '../../core/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
@@ -48,7 +49,6 @@ import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
 import { doubtfulLinks } from './doubtful-links.js';
 import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
-import type { Withdrawal } from './identifier-claims.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
 import { Identification } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -154,8 +154,10 @@ export class NodePeople implements People {
             notRemovedAfter: guards.of(customerId),
             isImported: true,
           });
-        for (const name of identification.removedNames)
-          await this.#applyWithdrawals(name, customerId, guards, context);
+        for (const name of identification.namesWithWithdrawals(result)) {
+          const withdrawals = await this.services.claims.withdrawalsOf(name, context);
+          await this.applyWithdrawals(withdrawals, customerId, guards, context);
+        }
       } catch (thrown) {
         if (guards.record(customerId, thrown)) return undefined;
         throw thrown;
@@ -218,16 +220,16 @@ export class NodePeople implements People {
     for (const name of names) await this.services.claims.keepWithdrawals(name, withdrawals, context);
   }
 
-  async #applyWithdrawals(
-    name: Identifier,
+  async applyWithdrawals(
+    withdrawals: readonly Withdrawal[],
     customerId: string,
     guards: RemovalGuards,
     context: CallContext,
   ): Promise<void> {
-    const withdrawals = await this.services.claims.withdrawalsOf(name, context);
     if (withdrawals.length === 0) return;
     const consents = withdrawals.map((withdrawal) => ({ ...withdrawal, isGiven: false }));
-    const statement = { profile: {}, consents, asOfMs: consents[0]!.atMs, isDated: true };
+    const asOfMs = Math.max(...withdrawals.map(({ atMs }) => atMs));
+    const statement = { profile: {}, consents, asOfMs, isDated: true };
     const notRemovedAfter = guards.of(customerId);
     await this.profiles.write(
       { customerId, notRemovedAfter, statement, isAccount: false, metadata: {} },

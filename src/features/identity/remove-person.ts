@@ -10,12 +10,13 @@ import { ReservedStreams } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { identity } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { CUSTOMER_ID, isJunk, nameOf, normalized } from './identifiers.js';
+import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized, PHONE } from './identifiers.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
 import { readPerson, storedPerson } from './person-reading.js';
 import { storePresumedLinks } from './presumed-links.js';
 import { findMentions, redactMentions } from './redact-mentions.js';
 import { RemovalRecord } from './removal-record.js';
+import { recordScope, storedWithdrawals } from './removal-scope.js';
 import { recordIdentifier, salesToSuppress, withCustomerEvents } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';
 import { customersOfNumber, identifierOf, numbersOf } from './vendor-number-lookup.js';
@@ -65,13 +66,26 @@ export async function removePerson(
   // Store the presumed links first, because suppression would end them, and a retry must still find every customer.
   await storePresumedLinks(services, presumed, context);
 
-  const names = (await forEach(listed, (customer) => namesOf(services, customer, listed, context))).flat();
+  const ownNames = await forEach(listed, (customer) => namesOf(services, customer, listed, context));
+  const names = ownNames.flat();
   const suppression = { atMs: clock.nowMs(), recordId: record.id };
   await forEach(names, (name) => claims.suppress(name, suppression, context));
   // List the customers again, because tracking may have added some just before the suppression took effect.
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
-  if (suppressesSales) await suppressSales(services, person, foreignIds, suppression.atMs, context);
+  const { atMs } = suppression;
+  if (suppressesSales) await suppressSales(services, person, foreignIds, atMs, context);
+  if (services.catalog.featureLevel >= FEATURE_LEVELS.liftings) {
+    const withdrawals = await storedWithdrawals(services, person, context);
+    for (const [at, customer] of listed.entries()) {
+      if (!isKnown(customer)) continue;
+      await recordScope(services, customer.customerId, { person, names: ownNames[at]!, atMs }, context);
+      // A phone number or a device may be shared with somebody who has not withdrawn.
+      const personal = ownNames[at]!.filter(({ kind }) => kind !== PHONE && kind !== ANONYMOUS);
+      if (withdrawals.length > 0)
+        await forEach(personal, (name) => claims.keepWithdrawals(name, withdrawals, context));
+    }
+  }
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // Find former partners in the person's own events, because the index of links keeps only a customer's latest keys.
   const partnerIds = (
@@ -102,10 +116,12 @@ async function suppressSales(
   atMs: number,
   context: CallContext,
 ): Promise<void> {
-  for (const { customerId } of await withCustomerEvents(services, person, context))
-    await forEach(await salesToSuppress(services, customerId, foreignIds, context), (sale) =>
-      services.claims.suppress(sale, { atMs }, context),
-    );
+  for (const customer of await withCustomerEvents(services, person, context)) {
+    const names = await salesToSuppress(services, customer.customerId, foreignIds, context);
+    await forEach(names, (sale) => services.claims.suppress(sale, { atMs }, context));
+    if (services.catalog.featureLevel >= FEATURE_LEVELS.liftings)
+      await recordScope(services, customer.customerId, { person: [], names, atMs }, context);
+  }
 }
 
 /** Removes the most distant customers first, so that a retry can still reach all remaining ones from the first. */
@@ -175,7 +191,7 @@ async function formerPartnersOf(
   return ids;
 }
 
-function forEach<Item, Result>(
+export function forEach<Item, Result>(
   items: readonly Item[],
   step: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
@@ -206,11 +222,14 @@ function checkExpected(
   throw new RingfoldError('REVISION_CONFLICT', message);
 }
 
-/** Everything by which a file or a tracked message could name the customer, unless it belongs to somebody else. */
-async function namesOf(
+/**
+ * Everything by which a file or a tracked message could name the customer.
+ * @param person if given, a name that belongs to somebody else is left out
+ */
+export async function namesOf(
   services: IdentityServices,
   customer: CustomerIdentity,
-  person: readonly CustomerIdentity[],
+  person: readonly CustomerIdentity[] | undefined,
   context: CallContext,
 ) {
   const { customerId, identifiers } = customer;
@@ -220,6 +239,7 @@ async function namesOf(
     ...(await profileIdentifiers(services, customerId, context)),
     ...(await importedNumbers(services, customerId, context)),
   ];
+  if (person === undefined) return [...names, ...stored];
   for (const identifier of stored) {
     const holder = await services.addresses.holder(identifier, context);
     if (holder === undefined || person.some((one) => one.customerId === holder.customerId))

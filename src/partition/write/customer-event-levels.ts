@@ -4,8 +4,10 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import {
+  IDENTITY_AGGREGATE,
   MARKS_AGGREGATE,
   PROFILE_AGGREGATE,
+  RESTRICTION_AGGREGATE,
   SEGMENT_DEFINITIONS_AGGREGATE,
 } from '../../core/reserved-names.js';
 import { EVENT_LEVELS } from '../../core/shop/event-levels.js';
@@ -14,6 +16,10 @@ import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 
 const ADDRESS_EVENTS = ['registered', 'address-changed'];
+const LIFTING_EVENTS = new Map([
+  [RESTRICTION_AGGREGATE, ['lifted', 'scope-recorded']],
+  [IDENTITY_AGGREGATE, ['removal-undone']],
+]);
 
 type EncodedEvent = Pick<RecordedEvent, 'type' | 'data'>;
 
@@ -54,6 +60,8 @@ export function checkRestoredEventLevels(
     checkFeatureLevel(level, FEATURE_LEVELS.profiles, 'keep the times of profiles');
   if (events.some(({ aggregateType }) => aggregateType === MARKS_AGGREGATE))
     checkFeatureLevel(level, FEATURE_LEVELS.saleMarks, 'keep the marks of unfinished sales');
+  if (events.some(({ aggregateType, type }) => LIFTING_EVENTS.get(aggregateType)?.includes(type)))
+    checkFeatureLevel(level, FEATURE_LEVELS.liftings, 'keep the suppressions of an upgraded cluster');
   if (
     events.some(
       (event) => event.aggregateType === SEGMENT_DEFINITIONS_AGGREGATE && hasField(event, 'initialPaths'),

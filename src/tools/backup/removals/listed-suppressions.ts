@@ -8,18 +8,12 @@ import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { customerHash } from '../../../core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
+import { joinSuppressions, SUPPRESSION, type Suppression } from '../../../core/suppression.js';
 import { NO_BYTES, utf8Bytes } from '../../../lib/binary/bytes.js';
 import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import type { ParsedHistory } from '../../histories/history-lines.js';
 import { AppendIds } from '../../import/append-ids.js';
-import {
-  compareCustomers,
-  historyOf,
-  joinSuppressions,
-  type RemovedCustomer,
-  SUPPRESSION,
-  type Suppression,
-} from './removal.js';
+import { compareCustomers, historyOf, type RemovedCustomer } from './removal.js';
 import { missingEvents, suppressionOfEvents } from './suppressions.js';
 
 type SuppressingCustomer = RemovedCustomer & { suppression: Suppression };

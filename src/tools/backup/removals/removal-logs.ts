@@ -125,7 +125,7 @@ export class RemovalLogs {
   }
 
   /**
-   * Adds the suppressions that a removal log from an earlier release lacks. A suppression never ends, so the newest
+   * Adds the suppressions that a removal log from an earlier release lacks. Their events are never removed, so the newest
    * chain has them all.
    */
   async #withSuppressions(removalLog: RemovalLog): Promise<RemovalLog> {

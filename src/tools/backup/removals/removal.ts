@@ -10,6 +10,7 @@ import {
   type Redaction,
 } from '../../../core/redaction.js';
 import { REDACTION } from '../../../core/redaction-schema.js';
+import { joinSuppressions, SUPPRESSION } from '../../../core/suppression.js';
 import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup } from '../format/manifest.js';
 
@@ -43,19 +44,6 @@ const REMOVED_VALUES = z.object({
 
 const REDACTED_EVENT = REDACTION.extend(TIMES);
 type RedactedEvent = z.infer<typeof REDACTED_EVENT>;
-
-/**
- * The data of a hidden customer that keeps removed persons from coming back. Such a customer either stands for one
- * identifier, whose keyed digest is in its id, or stores the keys for these digests.
- */
-export const SUPPRESSION = z.object({
-  customerId: z.string(),
-  /** When the identifier's person was last removed. 0 for the customer that has the keys. */
-  atMs: z.number(),
-  keys: z.array(z.string()).optional(),
-});
-
-export type Suppression = z.infer<typeof SUPPRESSION>;
 
 /**
  * All removals of one customer. A customer who came back and was removed again has several removals, since each is due
@@ -149,15 +137,6 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
   return redactions.length === 0
     ? all
     : { ...all, redactions: redactions.map((one) => blankIfRemoved(one, all)) };
-}
-
-export function joinSuppressions(
-  known: Suppression | undefined,
-  found: Suppression | undefined,
-): Suppression | undefined {
-  if (known === undefined || found === undefined) return known ?? found;
-  const keys = [...new Set([...(known.keys ?? []), ...(found.keys ?? [])])];
-  return { ...known, atMs: Math.max(known.atMs, found.atMs), ...(keys.length > 0 && { keys }) };
 }
 
 /**

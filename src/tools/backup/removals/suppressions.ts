@@ -8,14 +8,10 @@ import {
   RESTRICTION_AGGREGATE,
   SUPPRESSION_AGGREGATES,
 } from '../../../core/reserved-names.js';
+import { eventsToAdd, type Suppression, suppressionOf } from '../../../core/suppression.js';
 import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
-import {
-  joinSuppressions,
-  type RemovedCustomer,
-  type RemovedCustomers,
-  type Suppression,
-} from './removal.js';
+import type { RemovedCustomer, RemovedCustomers } from './removal.js';
 
 const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
 
@@ -26,34 +22,25 @@ export function suppressionOfRow(row: BackupRow): Suppression | undefined {
   return suppressionOfEvents(customerId, decodeCommit(row.value).events);
 }
 
-/**
- * Returns what the removal log and the list of removals keep of these events. Those of the block list are left out,
- * because they have the identifier itself.
- */
+/** Returns what the removal log and the list of removals keep of these events. */
 export function suppressionOfEvents(
   customerId: string,
   events: readonly StoredEvent[],
 ): Suppression | undefined {
-  let found: Suppression | undefined;
-  for (const { type, data } of events) {
-    const { atMs, key } = Object(parseJsonBytes(data));
-    if (type === 'suppressed' && Number.isFinite(atMs)) found = joinSuppressions(found, { customerId, atMs });
-    if (type === 'key-added' && typeof key === 'string')
-      found = joinSuppressions(found, { customerId, atMs: 0, keys: [key] });
-  }
-  return found;
+  return suppressionOf(
+    customerId,
+    events.map(({ type, data }) => ({ type, data: parseJsonBytes(data) })),
+  );
 }
 
 /** Returns the events that turn a hidden customer's stored state into the wanted one. */
 export function missingEvents(
-  { atMs, keys }: Suppression,
+  wanted: Suppression,
   stored: Suppression | undefined,
 ): { aggregateType: string; events: { type: string; data: object }[] } {
+  const { keys } = wanted;
   if (keys === undefined)
-    return {
-      aggregateType: RESTRICTION_AGGREGATE,
-      events: atMs > (stored?.atMs ?? 0) ? [{ type: 'suppressed', data: { atMs } }] : [],
-    };
+    return { aggregateType: RESTRICTION_AGGREGATE, events: eventsToAdd(wanted, stored) };
   const missing = keys.filter((key) => !stored?.keys?.includes(key));
   return {
     aggregateType: DIGEST_KEYS_AGGREGATE,
@@ -67,7 +54,7 @@ export async function* onlySuppressions(customers: RemovedCustomers): AsyncGener
     if (suppression !== undefined) yield { hash, digest, streams: [], values: [], suppression };
 }
 
-/** Whether a person is suppressed. Keys alone keep nobody out. */
+/** Whether a person is or was suppressed. Keys alone keep nobody out. */
 export async function suppressesAnybody(customers: RemovedCustomers): Promise<boolean> {
   for await (const { suppression } of customers) if (suppression?.atMs) return true;
   return false;

@@ -1,5 +1,5 @@
 import type { CallOptions } from '../../../client/types.js';
-import type { CustomerHistory } from '../../../core/customer-store.js';
+import type { CustomerHistory, UndoneRemoval } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { compareBytes } from '../../../lib/binary/bytes.js';
 import { beforeNextAttempt } from '../pause.js';
@@ -54,6 +54,7 @@ export function noTotals(): RestoredTotals {
 export class HistoryWriter {
   /** See `RestoreResult`. */
   doubtfulSales = 0;
+  undoneRemoval: UndoneRemoval | undefined;
   readonly #client: RestoreTarget;
   readonly #callOptions: CallOptions;
   readonly #totals: RestoredTotals;
@@ -105,6 +106,7 @@ export class HistoryWriter {
       for (const outcome of outcomes) {
         if (outcome instanceof RingfoldError) continue;
         this.doubtfulSales += outcome.doubtfulSales ?? 0;
+        this.undoneRemoval ??= outcome.undoneRemoval;
         for (const name of Object.keys(this.#totals) as (keyof RestoredTotals)[])
           this.#totals[name] += outcome[name];
       }

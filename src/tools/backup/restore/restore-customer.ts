@@ -1,6 +1,6 @@
 import type { CallOptions } from '../../../client/types.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
-import type { CustomerHistory, RecordedEvent } from '../../../core/customer-store.js';
+import type { CustomerHistory, RecordedEvent, RestoreResult } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
@@ -10,7 +10,7 @@ import { counted } from '../../../lib/text/printable.js';
 import { uuidBytes, uuidText } from '../../../lib/uuid/uuid.js';
 import { followingId } from '../../import/append-ids.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
-import { mergedHistories } from '../merge/merged-histories.js';
+import { mergedHistories, partOf } from '../merge/merged-histories.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
 import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
 import type { RestoreTarget } from './restore-target.js';
@@ -28,14 +28,14 @@ export interface RestoreCustomerOptions {
 /**
  * Restores one customer into a cluster that is in use, and keeps the existing data. Missing events are added, under
  * later revisions if the old ones were removed. A value is added unless one of its name exists. The removal log is not
- * applied, because the purpose is to undo a removal.
+ * applied, because the purpose is to undo a removal. The node then lifts that removal's suppressions.
  *
  * @returns undefined if the backup does not have the customer
  * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
  */
 export async function restoreCustomer(
   options: RestoreCustomerOptions,
-): Promise<(RestoredTotals & { doubtfulSales?: number }) | undefined> {
+): Promise<(RestoredTotals & Pick<RestoreResult, 'doubtfulSales' | 'undoneRemoval'>) | undefined> {
   const { client, customerId, callOptions, redactions = [] } = options;
   const present = await presentAppends(client, customerId, callOptions);
   const missing = new Set<string>();
@@ -97,16 +97,27 @@ export async function restoreCustomer(
   for await (const history of rowsOf(options)?.appendIds() ?? [])
     await writer.add(withoutDigests(history, redactions));
   await writer.flush();
-  if (present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER)) await writer.add(settlingHistory(customerId));
+  await writer.add({
+    ...emptyHistory(customerId),
+    undoesRemovalsSinceMs: backedUpAtMs(options.chain, customerId),
+    settlesSales: present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER),
+  });
   await writer.flush();
-  const { doubtfulSales } = writer;
-  return { ...withOwnRetries(totals, known), ...(doubtfulSales > 0 && { doubtfulSales }) };
+  const { doubtfulSales, undoneRemoval } = writer;
+  return {
+    ...withOwnRetries(totals, known),
+    ...(doubtfulSales > 0 && { doubtfulSales }),
+    ...(undoneRemoval && { undoneRemoval }),
+  };
 }
 
-/** Returns a history that stores nothing. It takes from the customer the sales that have moved on since the backup. */
-function settlingHistory(customerId: string): CustomerHistory {
+export function backedUpAtMs(chain: readonly Backup[], customerId: string): number {
+  return Date.parse(partOf(chain.at(-1)!, customerHash('', customerId)).takenAt);
+}
+
+function emptyHistory(customerId: string): CustomerHistory {
   const nothing = { customerDigest: NO_BYTES, events: [], removals: [], removedAppends: [] };
-  return { ...nothing, customerId, customerHash: customerHash('', customerId), settlesSales: true };
+  return { ...nothing, customerId, customerHash: customerHash('', customerId) };
 }
 
 /** Counts as restored what the node has reported as repeated, although the cluster lacked it before the restore. */

@@ -1,0 +1,29 @@
+import type { UndoneRemoval } from '../../core/customer-store.js';
+import { counted, printable } from '../../lib/text/printable.js';
+
+export const SUPPRESSION_STAYS =
+  "Warning: the person's removal still suppresses this customer's webhooks, reports and imports. To lift that, run " +
+  '`ringfold upgrade` when all nodes run this version, and repeat this command.';
+
+export const WITHDRAWALS_UNKNOWN =
+  'If a consent was withdrawn between the backup and the removal, report that again: the removal has not kept it.';
+
+/** Says what `restore --customer` has lifted, and what is left to do. */
+export function undoneRemovalNotes(customerId: string, undone: UndoneRemoval): string[] {
+  const { removedIds, unnamedCustomers, returnedIds, isRecorded } = undone;
+  const notes = [`The suppression of ${customerId} is lifted. Import what has changed since the backup.`];
+  if (!isRecorded) notes.push('Identifiers and sales that the backup lacks stay suppressed.');
+  if (removedIds.length > 0)
+    notes.push(`Linked customers are still removed. Restore each with --customer: ${removedIds.join(', ')}`);
+  else if (unnamedCustomers > 0)
+    notes.push(
+      `Warning: this backup has no link to ${counted(unnamedCustomers, 'other customer')} of the removed person. ` +
+        'A customer stays suppressed until you restore it from a backup that has it.',
+    );
+  for (const id of returnedIds)
+    notes.push(
+      `Warning: ${id} was created with one of its identifiers after the removal. If both are one person, run ` +
+        `\`ringfold link ${customerId} ${id}\`.`,
+    );
+  return notes.map(printable);
+}
