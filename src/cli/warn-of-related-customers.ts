@@ -1,6 +1,7 @@
 import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import {
   addressRivalry,
   type CustomerSearch,
@@ -28,7 +29,11 @@ export async function warnOfRelatedCustomers(
   action: 'export' | 'remove',
 ): Promise<DoubtfulCustomers> {
   const { notes } = session;
-  if (person !== undefined) await checkAddressOwner(session, client, who, person);
+  // The node checks the address of a removal, unless it is of an earlier release.
+  const isCheckedByNode =
+    action === 'remove' &&
+    (await client.featureLevel(session.callOptions)) >= FEATURE_LEVELS.addressHandovers;
+  if (person !== undefined && !isCheckedByNode) await checkAddressOwner(session, client, who, person);
   const doubtful = await doubtfulCustomers(
     searchOf(session, client),
     person?.customers ?? [],

@@ -28,6 +28,8 @@ export interface IdentifyOptions extends CallOptions {
   guest?: boolean;
   /** When the data that you are about to store occurred. Default: now. */
   occurredAt?: Date | string;
+  /** When the email address was the customer's, if a record is newer than its registration. Default: `occurredAt`. */
+  asOf?: Date | string;
   /**
    * Set this if the data is not an order, payment or registration. Such data does not let a removed person begin anew.
    */
@@ -58,6 +60,11 @@ export interface Identified {
   removedAt?: Date;
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   hasIdentities: boolean;
+  /**
+   * Set if somebody has given the email address up, so that the answer depends on the data's time. `passed-on`: this call
+   * has taken it from its former holder. `kept`: the data is from after the change, but goes to the former holder.
+   */
+  formerAddress?: 'passed-on' | 'kept' | 'by-date';
 }
 
 export interface LinkOptions extends CallOptions {
@@ -220,7 +227,8 @@ export interface Persons {
    * Removes all customers and identifiers of a person permanently, and keeps its older data out from now on. After a
    * failure, look the person up again and remove what is left.
    * @param person as `person` has returned it
-   * @throws REVISION_CONFLICT if the person has changed since, or is in conflict
+   * @throws REVISION_CONFLICT if the person has changed since, is in conflict, or was found by an email address that is
+   * not its present one
    */
   remove(person: Pick<Person, 'id' | 'customers'>, options?: CallOptions): Promise<RemovePersonResult>;
 }

@@ -126,6 +126,8 @@ export const FEATURE_LEVELS = {
   consentSources: 10,
   /** A browser's key can drop crawlers. Older software would store their messages. */
   crawlerFilters: 10,
+  /** A former email address passes to its next user. Older software does not know the events that record that. */
+  addressHandovers: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

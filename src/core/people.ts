@@ -34,6 +34,8 @@ export interface IdentifyRequest {
   readonly isGuest?: boolean;
   /** When the caller's data occurred. Undefined: now. Data without a date has `UNDATED_AT_MS`. */
   readonly occurredAtMs?: number | undefined;
+  /** When the email address was the customer's, if a record is newer than its registration. Default: `occurredAtMs`. */
+  readonly asOfMs?: number | undefined;
   /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
   readonly isPassive?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
@@ -62,6 +64,11 @@ export interface IdentifyResult {
   readonly hasIdentities: boolean;
   /** The request's contact is used as the customer's email address. This field is not sent to clients. */
   readonly usesContact?: boolean | undefined;
+  /**
+   * Set if somebody has given the email address up, so that the answer depends on the data's time. `passed-on`: this call
+   * has taken it from its former holder. `kept`: the data is from after the change, but goes to the former holder.
+   */
+  readonly formerAddress?: 'passed-on' | 'kept' | 'by-date' | undefined;
 }
 
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
@@ -168,6 +175,8 @@ export interface RemovePersonRequest {
   readonly expectedCustomerIds: readonly string[];
   /** The number of the person's identifiers, as the caller has seen it. */
   readonly expectedIdentifiers: number;
+  /** The email address by which the caller has found the person, if it has used one. */
+  readonly email?: string | undefined;
 }
 
 export interface RemovePersonResult {

@@ -8,11 +8,13 @@ export const REFUSAL_REASONS = [
   'too-many-customers',
   'too-many-devices',
   'too-many-identifiers',
+  'address-passed-on',
 ] as const;
 
 /** The review also lists doubtful links and numbers, which no guard refuses. */
 export const REVIEW_REASONS = [
   ...REFUSAL_REASONS,
+  'address-reused',
   'aliased-accounts',
   'different-addresses',
   'shared-contact',

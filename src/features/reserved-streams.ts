@@ -16,6 +16,7 @@ import type {
   CallContext,
   ExpectedRevision,
   GetResult,
+  RecordedEvent,
   StreamEvents,
 } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
@@ -198,7 +199,7 @@ export class ReservedStreams {
     customerId: string,
     aggregate: Defined,
     context: CallContext,
-  ): AsyncGenerator<TypedEvent<Defined> & { readonly metadata: Uint8Array; readonly occurredAtMs: number }> {
+  ): AsyncGenerator<TypedEvent<Defined> & Pick<RecordedEvent, 'metadata' | 'occurredAtMs' | 'recordedAtMs'>> {
     const all = {
       customerId,
       aggregateType: aggregate.type,
@@ -213,6 +214,7 @@ export class ReservedStreams {
         yield Object.assign(eventOf(aggregate, event), {
           metadata: event.metadata,
           occurredAtMs: event.occurredAtMs,
+          recordedAtMs: event.recordedAtMs,
         });
   }
 

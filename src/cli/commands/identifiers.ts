@@ -97,6 +97,10 @@ function remedyFor({ kind, reason }: ListedRefusal): string {
   const link = '`ringfold link CUSTOMER HELD-BY`';
   if (reason === 'shared-number')
     return `An import has stored a number under two persons. If they are one, run ${link}.`;
+  if (reason === 'address-passed-on')
+    return `An address has passed from CUSTOMER to HELD-BY, who are kept apart. If they are one person, run ${link}.`;
+  if (reason === 'address-reused' && kind === 'email')
+    return "CUSTOMER has data from after it gave the address up. If a sale is somebody else's, report it again for that buyer. Release the address to end the row.";
   if (reason === 'shared-identifier')
     return `Two accounts have given one identifier. If they are one person, run ${link}. If it is not the holder's own, release it.`;
   if (kind !== 'customer' || reason === 'blocked' || reason === 'junk') return '';

@@ -61,6 +61,8 @@ const REASONS: Readonly<Record<ListedRefusal['reason'], string>> = {
   'too-many-customers': 'the person has too many customers',
   'too-many-devices': 'the person has too many devices',
   'too-many-identifiers': 'the customer has too many identifiers',
+  'address-passed-on': 'its former address has a new owner',
+  'address-reused': 'an address was used after it was given up',
   'aliased-accounts': 'an alias has linked two accounts',
   'different-addresses': 'two accounts have different addresses',
   'shared-contact': 'only a contact or a device joins them',

@@ -53,6 +53,7 @@ const IDENTIFY_OPTIONS = [
   ...CALL_OPTIONS,
   'guest',
   'occurredAt',
+  'asOf',
   'passive',
   'dryRun',
   'imported',
@@ -63,6 +64,9 @@ const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
 const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
 const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
+
+/** The email address that has found a person, by the person's list of customers. A removal sends it to the node. */
+const LOOKUP_ADDRESSES = new WeakMap<Person['customers'], string>();
 
 /**
  * Implements `PeopleCalls`. Any node answers these calls. Most go to the owner of the customer that they name, which
@@ -109,6 +113,7 @@ export class PeopleClient implements Persons, IdentifierControl {
         namedSale,
         identifiers: given.filter(({ kind }) => kind !== 'customerId'),
         occurredAtMs: occurredAt === undefined ? undefined : timeMs(occurredAt, 'occurredAt'),
+        asOfMs: options.asOf === undefined ? undefined : timeMs(options.asOf, 'asOf'),
       });
     });
     return await callOwner(this.nodes, routingKey, 'identify', checked, ({ removedAtMs, ...result }) => ({
@@ -142,6 +147,16 @@ export class PeopleClient implements Persons, IdentifierControl {
     options: PersonLookupOptions = {},
   ): Promise<Person<State> | undefined> {
     const who = checkedArguments(() => whoOf(given));
+    const person = await this.#lookUp<State>(who, options);
+    if (person && typeof who !== 'string' && who.kind === 'email')
+      LOOKUP_ADDRESSES.set(person.customers, who.value);
+    return person;
+  }
+
+  async #lookUp<State>(
+    who: domain.PersonRequest['who'],
+    options: PersonLookupOptions,
+  ): Promise<Person<State> | undefined> {
     const routingKey = typeof who === 'string' ? who : who.value;
     const request = () => ({
       who,
@@ -204,6 +219,7 @@ export class PeopleClient implements Persons, IdentifierControl {
         customerId: checkedId(person.id),
         expectedCustomerIds: person.customers.map(({ customerId }) => customerId),
         expectedIdentifiers: person.customers.reduce((sum, { identifiers }) => sum + identifiers.length, 0),
+        email: LOOKUP_ADDRESSES.get(person.customers),
       });
     });
     await withRetries(nodes, bounds, () => nodes.checkConnection(person.id, bounds));

@@ -48,6 +48,7 @@ export const identifyCodec = {
       isImported,
       contact,
       namedSale,
+      asOfMs,
     }) => ({
       customerId: customerId === '' ? undefined : customerId,
       identifiers: identifiers.map(identifierFromWire),
@@ -58,6 +59,7 @@ export const identifyCodec = {
       isImported,
       ...(contact && { contact }),
       ...(namedSale && { namedSale }),
+      ...(asOfMs != null && { asOfMs }),
     }),
   ),
   response: coding(
@@ -68,13 +70,14 @@ export const identifyCodec = {
       linked: [...result.linked],
       refusals: [...result.refusals],
     }),
-    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities }) => ({
+    ({ status, customerId, linked, refusals, removedAtMs, hasIdentities, formerAddress }) => ({
       status: STATUSES.fromWire(status),
       refusals: refusals.map(refusalFromWire),
       customerId,
       linked,
       removedAtMs,
       hasIdentities,
+      ...(formerAddress && { formerAddress: formerAddress as IdentifyResult['formerAddress'] }),
     }),
   ),
 };

@@ -43,7 +43,8 @@ export interface IdentityState {
   readonly links: readonly LinkHalf[];
   /** Customers that were unlinked from this one. `identify` does not join them again. */
   readonly apart: readonly string[];
-  readonly refusals: readonly Refusal[];
+  /** With the reason `address-passed-on`, `untilMs` says when the customer gave the address up. */
+  readonly refusals: readonly (Refusal & { readonly untilMs?: number | undefined })[];
 }
 
 const NO_IDENTITY: IdentityState = {
@@ -118,7 +119,11 @@ export const identity = defineReserved({
       fold: (state, { data }) => ({ ...state, links: without(state.links, data.customerId) }),
     },
     refused: {
-      schema: z.strictObject({ ...identifier, reason: z.enum(REFUSAL_REASONS) }),
+      schema: z.strictObject({
+        ...identifier,
+        reason: z.enum(REFUSAL_REASONS),
+        untilMs: z.number().optional(),
+      }),
       fold: (state, { data }) => ({ ...state, refusals: [...state.refusals, data] }),
     },
     /** A sale has named this customer as its buyer or payer, and another customer holds it. */
@@ -159,6 +164,8 @@ export interface Restriction {
   readonly isBlocked: boolean;
   /** The hidden customers in which its latest removals were recorded. A finished removal has no record. */
   readonly recordIds?: readonly string[];
+  /** When each former holder gave this email address up. */
+  readonly handoversMs?: readonly number[];
   /** The times of the removals that were undone. */
   readonly liftedMs?: readonly number[];
   /** By purpose: the latest withdrawal. It applies if the removal is undone, or if it is later and the person comes back. */
@@ -217,6 +224,15 @@ export const restriction = defineReserved({
           withdrawals: Object.fromEntries([...earlier.slice(1 - consentsMax), [purpose, atMs]]),
         };
       },
+    },
+    'passed-on': {
+      schema: z.strictObject({ untilMs: z.number() }),
+      fold: (state, { data }) => ({
+        ...state,
+        handoversMs: [...new Set([...(state.handoversMs ?? []), data.untilMs])].slice(
+          -IDENTITY_LIMITS.handoversMax,
+        ),
+      }),
     },
     blocked: { schema: z.strictObject(identifier), fold: (state) => ({ ...state, isBlocked: true }) },
     unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },

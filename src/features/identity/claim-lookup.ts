@@ -17,7 +17,9 @@ export class ClaimLookup {
   /** The ids of the identifier's hidden customers, one for each digest key. */
   readonly hiddenIds: readonly string[];
   /** Whether this call has found that no customer holds the email address by having it as its id. */
-  lacksHolderById: boolean | Promise<boolean> = false;
+  lacksHolderById = false;
+  /** The address in the profile of the customer whose id is this email address, once this call has read it. */
+  addressOfId: Promise<string | undefined> | undefined;
   readonly #reader: ClaimReader;
   #isFirst = true;
   #claim: Promise<StoredClaim | undefined> | undefined;
@@ -48,7 +50,7 @@ export class ClaimLookup {
     this.#holder = undefined;
   }
 
-  /** Records the holder that this call has just given the identifier to. */
+  /** Records the holder that this call has just given the identifier to, or that had it at the time of the call's data. */
   record(holder: CustomerIdentity): void {
     this.#holder = Promise.resolve(holder);
   }

@@ -165,6 +165,11 @@ function tooLarge({ customerId }: CustomerIdentity): RingfoldError {
   return new RingfoldError('REQUEST_TOO_LARGE', message);
 }
 
+/** Returns the times at which the customer gave up an email address that has passed to somebody else. */
+export function handoversOf({ refusals }: CustomerIdentity, address: string): number[] {
+  return refusals.flatMap(({ value, untilMs }) => (value === address ? (untilMs ?? []) : []));
+}
+
 export function halfOf({ links }: CustomerIdentity, otherId: string): LinkHalf | undefined {
   return links.find(({ customerId }) => customerId === otherId);
 }

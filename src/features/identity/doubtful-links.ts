@@ -1,8 +1,10 @@
 /** Finds the places where a person may be two people. docs/reference/people.md says what to do about each. */
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedRefusal } from '../../core/people.js';
+import { isTakenAfter, isUsedAfter } from '../../core/shop/address-periods.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
 import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
+import { addressHistories } from './address-history.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
 import { isByAlias, isStated } from './link-evidence.js';
@@ -12,7 +14,7 @@ import { provisionalLinksOf, sideOf } from './provisional-links.js';
 import type { IdentityServices } from './services.js';
 import { numbersOf } from './vendor-number-lookup.js';
 
-/** In each entry, `customerId` and `holderId` may be two people, and unlinking `customerId` from `value` parts them. */
+/** In an entry about a link, `customerId` and `holderId` may be two people, and unlinking `customerId` from `value` parts them. */
 export async function doubtfulLinks(
   services: IdentityServices,
   person: readonly CustomerIdentity[],
@@ -22,7 +24,66 @@ export async function doubtfulLinks(
   return [
     ...(await differentAddresses(services, known, context)),
     ...(await sharedContacts(services, known, context)),
+    ...(await reusedAddresses(services, known, context)),
   ];
+}
+
+/** As the entries `different-addresses`, but the link that a caller has just made between `pair` settles none. */
+export function linkedStrangers(
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
+  pair: readonly string[],
+  context: CallContext,
+): Promise<ListedRefusal[]> {
+  const isNamed = (group: readonly CustomerIdentity[]) =>
+    group.some(({ customerId }) => pair.includes(customerId));
+  return differentAddresses(
+    services,
+    inOrder(person.filter(isKnown)),
+    context,
+    (one, other) => isVouchedFor(one, other) && !(isNamed(one) && isNamed(other)),
+  );
+}
+
+/**
+ * Lists the uses of an address that are dated after a customer gave it up, but have arrived before that was known. An entry
+ * of the kind `email` has no link to end: the address's holder has got the data.
+ */
+export async function reusedAddresses(
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<ListedRefusal[]> {
+  const isRefused = known.some(({ refusals }) => refusals.length > 0);
+  if (!isRefused && new Set(known.flatMap(claimedAddresses)).size < 2) return [];
+  const histories = await addressHistories(services, known, context);
+  const presentAt = (at: number) => histories[at]!.periods.at(-1)?.address;
+  return known.flatMap((former, formerAt) => {
+    const ended = histories[formerAt]!.periods.filter(({ end }) => end !== undefined);
+    return known.flatMap((other, at): ListedRefusal | [] => {
+      if (isVouchedFor([other], [former])) return [];
+      if (
+        presentAt(at) !== presentAt(formerAt) &&
+        ended.some((period) => isTakenAfter(period, histories[at]!))
+      ) {
+        const [, partnerId] = pathBetween(linksOf(known), other.customerId, former.customerId);
+        return entryOf('address-reused', other, partnerId!, former);
+      }
+      const period = ended.find(
+        (one) =>
+          other.identifiers.some(({ value }) => value === one.address) && isUsedAfter(one, histories[at]!),
+      );
+      if (period === undefined) return [];
+      return {
+        kind: EMAIL,
+        value: period.address,
+        reason: 'address-reused',
+        customerId: other.customerId,
+        holderId: former.customerId,
+        atMs: period.end!.recordedAtMs,
+      };
+    });
+  });
 }
 
 function hasPayerId({ identifiers }: CustomerIdentity): boolean {
@@ -52,6 +113,7 @@ async function differentAddresses(
   services: IdentityServices,
   known: readonly CustomerIdentity[],
   context: CallContext,
+  isSettled = isVouchedFor,
 ): Promise<ListedRefusal[]> {
   const accounts: CustomerIdentity[] = [];
   for (const customer of known)
@@ -68,7 +130,7 @@ async function differentAddresses(
     if (!groups.flat().includes(account))
       groups.push(reachableFrom(account, addressed, agree, () => addressed));
   return groups.flatMap((group, at) => {
-    const rival = groups.slice(0, at).find((earlier) => !isVouchedFor(group, earlier));
+    const rival = groups.slice(0, at).find((earlier) => !isSettled(group, earlier));
     if (rival === undefined) return [];
     const path = pathBetween(linksOf(known), group[0]!.customerId, rival[0]!.customerId);
     const byId = new Map(group.map((customer) => [customer.customerId, customer]));

@@ -3,7 +3,7 @@ import type { Identifier } from '../../core/people.js';
 import type { ReservedStreams } from '../reserved-streams.js';
 import { identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
-import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { areLinked, type CustomerIdentity, halfOf, handoversOf } from './customer-identities.js';
 import { type EnsureIdentityServices, ensureIdentity } from './ensure-identity.js';
 import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
@@ -47,22 +47,51 @@ export class EmailCustomerIds {
     context: CallContext,
     lookup: ClaimLookup,
   ): Promise<CustomerIdentity | undefined> {
-    const holder = (await lookup.lacksHolderById) ? undefined : await this.holderById(address, context);
+    const holder = lookup.lacksHolderById ? undefined : await this.holderById(address, context, lookup);
     lookup.lacksHolderById = holder === undefined;
     return holder;
   }
 
-  /** Whether one read shows that `holderById` finds nobody. It never fails. */
-  async isSurelyNoId(address: string, context: CallContext): Promise<boolean> {
-    return !isAddressId(address) || !(await this.#profileAgrees(address, context).catch(() => true));
+  /**
+   * Returns the email address in the profile of the customer with this id, which is empty if it has none. Undefined if
+   * there is no profile. Activity alone is not enough, because a browser's key can store it under any id.
+   */
+  async addressOfId(address: string, context: CallContext): Promise<string | undefined> {
+    return isAddressId(address)
+      ? (await this.#services.ownAddresses.inProfile(address, context))?.address
+      : undefined;
   }
 
   /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
-  async holderById(address: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
-    const { identities, claims } = this.#services;
+  async holderById(
+    address: Identifier,
+    context: CallContext,
+    lookup?: ClaimLookup,
+  ): Promise<CustomerIdentity | undefined> {
     const { kind, value } = address;
-    if (kind !== EMAIL || !isAddressId(value) || !(await this.#profileAgrees(value, context)))
-      return undefined;
+    if (kind !== EMAIL) return undefined;
+    const reading = lookup?.addressOfId ?? this.addressOfId(value, context);
+    if (lookup) lookup.addressOfId = reading;
+    const email = await reading;
+    const customer = email === '' || email === value ? await this.#unrestricted(address, context) : undefined;
+    return customer && handoversOf(customer, value).length === 0 ? customer : undefined;
+  }
+
+  /** Returns the customer whose id is the address, but whose profile has another one by now. */
+  async formerHolderById(
+    address: Identifier,
+    context: CallContext,
+    lookup: ClaimLookup,
+  ): Promise<CustomerIdentity | undefined> {
+    lookup.addressOfId ??= this.addressOfId(address.value, context);
+    const email = await lookup.addressOfId;
+    return email && email !== address.value ? await this.#unrestricted(address, context) : undefined;
+  }
+
+  /** Returns the customer whose id is the address, unless a block, a removal or a release has taken that away. */
+  async #unrestricted(address: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
+    const { identities, claims } = this.#services;
+    const { value } = address;
     const [customer, ...restrictions] = await Promise.all([
       identities.read(value, context),
       claims.restrictionOf(address, context),
@@ -110,15 +139,6 @@ export class EmailCustomerIds {
     await this.settle(identifier, context);
     const namedId = await claims.release(identifier, context);
     return claimantId ?? namedId;
-  }
-
-  /**
-   * Whether the customer has a profile whose email address is empty or equals its id. Activity alone is not enough,
-   * because a browser's key can store it under any id.
-   */
-  async #profileAgrees(customerId: string, context: CallContext): Promise<boolean> {
-    const email = (await this.#services.ownAddresses.inProfile(customerId, context))?.address;
-    return email === '' || email === customerId;
   }
 
   /**

@@ -34,7 +34,7 @@ export type Claimant = Omit<Claim, 'claimId'>;
 
 /** An identifier's restriction, combined from its hidden customers under all digest keys. */
 export interface CheckedRestriction
-  extends Required<Pick<Restriction, 'removedAtMs' | 'isBlocked' | 'recordIds'>> {
+  extends Required<Pick<Restriction, 'removedAtMs' | 'isBlocked' | 'recordIds' | 'handoversMs'>> {
   readonly hasWithdrawals: boolean;
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
@@ -154,10 +154,14 @@ export class Claims {
     }
   }
 
-  /** Frees an identifier, and erases it from its customer's events. Returns the customer that had it. */
-  async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
+  /**
+   * Frees an identifier, and erases it from its customer's events. Returns the customer that had it.
+   * @param fromId leaves the claim of any other customer alone
+   */
+  async release(identifier: Identifier, context: CallContext, fromId?: string): Promise<string | undefined> {
     let holderId: string | undefined;
     for (const stored of await this.all(identifier, context)) {
+      if (fromId !== undefined && stored.state.customerId !== fromId) continue;
       // An unfinished claim is finished first, or its caller could still add the identifier after the release.
       const holder =
         (await this.holderOf(stored.state, context)) ??
@@ -418,6 +422,7 @@ function ifHolder(customer: CustomerIdentity, { claimId }: Claim): CustomerIdent
 function combined(restrictions: readonly (Revised<Restriction> | undefined)[]): CheckedRestriction {
   let { removedAtMs, isBlocked } = NO_RESTRICTION;
   const recordIds: string[] = [];
+  const handoversMs = restrictions.flatMap((found) => found?.state.handoversMs ?? []);
   for (const found of restrictions) {
     if (found === undefined) continue;
     removedAtMs = Math.max(removedAtMs, found.state.removedAtMs);
@@ -425,7 +430,14 @@ function combined(restrictions: readonly (Revised<Restriction> | undefined)[]): 
     recordIds.push(...(found.state.recordIds ?? []));
   }
   const hasWithdrawals = restrictions.some((found) => found?.state.withdrawals !== undefined);
-  return { removedAtMs, isBlocked, hasWithdrawals, recordIds, revision: restrictions[0]?.revision };
+  return {
+    removedAtMs,
+    isBlocked,
+    hasWithdrawals,
+    recordIds,
+    handoversMs,
+    revision: restrictions[0]?.revision,
+  };
 }
 
 function overtaken(): RingfoldError {

@@ -3,50 +3,29 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient, RemovalGuards } from '../../core/guarded-write.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import { CONTACT_EVIDENCE, DEVICE_EVIDENCE } from '../../core/provisional-link-evidence.js';
+import { CONTACT_EVIDENCE } from '../../core/provisional-link-evidence.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
-import type { Reading } from '../reading/reading.js';
+import { AddressHandover, formerAddressOf, type Ownership } from './address-handover.js';
 import type { Beginning } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import type { CheckedRestriction, Claimant } from './identifier-claims.js';
-import {
-  ANONYMOUS,
-  CUSTOMER_ID,
-  EMAIL,
-  isAddressId,
-  isSameIdentifier,
-  nameOf,
-  PHONE,
-} from './identifiers.js';
+import { ANONYMOUS, CUSTOMER_ID, EMAIL, isAddressId, isSameIdentifier, nameOf } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-evidence.js';
-import {
-  type DeviceLink,
-  type Grounds,
-  isFreeDevice,
-  isJoined,
-  type JoinOutcome,
-  type LinkRecord,
-} from './links.js';
+import { isFreeDevice, isJoined, type LinkRecord } from './links.js';
 import { NameReads, type ReadName } from './name-reads.js';
 import { createCustomer, type Stake } from './new-customer.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { isKnown } from './person-graph.js';
-import { likelyReadsOf, storedPerson } from './person-reading.js';
-import {
-  disprovedLinksOf,
-  endDisprovedLinks,
-  endLinksInTheWay,
-  retractContactsBefore,
-  sideOf,
-} from './provisional-links.js';
+import { likelyReadsOf } from './person-reading.js';
+import { retractContactsBefore } from './provisional-links.js';
 import { Refusals } from './refused-identifiers.js';
 import { recordNamedSale } from './related-customers.js';
 import { givenNames, namesNobody } from './requested-identifiers.js';
 import type { IdentityServices } from './services.js';
+import { SubjectLinks } from './subject-links.js';
 import { TakeBack } from './undo-unguarded-writes.js';
 
 const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
@@ -64,10 +43,9 @@ type Partner = { readonly name: Usable; readonly customerId: string } & (
 
 /** One attempt of `identify`. Every step can be repeated, so a retry finishes what a failure has left. */
 export class Identification {
-  /** One customer of each person whose profiles this call, or an earlier try of it, may have linked. */
-  readonly joinedIds = new Set<string>();
-  /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
-  aloneAt: number | undefined;
+  readonly links: SubjectLinks;
+  /** See `IdentifyResult.formerAddress`. */
+  formerAddress: IdentifyResult['formerAddress'];
   /** The customer as this attempt has read or created it. Later steps may have changed it. */
   #subject: CustomerIdentity | undefined;
   private readonly services: IdentityServices;
@@ -75,7 +53,6 @@ export class Identification {
   private readonly request: IdentifyRequest;
   private readonly context: CallContext;
   readonly #refusals: Refusals;
-  private readonly linked: string[] = [];
   /**
    * Undoes this attempt's writes if the person is removed meanwhile. A removal does not reach a customer that is not
    * linked to the person yet, so no guard protects those writes.
@@ -88,11 +65,7 @@ export class Identification {
    */
   private contact: Usable | undefined;
   private usesContact = false;
-  /** This attempt has given the customer an identifier, or has linked a known customer to it. */
-  private hasNewNames = false;
   private hasKeys = true;
-  /** This attempt has written to the subject since it has read it. */
-  #isSubjectStale = false;
   /** Another caller has completed the claim by which this attempt has created the subject. */
   #isCreator = false;
   /** A removal has kept one of the request's names from the subject. */
@@ -112,6 +85,7 @@ export class Identification {
     this.request = request;
     this.context = context;
     this.#refusals = new Refusals(services, this.#takeBack, context);
+    this.links = new SubjectLinks(services, request, this.#refusals, context);
   }
 
   /**
@@ -129,6 +103,7 @@ export class Identification {
   get hasAllNames(): boolean {
     return (
       !this.#hasSkippedName &&
+      this.formerAddress === undefined &&
       this.#refusals.all.every(({ reason }) => reason === 'junk' || reason === 'blocked')
     );
   }
@@ -178,7 +153,7 @@ export class Identification {
 
   private async attempt(early: NameReads | undefined): Promise<IdentifyResult | undefined> {
     const { services, request, context } = this;
-    const names = givenNames(request, this.marksLinks);
+    const names = givenNames(request, this.links.marksLinks);
     const { given } = names;
     if (request.isDryRun) this.hasKeys = await services.hiddenIds.load(context);
     else await services.hiddenIds.loadOrCreate(context);
@@ -186,6 +161,7 @@ export class Identification {
     let usable = this.screen(await this.#reads.given);
     if (usable.length === 0) throw namesNobody(this.#refusals.all[0]);
     this.usable = usable;
+    this.links.hasAddress = usable.some(({ kind }) => kind === EMAIL);
     if (this.#reads.contact !== undefined) [this.contact] = this.screen([await this.#reads.contact]);
     let found = await this.find(usable[0]!);
     // A caller may pass the id that it got for a visitor, together with what the visitor has revealed since.
@@ -194,7 +170,18 @@ export class Identification {
       usable = usable.slice(1);
       found = await this.find(usable[0]!);
     }
-    const [naming, ...others] = usable as [Usable, ...Usable[]];
+    const [naming, ...rest] = usable as [Usable, ...Usable[]];
+    const ownership = await this.#settleOwnership(naming, found);
+    if (ownership.kind === 'passed') {
+      const { successor } = ownership;
+      return request.isDryRun
+        ? this.result(successor ? 'found' : 'created', successor?.customerId ?? '', naming.removedAtMs)
+        : undefined;
+    }
+    if (naming.kind === EMAIL && ownership.kind === 'removed')
+      return this.result('suppressed', '', ownership.untilMs);
+    if (naming.kind === EMAIL && ownership.kind === 'former') found = ownership.holder;
+    const others = rest.filter((one) => this.usable.includes(one));
     if (visitor === undefined && this.mayBeNew(naming, found)) {
       const created = await this.create(naming, others);
       if (created !== undefined) return created;
@@ -220,7 +207,7 @@ export class Identification {
     this.#subject = subject;
     if (isKnown(subject)) {
       await this.attachAll(subject, others);
-      if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
+      if (visitor !== undefined) await this.links.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
     }
     if (given.length === 1 && naming.kind === CUSTOMER_ID && !request.isPassive)
       await services.claims.restore(subject, context);
@@ -231,6 +218,26 @@ export class Identification {
       subject.customerId,
       removedAtMs,
     );
+  }
+
+  /** Decides whose the request's email address is at the data's time, and leaves out an address that is not the account's. */
+  async #settleOwnership(naming: Usable, found: CustomerIdentity | undefined): Promise<Ownership> {
+    const { services, request, context } = this;
+    const address = this.checkedNames.find(({ kind }) => kind === EMAIL);
+    const staysRemoved = request.isPassive && naming.removedAtMs > (found?.removedAtMs ?? 0);
+    if (!address || staysRemoved || !this.isAfter(Math.max(naming.removedAtMs, address.removedAtMs)))
+      return { kind: 'claimed' };
+    const role = address === naming ? 'name' : address === this.contact ? 'contact' : 'own';
+    const use = { address, role, account: role === 'name' ? undefined : found } as const;
+    const ownership = await new AddressHandover(services, request, use, context).settle();
+    this.formerAddress = formerAddressOf(ownership, use);
+    if (ownership.kind === 'former') address.lookup.record(ownership.holder);
+    if (ownership.kind === 'lost') this.#refusals.add(address, 'shared-identifier');
+    if (role !== 'name' && (ownership.kind === 'lost' || ownership.kind === 'removed')) {
+      this.usable = this.usable.filter((one) => one !== address);
+      this.contact = undefined;
+    }
+    return ownership;
   }
 
   /** Whether to try `create`. Imports often name customers that have events, and must mark their links. */
@@ -275,7 +282,9 @@ export class Identification {
       return undefined;
     }
     const isContact = partner !== undefined && partner.name === this.contact;
-    const grounds = isContact ? CONTACT_GROUNDS : { by: ANONYMOUS, evidence: this.markOf({ links: [] }) };
+    const grounds = isContact
+      ? CONTACT_GROUNDS
+      : { by: ANONYMOUS, evidence: this.links.markOf({ links: [] }) };
     const record = services.links.recordOf(grounds, context);
     const links = partner ? [{ customerId: partner.customerId, isAnonymous: !isContact, ...record }] : [];
     let subject = await createCustomer(services, { customerId, beginning, stake, links }, context);
@@ -284,29 +293,30 @@ export class Identification {
       const holder = await this.#finish(stake);
       await this.#finish(partner?.stake);
       this.#isCreator = !isNamed && holder !== undefined;
-      this.hasNewNames ||= holder !== undefined && name!.kind === EMAIL;
+      this.links.hasNewNames ||= holder !== undefined && name!.kind === EMAIL;
       return undefined;
     }
     if (stake === undefined) this.markBegun(customerId);
     else name!.lookup.record(subject);
     this.#subject = subject;
-    this.aloneAt = subject.revision;
+    this.links.aloneAt = subject.revision;
     if (partner && (await this.#completeLink(subject, partner, record))) {
       rest = rest.filter((one) => one !== partner.name);
       if (isContact) this.usesContact = true;
-      else this.linked.push(partner.customerId);
+      else this.links.linked.push(partner.customerId);
     } else if (partner) {
       await services.links.withdraw(subject, partner.customerId, context);
       await this.#finish(partner.stake);
       subject = { ...subject, links: [] };
-      this.#isSubjectStale = true;
+      this.links.isSubjectStale = true;
     }
     // Only the strongest name needs the final check for a removal. The other names were claimed under a guard, and a
     // new device was linked from the start, so a removal of this customer has suppressed this name too.
     if (rest.length === 0) this.usable = [naming];
     if (this.usesContact && rest.length + this.#refusals.all.length === 0) {
+      this.links.isNewBuyer = true;
       this.#finalCheck = startedEarly(this.suppressedSince());
-      await this.endDisproved(subject);
+      await this.links.endDisproved(subject);
     } else {
       await this.attachAll(subject, rest);
       await this.#refusals.store(subject);
@@ -358,14 +368,8 @@ export class Identification {
     }
     const link = await services.links.completeAt(partner.device, subject, record, context);
     if (link === undefined) partner.name.lookup.invalidate();
-    else this.#recordDeviceLink(subject, link);
+    else this.links.recordDeviceLink(subject, link);
     return link !== undefined;
-  }
-
-  #recordDeviceLink(subject: CustomerIdentity, { mayHaveProfile }: DeviceLink): void {
-    if (!mayHaveProfile) return;
-    this.aloneAt = undefined;
-    if (!this.request.isFromBrowser) this.joinedIds.add(subject.customerId);
   }
 
   /** Returns the identifiers that are neither junk nor blocked. */
@@ -463,65 +467,22 @@ export class Identification {
     for (const identifier of names) await this.attach(subject, identifier);
     if (this.contact !== undefined && !this.usesContact) await this.attachContact(subject, this.contact);
     // End disproved links first, because they decide whether a device already belongs to the subject's person.
-    if (names.length > 0 || this.contact !== undefined) await this.endDisproved(subject);
+    if (names.length > 0 || this.contact !== undefined) await this.links.endDisproved(subject);
     for (const device of identifiers.slice(names.length)) await this.attach(subject, device);
-  }
-
-  private get marksLinks(): boolean {
-    return this.services.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
-  }
-
-  /**
-   * Ends the provisional links that the customers' own addresses disprove. If two calls add an address and such a link
-   * at once, at least one of them sees both in this check.
-   */
-  private async endDisproved(subject: CustomerIdentity): Promise<void> {
-    if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
-      // Store the refusals first, because a refused own address can disprove a link too.
-      await this.#refusals.store(subject);
-      const disproved = await this.#inspectPerson(subject, (person, reading) =>
-        disprovedLinksOf(this.services, person, reading),
-      );
-      if (disproved.length > 0) await endDisprovedLinks(this.services, subject.customerId, this.context);
-    }
-  }
-
-  /** Whether the customer, or one that is linked to it without a provisional link, has an own address. */
-  private hasOwnAddress(customer: CustomerIdentity): Promise<boolean> {
-    return this.#inspectPerson(customer, (person, reading) =>
-      this.services.ownAddresses.existFor(sideOf(person[0]!, person), reading),
-    );
-  }
-
-  /** Reads a customer and the known customers of its person anew, together if their links are unchanged. */
-  #inspectPerson<Result>(
-    earlier: CustomerIdentity,
-    inspect: (person: CustomerIdentity[], reading: Reading) => Promise<Result>,
-  ): Promise<Result> {
-    const { readings, identities, model } = this.services;
-    const { customerId } = earlier;
-    const links = earlier.links.filter(({ isAnonymous }) => !isAnonymous);
-    return readings.glance(this.context, async (reading) => {
-      reading.readAhead(likelyReadsOf(model, { ...earlier, links }, []));
-      // A new buyer has no devices to skip. Its whole walk is cached, which shortens that of the sale's writer.
-      const person = this.#finalCheck
-        ? (await storedPerson(this.services, customerId, reading)).walked
-        : await identities.walkKnown(await identities.read(customerId, reading), reading);
-      return await inspect(person, reading);
-    });
   }
 
   /** Whether a suppressed contact keeps the data out. It does so only while the account has no own address. */
   private async hasRemovedContact(found: CustomerIdentity | undefined): Promise<boolean> {
     const { contact } = this;
-    if (!contact?.removedAtMs || (found !== undefined && (await this.hasOwnAddress(found)))) return false;
+    if (!contact?.removedAtMs || (found !== undefined && (await this.links.hasOwnAddress(found))))
+      return false;
     if (!this.isAfter(contact.removedAtMs)) return true;
     return this.request.isPassive === true && (await this.find(contact)) === undefined;
   }
 
   /** Gives the contact to a separate guest and links that, so that the link can be ended if it proves wrong. */
   private async attachContact(subject: CustomerIdentity, contact: Usable): Promise<void> {
-    if (!this.isAfter(contact.removedAtMs) || (await this.hasOwnAddress(subject))) return;
+    if (!this.isAfter(contact.removedAtMs) || (await this.links.hasOwnAddress(subject))) return;
     await this.services.addresses.settle(contact, this.context, contact.lookup);
     const { subject: guest, isCreated } = await this.holderOrNew(contact);
     // Check the limit here, because the link's guard would read the whole person for each further account.
@@ -530,9 +491,9 @@ export class Identification {
     const outcome =
       isFull && halfOf(guest, subject.customerId) === undefined
         ? 'too-many-customers'
-        : await this.link(subject, guest, EMAIL, CONTACT_EVIDENCE);
+        : await this.links.link(subject, guest, EMAIL, CONTACT_EVIDENCE);
     this.usesContact = isJoined(outcome);
-    if (outcome === 'linked' && !isCreated) this.linked.push(guest.customerId);
+    if (outcome === 'linked' && !isCreated) this.links.linked.push(guest.customerId);
     // Accounts that stay apart despite a contact need no review.
     if (outcome === 'too-many-customers') this.#refusals.add(contact, outcome);
   }
@@ -546,10 +507,10 @@ export class Identification {
     const address = this.usable.find(({ kind }) => kind === EMAIL);
     if (address === undefined || !this.isAfter(address.removedAtMs)) return;
     const pair = await this.services.addresses.settle(address, this.context, address.lookup);
-    if (pair.length > 0) this.joinedIds.add(pair[0]!);
-    else if (halfOf(subject, address.value) !== undefined) this.joinedIds.add(customerId);
-    this.hasNewNames ||= pair.length > 0;
-    if (pair.includes(customerId)) this.linked.push(...pair.filter((id) => id !== customerId));
+    if (pair.length > 0) this.links.joinedIds.add(pair[0]!);
+    else if (halfOf(subject, address.value) !== undefined) this.links.joinedIds.add(customerId);
+    this.links.hasNewNames ||= pair.length > 0;
+    if (pair.includes(customerId)) this.links.linked.push(...pair.filter((id) => id !== customerId));
   }
 
   /** Gives an identifier to the subject, or links the subject to the identifier's holder. */
@@ -562,20 +523,20 @@ export class Identification {
     }
     // A device always has a customer of its own, so that unlinking it takes its events along.
     if (kind === ANONYMOUS && !staysFree)
-      return await this.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
+      return await this.links.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
     let holder = await identifier.lookup.holder();
     if (holder === undefined) {
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.#refusals.add(identifier, 'too-many-identifiers');
       if (kind === EMAIL) await this.#retractContacts(subject, identifier);
       holder = await this.take(identifier, { customerId: subject.customerId });
-      this.hasNewNames ||= kind === EMAIL;
-      this.#isSubjectStale = true;
+      this.links.hasNewNames ||= kind === EMAIL;
+      this.links.isSubjectStale = true;
     }
     if (holder.customerId === subject.customerId) return;
     if (isKnown(holder) && !areLinked(subject, holder))
       await this.#retractContacts(subject, identifier, holder);
-    await this.join(subject, holder, identifier);
+    await this.links.join(subject, holder, identifier);
   }
 
   /** Precedes a write that may disprove a provisional link. It reads nothing if neither customer has a known partner. */
@@ -585,7 +546,7 @@ export class Identification {
     holder?: CustomerIdentity,
   ): Promise<void> {
     const hasPartner = [...subject.links, ...(holder?.links ?? [])].some(({ isAnonymous }) => !isAnonymous);
-    if (!this.marksLinks || (!hasPartner && this.linked.length === 0)) return;
+    if (!this.links.marksLinks || (!hasPartner && this.links.linked.length === 0)) return;
     // An address that the request attaches later counts already, because it may confirm the link.
     const own = this.usable.find(
       (one) => one.kind === EMAIL && (one === identifier || one.removedAtMs === 0),
@@ -599,112 +560,17 @@ export class Identification {
     );
   }
 
-  private async join(
-    subject: CustomerIdentity,
-    other: CustomerIdentity,
-    evidence: Identifier,
-  ): Promise<void> {
-    const { kind } = evidence;
-    let partner = other;
-    let outcome = await this.link(subject, other, kind, this.markOf(other));
-    const guest = outcome === 'shared-device' ? await this.guestBehind(other, subject) : undefined;
-    if (guest !== undefined) {
-      partner = guest;
-      outcome = await this.link(subject, guest, kind, this.marksLinks ? DEVICE_EVIDENCE : '');
-      await this.endDisproved(subject);
-    } else if (await this.makesWay(subject, other, kind, outcome))
-      outcome = await this.link(subject, other, kind, '');
-    if (outcome === 'linked') this.linked.push(partner.customerId);
-    if (!isJoined(outcome)) this.#refusals.add(evidence, outcome);
-  }
-
-  /** Ends the provisional links that alone have made a guard refuse a stronger link. Returns whether there were any. */
-  private async makesWay(
-    subject: CustomerIdentity,
-    other: CustomerIdentity,
-    by: string,
-    outcome: JoinOutcome,
-  ): Promise<boolean> {
-    const isContested = outcome === 'shared-identifier' || outcome === 'too-many-customers';
-    if (!isContested || !this.marksLinks || by === PHONE) return false;
-    return await endLinksInTheWay(this.services, [subject.customerId, other.customerId], by, this.context);
-  }
-
-  private async link(
-    subject: CustomerIdentity,
-    other: CustomerIdentity,
-    by: string,
-    evidence: string,
-  ): Promise<JoinOutcome> {
-    const grounds = { by, evidence, isImported: this.request.isImported };
-    const isSettled =
-      areLinked(subject, other) && !confirms(grounds, halfOf(other, subject.customerId)!, !isKnown(other));
-    if (!isSettled && (await this.#linkAsRead(subject, other, grounds))) return 'linked';
-    const outcome = isSettled
-      ? 'unchanged'
-      : await this.services.links.join(subject.customerId, other.customerId, grounds, this.context);
-    // Restate the profile for an existing link too, because an earlier try may have failed just after linking. Existing
-    // links to devices are skipped, because that would cost too much.
-    const isNew = outcome === 'linked' || outcome === 'confirmed';
-    if ((isNew || (outcome === 'unchanged' && isKnown(other))) && (await this.mayHaveProfile(other)))
-      this.joinedIds.add(subject.customerId);
-    this.hasNewNames ||= isNew && isKnown(other);
-    return outcome;
-  }
-
-  async #linkAsRead(subject: CustomerIdentity, other: CustomerIdentity, grounds: Grounds): Promise<boolean> {
-    const isCurrent = !this.#isSubjectStale;
-    this.#isSubjectStale = true;
-    const link = isCurrent
-      ? await this.services.links.joinAsRead(subject, other, grounds, this.context)
-      : undefined;
-    if (link !== undefined) this.#recordDeviceLink(subject, link);
-    return link !== undefined;
-  }
-
-  private markOf(other: Pick<CustomerIdentity, 'links'>): string {
-    if (this.request.isFromBrowser) return BROWSER_EVIDENCE;
-    // A user who was logged in on the device before the guest came is another person.
-    return this.request.isFromContext && !other.links.some(isByBrowser) ? CONTEXT_EVIDENCE : '';
-  }
-
-  /** Returns the guest who was the first to use the device, if nothing says that the account is somebody else. */
-  private async guestBehind(
-    device: CustomerIdentity,
-    account: CustomerIdentity,
-  ): Promise<CustomerIdentity | undefined> {
-    const { identities, ownAddresses } = this.services;
-    if (account.kind !== 'account' || this.request.isFromBrowser || !device.links.some(isByContext))
-      return undefined;
-    if (this.usable.some(({ kind }) => kind === EMAIL)) return undefined;
-    const [, ...owners] = await identities.walkKnown(device, this.context);
-    if (owners.some(({ kind }) => kind === 'account')) return undefined;
-    const person = await identities.walkKnown(account, this.context);
-    return (await ownAddresses.existFor(person, this.context)) ? undefined : owners[0];
-  }
-
-  /**
-   * Whether the customer may have a profile. Few devices do, and this check is cheaper than restating the person's
-   * profile.
-   */
-  private async mayHaveProfile(customer: CustomerIdentity): Promise<boolean> {
-    if (isKnown(customer)) return true;
-    if (this.request.isFromBrowser) return false;
-    return (
-      (await this.services.identities.statusOf(customer.customerId, 'customer', this.context)) === 'found'
-    );
-  }
-
   private isAfter(removedAtMs: number): boolean {
     const { occurredAtMs } = this.request;
     return removedAtMs === 0 || occurredAtMs === undefined || occurredAtMs > removedAtMs;
   }
 
   private result(status: IdentifyResult['status'], customerId: string, removedAtMs: number): IdentifyResult {
-    const { linked, hasKeys: hasIdentities, usesContact, contact } = this;
+    const { linked } = this.links;
+    const { hasKeys: hasIdentities, usesContact, contact } = this;
     const refusals = this.#refusals.all;
     // Below feature level 9, a contact is an identifier like any other.
-    const isClaimed = !this.marksLinks && Boolean(this.request.contact) && refusals.length === 0;
+    const isClaimed = !this.links.marksLinks && Boolean(this.request.contact) && refusals.length === 0;
     return {
       status,
       customerId,
@@ -712,6 +578,7 @@ export class Identification {
       refusals,
       removedAtMs: Math.max(removedAtMs, usesContact ? contact!.removedAtMs : 0),
       hasIdentities,
+      ...(this.formerAddress && { formerAddress: this.formerAddress }),
       ...((usesContact || isClaimed) && { usesContact: true }),
     };
   }

@@ -20,6 +20,8 @@ export const IDENTITY_LIMITS = {
   evidenceLengthMax: 500,
   /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
   refusalsMax: 100,
+  /** @limit people Former holders that an email address remembers. Older records go to the earliest of them. */
+  handoversMax: 100,
   /**
    * @limit people Unlinks that Ringfold remembers for one customer. `identify` may link the customer of the oldest
    * unlink again.

@@ -58,9 +58,10 @@ export class NameReads {
     const inspecting = claims.inspect(identifier, this.#context, known);
     // A dry run needs few of the further reads, and an import's addresses are often ids.
     if (isDryRun || isImported) return { identifier, stored: await inspecting };
-    const isNoId = kind === EMAIL && value !== customerId && addresses.isSurelyNoId(value, this.#context);
+    const mayBeId = kind === EMAIL && value !== customerId;
+    const addressOfId = mayBeId ? startedEarly(addresses.addressOfId(value, this.#context)) : undefined;
     const stored = await inspecting;
-    stored.lookup.lacksHolderById = isNoId;
+    stored.lookup.addressOfId = addressOfId;
     // The other holders are read in their turn, because the attempt's earlier links may change them.
     if (kind === ANONYMOUS || (precedesLinks && kind !== CUSTOMER_ID)) startedEarly(stored.lookup.holder());
     return { identifier, stored };

@@ -46,7 +46,7 @@ import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
 import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
-import { doubtfulLinks } from './doubtful-links.js';
+import { linkedStrangers, reusedAddresses } from './doubtful-links.js';
 import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
@@ -60,6 +60,7 @@ import { PersonHistories, type PersonState } from './person-histories.js';
 import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import {
+  endContactLinks,
   endDisprovedLinks,
   provisionalLinksOf,
   retractContactOf,
@@ -103,6 +104,10 @@ export class NodePeople implements People {
       updates: this.services.updates,
       personOf: (recipient, context) => this.#profiledPerson(recipient, context),
       settleLinks,
+      hasReusedAddress: async (id, context) => {
+        const known = (await this.identitiesOf(id, context)).filter(isKnown);
+        return (await reusedAddresses(this.services, known, context)).length > 0;
+      },
     });
   }
 
@@ -134,10 +139,14 @@ export class NodePeople implements People {
     { identified: IdentifyResult; hasAllNames?: boolean } & Pick<Recipient, 'aloneAt' | 'likelyReads'>
   > {
     const context = await this.writing(caller);
+    let hasPassedOn = false;
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
       const identification = new Identification(this.services, request, guards, context);
-      const result = await identification.run(await this.earlyReads.take(request, context));
-      for (const id of identification.joinedIds)
+      let result = await identification.run(await this.earlyReads.take(request, context));
+      // A handover ends its attempt, so a later one reports it.
+      hasPassedOn ||= identification.formerAddress === 'passed-on';
+      if (result && hasPassedOn) result = { ...result, formerAddress: 'passed-on' };
+      for (const id of identification.links.joinedIds)
         await this.profiles.restate(
           { customerId: id, likelyReads: identification.likelyReadsFor(id) },
           context,
@@ -162,7 +171,8 @@ export class NodePeople implements People {
         if (guards.record(customerId, thrown)) return undefined;
         throw thrown;
       }
-      const { aloneAt, hasAllNames } = identification;
+      const { hasAllNames } = identification;
+      const { aloneAt } = identification.links;
       const likelyReads = identification.likelyReadsFor(customerId);
       return { identified: result, aloneAt, likelyReads, hasAllNames };
     });
@@ -281,8 +291,8 @@ export class NodePeople implements People {
     if (hasProvisionalLinks) await endDisprovedLinks(this.services, first.customerId, context);
     await this.profiles.restate(first, context);
     const person = await this.identitiesOf(request.customerId, context);
-    const doubts = await doubtfulLinks(this.services, person, context);
-    const warnings = doubts.filter(({ reason }) => reason === 'different-addresses').map(differenceText);
+    const joinedIds = isNew ? [one.customerId, other.customerId] : [];
+    const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);
     return {
       isChanged: outcome === 'linked',
       personId: person[0]!.customerId,
@@ -397,6 +407,7 @@ export class NodePeople implements People {
     const context = await this.writing(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
+    if (action !== 'unblock') await endContactLinks(this.services, identifier, context);
     // Redact a removed person's identifier from other customers' refusals, where older software has left it.
     if (action === 'release' && (await claims.restrictionOf(identifier, context)).removedAtMs > 0)
       for (const customerId of await findMentions(this.services, [identifier], context))

@@ -1,11 +1,12 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { AppendRequest, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import type { AppendRequest, CallContext, ProposedEvent, RecordedEvent } from '../../core/customer-store.js';
 import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { hasStandIn } from '../../core/provisional-link-evidence.js';
+import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
@@ -68,10 +69,10 @@ export class OwnAddresses {
   /** Returns every own address that one of the customers has or had. */
   async everOf(customers: readonly CustomerIdentity[], context: CallContext): Promise<Set<string>> {
     const stated = await Promise.all(customers.map(({ customerId }) => this.statedBy(customerId, context)));
-    // Ignore an address used as the id if the profile has had an own address, because an import may have taken the id
-    // from a sale's contact.
     const presented = customers.flatMap((customer, at) =>
-      presentedAddresses(stated[at]!.length === 0 ? customer : { ...customer, customerId: '' }),
+      presentedAddresses(
+        isIdOwnAddress(customer.customerId, stated[at]!) ? customer : { ...customer, customerId: '' },
+      ),
     );
     return new Set([...stated.flat(), ...presented]);
   }
@@ -178,12 +179,8 @@ export class OwnAddresses {
     const history: ProfileAddress[] = [];
     if (!model.aggregates.some(({ type }) => type === CUSTOMER)) return history;
     for await (const event of streams.events(customerId, customerAggregate, context)) {
-      const { type, data, revision, occurredAtMs } = event;
-      const email = type === 'registered' || type === 'email-changed' ? Object(data).email : undefined;
-      if (typeof email !== 'string' || isJunkEmail(normalEmail(email))) continue;
-      const isStandIn =
-        type === 'email-changed' && occurredAtMs === UNDATED_AT_MS && !(LIST_FIELD in metadataOf(event));
-      history.push({ address: normalEmail(email), revision, isStandIn });
+      const stored = addressIn(event);
+      if (stored !== undefined) history.push(stored);
     }
     return history;
   }
@@ -195,4 +192,16 @@ function presentedAddresses(customer: CustomerIdentity): string[] {
     ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',
   );
   return [...claimedAddresses(customer), ...refused.map(({ value }) => value)];
+}
+
+/** Returns the address that an event of `customer` puts into the profile. */
+export function addressIn(
+  event: Pick<RecordedEvent, 'type' | 'revision' | 'occurredAtMs' | 'metadata'> & { readonly data: unknown },
+): ProfileAddress | undefined {
+  const { type, data, revision, occurredAtMs } = event;
+  const email = type === 'registered' || type === 'email-changed' ? Object(data).email : undefined;
+  if (typeof email !== 'string' || isJunkEmail(normalEmail(email))) return undefined;
+  const isStandIn =
+    type === 'email-changed' && occurredAtMs === UNDATED_AT_MS && !(LIST_FIELD in metadataOf(event));
+  return { address: normalEmail(email), revision, isStandIn };
 }

@@ -1,10 +1,12 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
 
 import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier } from '../../core/people.js';
 import { isByContact, isProvisional } from '../../core/provisional-link-evidence.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
+import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { type Grounds, obstacleTo } from './links.js';
 import { claimedAddresses } from './own-email-addresses.js';
@@ -66,6 +68,27 @@ export async function endDisprovedLinks(
   context: CallContext,
 ): Promise<void> {
   await endEach(services, [customerId], ([person]) => disprovedLinksOf(services, person!, context), context);
+}
+
+/** Ends the links that rest on an address as a contact. Call it before the release, while the address finds its holder. */
+export async function endContactLinks(
+  services: IdentityServices,
+  address: Identifier,
+  context: CallContext,
+): Promise<void> {
+  const holder = address.kind === EMAIL ? await services.addresses.holder(address, context) : undefined;
+  if (!holder?.links.some(isByContact)) return;
+  const restingLinks = async ([person]: CustomerIdentity[][]) => {
+    const resting: Pair[] = [];
+    for (const [one, other] of provisionalLinksOf(person!)) {
+      if (one !== person![0] || !isByContact(halfOf(one, other.customerId)!)) continue;
+      // A link does not record its address, but the profile shows if another of the holder's addresses stands in.
+      const standIn = (await services.ownAddresses.inProfile(other.customerId, context))?.address ?? '';
+      if (standIn === address.value || !claimedAddresses(one).includes(standIn)) resting.push([one, other]);
+    }
+    return resting;
+  };
+  await endEach(services, [holder.customerId], restingLinks, context);
 }
 
 /** What a customer is about to get: an own address, a link that is not provisional, or both. */

@@ -3,12 +3,14 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
+import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { accountNameOf } from '../../core/shop/vendor-customer-numbers.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { ReservedStreams } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { identity } from './aggregates.js';
+import { checkRemovalAddress } from './check-removal-address.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized, PHONE } from './identifiers.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
@@ -58,6 +60,7 @@ export async function removePerson(
   const record = new RemovalRecord(services, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
+  if (request.email && !isRepeat) await checkRemovalAddress(services, listed, request.email, context);
   const suppressesSales = services.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
   const foreignIds = suppressesSales ? await settleSales?.(listed, context) : undefined;
   // Settling may have linked an imported customer.
@@ -265,9 +268,9 @@ async function profileIdentifiers(services: IdentityServices, customerId: string
     add('email', email);
     add('phone', phone);
   }
-  // An import can name a customer by a sale's contact, while its profile has the account's own address.
+  const addresses = [...found.values()].flatMap(({ kind, value }) => (kind === 'email' ? value : []));
   if (customerId.startsWith('+')) add('phone', customerId);
-  else if (![...found.values()].some(({ kind }) => kind === 'email')) add('email', customerId);
+  else if (isIdOwnAddress(customerId, addresses)) add('email', customerId);
   return [...found.values()];
 }
 

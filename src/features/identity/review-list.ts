@@ -1,11 +1,11 @@
 import { LRUCache } from 'lru-cache';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
-import type { ListedRefusal, Refusal } from '../../core/people.js';
+import type { Identifier, ListedRefusal, Refusal } from '../../core/people.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { identity, type LinkHalf, restriction } from './aggregates.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { doubtfulLinks } from './doubtful-links.js';
-import { CUSTOMER_ID, nameOf } from './identifiers.js';
+import { CUSTOMER_ID, EMAIL, nameOf } from './identifiers.js';
 import { isByAlias } from './link-evidence.js';
 import { haveRivalAccounts, isKnown, linksOf, pathBetween } from './person-graph.js';
 import { withPresumedLinks } from './presumed-links.js';
@@ -30,7 +30,7 @@ async function* listedInIdentities(
 ): AsyncIterable<ListedRefusal[]> {
   const filter = {
     aggregateTypes: [identity.type, restriction.type],
-    eventTypes: ['refused', 'blocked', 'linked'],
+    eventTypes: ['refused', 'blocked', 'linked', 'identifier-added'],
   };
   const steps = services.streams.calls.subscribe(
     { start: { kind: 'beginning' }, partitions: [], ...filter },
@@ -38,6 +38,7 @@ async function* listedInIdentities(
   );
   const blocked = new Set<string>();
   const reviewedIds = new Set<string>();
+  const addressedIds = new Set<string>();
   // Cache the persons, because thousands of refusals may name one holder.
   const persons = new LRUCache<string, CustomerIdentity[]>({ max: CACHED_PERSONS_MAX });
   const personOf = async (customer: CustomerIdentity) => {
@@ -52,13 +53,18 @@ async function* listedInIdentities(
       // An identifier that was blocked, unblocked and blocked again has two events.
       if (event.type === 'blocked' && blocked.has(event.customerId)) continue;
       if (event.type === 'blocked') blocked.add(event.customerId);
-      const isLink = event.type === 'linked';
-      const refusal = await (isLink
-        ? unresolvedAlias(services, event, context)
-        : unresolvedRefusal(services, event, personOf, context));
-      if (refusal !== undefined) listed.push(refusal);
-      if (!isLink || reviewedIds.has(event.customerId) || parseJsonBytes<LinkHalf>(event.data).isAnonymous)
+      if (event.type === 'refused' || event.type === 'blocked') {
+        const refusal = await unresolvedRefusal(services, event, personOf, context);
+        if (refusal !== undefined) listed.push(refusal);
         continue;
+      }
+      const isLink = event.type === 'linked';
+      const alias = isLink ? await unresolvedAlias(services, event, context) : undefined;
+      if (alias !== undefined) listed.push(alias);
+      const mayBeTwo = isLink
+        ? !parseJsonBytes<LinkHalf>(event.data).isAnonymous
+        : addsSecondAddress(event, addressedIds);
+      if (!mayBeTwo || reviewedIds.has(event.customerId)) continue;
       const start = await services.identities.read(event.customerId, context);
       if (!isKnown(start)) continue;
       const { customers } = await withPresumedLinks(
@@ -72,6 +78,14 @@ async function* listedInIdentities(
     yield listed;
     if (caughtUp) return;
   }
+}
+
+/** @param addressedIds the customers that have got an email address so far. The event's customer is added. */
+function addsSecondAddress({ customerId, data }: RecordedEvent, addressedIds: Set<string>): boolean {
+  if (parseJsonBytes<Identifier>(data).kind !== EMAIL) return false;
+  const hasAddress = addressedIds.has(customerId);
+  addressedIds.add(customerId);
+  return hasAddress;
 }
 
 /** Lists the vendors' numbers that lead to several persons. */
@@ -113,7 +127,8 @@ async function unresolvedRefusal(
   if (reason === 'blocked')
     return (await claims.restrictionOf(refusal, context)).isBlocked ? refusal : undefined;
   const holder = await claims.holder(refusal, context);
-  if (holder === undefined) return reason.startsWith('shared') ? undefined : refusal;
+  if (holder === undefined)
+    return reason.startsWith('shared') || reason === 'address-passed-on' ? undefined : refusal;
   const person = await personOf(holder);
   if (person.some((customer) => customer.customerId === customerId)) return undefined;
   // Show the customer that the device is linked to, because the device's own id means nothing to a reviewer.

@@ -19,6 +19,7 @@ import {
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
 import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
+import { addressChangeOf } from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
@@ -48,7 +49,14 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
   readonly isDryRun?: boolean | undefined;
 }
 
-export interface ProfileOutcome extends ProfileDecision {
+interface WriterDecision extends ProfileDecision {
+  /** Whether the statement has shown a change of the email address, or an earlier time for one. */
+  readonly changesAddress?: boolean;
+}
+
+export interface ProfileOutcome extends WriterDecision {
+  /** Whether the change of address has arrived after somebody's later use of the former address. */
+  readonly isAddressReused?: boolean;
   /** Whether the tracked message was stored before, so that nothing was written. */
   readonly isRepeat: boolean;
   /** Whether the write has recreated a stream that had been removed. */
@@ -98,6 +106,8 @@ export interface ProfiledPerson {
 
 export interface WriterParts extends ProfileParts {
   readonly clock: Clock;
+  /** Whether somebody has used an address of the customer's person after it was given up. */
+  hasReusedAddress(customerId: string, context: CallContext): Promise<boolean>;
   personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
   /**
    * Stores the links that are so far only inferred when the person is read. The counts and events of segments follow
@@ -129,9 +139,11 @@ export class ProfileWriter {
     const person = isDryRun ? (inputs?.linked ?? []) : await this.restate(request, context, isImported);
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
       await this.#parts.settleLinks(customerId, context);
-    if (!inputs?.keepsAnswers) return outcome;
+    const isAddressReused =
+      !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
+    if (!inputs?.keepsAnswers) return { ...outcome, isAddressReused };
     const linked = person.filter((other) => other.customerId !== customerId);
-    return { ...outcome, doubts: consentDoubts(inputs.own, linked, inputs.statement) };
+    return { ...outcome, isAddressReused, doubts: consentDoubts(inputs.own, linked, inputs.statement) };
   }
 
   /**
@@ -207,7 +219,7 @@ export class ProfileWriter {
     });
     const decide = (
       inputs: DecisionInputs | undefined,
-    ): Change & { profile?: ProfileDecision & { inputs: DecisionInputs } } => {
+    ): Change & { profile?: WriterDecision & { inputs: DecisionInputs } } => {
       if (inputs === undefined) return NO_CHANGE;
       const profile = { ...this.#decide(request, inputs), inputs };
       if (request.isDryRun) return { ...NO_CHANGE, profile };
@@ -293,7 +305,7 @@ export class ProfileWriter {
   #decide(
     { customerId, message }: ProfileRequest,
     { own, linked, keepsAnswers, statement, unsupported, tagged }: DecisionInputs,
-  ): ProfileDecision {
+  ): WriterDecision {
     const consents = keepsAnswers ? decideConsents(own, linked, statement) : undefined;
     const decision = decideProfile(own, consents ? { ...statement, consents: [] } : statement, {
       canStore: (type) => this.streams.canStore(type),
@@ -303,10 +315,12 @@ export class ProfileWriter {
       linked,
     });
     const tags = tagged && decideTags(tagged, statement.tags!, statement.asOfMs);
+    const address = own.keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
     return {
       ...decision,
+      changesAddress: address?.isNews,
       events: [...decision.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
-      times: { ...decision.times, ...consents?.times, ...tags?.times },
+      times: { ...decision.times, ...consents?.times, ...tags?.times, ...address?.times },
       outdated: [...decision.outdated, ...(consents?.outdated ?? []), ...(tags?.outdated ?? [])],
       unsupported: [...decision.unsupported, ...unsupported],
     };

@@ -106,6 +106,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     const customer = {
       ...named,
       occurredAtMs: registeredAtMs ?? asOfMs,
+      asOfMs,
       isPassive: registeredAtMs === undefined,
     };
     return { source, import: data.import, statement, customer, unusable };

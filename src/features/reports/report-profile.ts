@@ -157,6 +157,13 @@ async function store(
     const codes: SaleWarning[] = [];
     if (outcome.wasRemoved && removedAtMs === 0) codes.push('was-removed');
     if (consents.length < statement.consents.length) codes.push('before-removal');
+    if ([identified, further].some((one) => one.formerAddress === 'passed-on'))
+      codes.push('address-passed-on');
+    if (
+      identified.formerAddress === 'kept' &&
+      outcome.events.some(({ type }) => type !== 'consent-withdrawn')
+    )
+      codes.push('former-address');
     if (identified.refusals.length + further.refusals.length > 0) codes.push('identifier-refused');
     return profileResult(customerId, outcome, codes);
   });
@@ -208,7 +215,10 @@ export function profileResult(
       ...unstoredWarnings(outcome),
     ],
   };
-  return withWarnings(result, outcome.isFiltered ? [...codes, 'filtered'] : codes);
+  const all = [...codes];
+  if (outcome.isFiltered) all.push('filtered');
+  if (outcome.isAddressReused) all.push('address-reused');
+  return withWarnings(result, all);
 }
 
 function takesNoTags(): RingfoldError {

@@ -14,6 +14,12 @@ export const SALE_WARNINGS = {
   filtered: 'A stage of the model has dropped events of this report, so the state may differ from it.',
   'identifier-refused':
     'The email address, phone number or customer id was not used as an identifier, because it is a placeholder, is blocked, or belongs to another person. `identify` gives the reason.',
+  'address-passed-on':
+    'One customer had given this email address up before another used it, so the two are kept apart. If they are one person, link them. `ringfold identifiers review` names both.',
+  'address-reused':
+    "The customer's former email address was used after this change, but before the change arrived. The person may have somebody else's data. See `ringfold identifiers review`.",
+  'former-address':
+    'The customer with this email address had given it up. If the report is about its new owner, name that one by customerId, and correct the profile.',
   'shared-address':
     'Other customers have this email address in their profiles, so the withdrawal also applies to them. If they are one person, link them.',
   'address-not-searched':

@@ -29,7 +29,7 @@ import {
   senderOf,
   type TrackedMessage,
 } from './tracked-message.js';
-import type { Warning } from './warnings.js';
+import { ledgerWarning, type Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. `crawler`: its key has dropped it. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | 'crawler' | Rejection;
@@ -269,7 +269,14 @@ export class MessageGroup {
         for (const { index } of items) this.#outcomes[index] = admitted;
         return;
       }
-      const { removedAtMs, refusals } = admitted.identified;
+      const { removedAtMs, refusals, formerAddress } = admitted.identified;
+      if (formerAddress === 'passed-on')
+        this.#warnings.push([items[0]!.index, ledgerWarning('address-passed-on')]);
+      // The address has had several holders, so each message's own time decides.
+      if (formerAddress !== undefined && items.length > 1) {
+        for (const item of items) await this.#identify(round, [item]);
+        return;
+      }
       for (const item of items) {
         if (removedAtMs > 0 && item.tracked.earliestAtMs <= removedAtMs)
           this.#outcomes[item.index] = 'suppressed';
@@ -376,5 +383,8 @@ function followsOrders({ order }: TrackedMessage): boolean {
 function requestOf(items: readonly Item[]): IdentifyRequest {
   const { message, identifiers, isPassive, isFromContext } = items[0]!.tracked;
   const occurredAtMs = Math.max(...items.map(({ tracked }) => tracked.earliestAtMs));
-  return { customerId: message.userId, identifiers, occurredAtMs, isPassive, isFromContext };
+  const asOfMs = Math.max(
+    ...items.map(({ tracked }) => (tracked.traits ? tracked.message.occurredAtMs : tracked.earliestAtMs)),
+  );
+  return { customerId: message.userId, identifiers, occurredAtMs, asOfMs, isPassive, isFromContext };
 }

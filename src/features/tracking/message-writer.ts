@@ -118,7 +118,8 @@ export class MessageWriter {
     });
     if (outcome.isRepeat) return { written: 'repeated', warnings: [] };
     const warnings = [...leftOutWarning(traits), ...unstoredWarnings(outcome)];
-    return { written: 'stored', warnings: warnings.map(profileWarning) };
+    const reuse = outcome.isAddressReused ? [ledgerWarning('address-reused')] : [];
+    return { written: 'stored', warnings: [...warnings.map(profileWarning), ...reuse] };
   }
 
   async #writeOrder(recipient: Recipient, message: Message, order: OrderMessage): Promise<Receipt> {

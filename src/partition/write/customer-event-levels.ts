@@ -62,6 +62,8 @@ export function checkRestoredEventLevels(
     checkFeatureLevel(level, FEATURE_LEVELS.saleMarks, 'keep the marks of unfinished sales');
   if (events.some(({ aggregateType, type }) => LIFTING_EVENTS.get(aggregateType)?.includes(type)))
     checkFeatureLevel(level, FEATURE_LEVELS.liftings, 'keep the suppressions of an upgraded cluster');
+  if (events.some(isHandover))
+    checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former holders of addresses');
   if (
     events.some(
       (event) => event.aggregateType === SEGMENT_DEFINITIONS_AGGREGATE && hasField(event, 'initialPaths'),
@@ -70,6 +72,12 @@ export function checkRestoredEventLevels(
     checkFeatureLevel(level, FEATURE_LEVELS.segmentModels, 'keep the segments of an upgraded cluster');
   const own = events.filter(({ aggregateType }) => aggregateType === 'customer');
   if (own.length > 0) checkEventLevels([{ aggregateType: 'customer', events: own }], model, level);
+}
+
+function isHandover(event: RecordedEvent): boolean {
+  return (
+    [IDENTITY_AGGREGATE, RESTRICTION_AGGREGATE].includes(event.aggregateType) && hasField(event, 'untilMs')
+  );
 }
 
 function hasField(event: EncodedEvent, field: string): boolean {

@@ -180,15 +180,16 @@ function removePerson({ calls }: HttpEnvironment): Operation {
     rights: "`--remove '*'` and `--read customer`",
     parameters: {
       ...CUSTOMER,
+      ...BY,
       version: z.string().describe('Read the person first, and pass its `version`.'),
       ...RECEIPT,
     },
     answer: schemas.RemovedPerson,
     checkRights: (caller) => caller.need('remove', ALL),
-    async run({ id, version, receipt }, { context }) {
-      checkCustomerId(id);
+    async run({ id, by, version, receipt }, { context }) {
+      const who = whoOf(id, by);
       const person = found(
-        await personToRemove((aggregateType) => calls.getPerson({ who: id, aggregateType }, context)),
+        await personToRemove((aggregateType) => calls.getPerson({ who, aggregateType }, context)),
       );
       if (versionOf(person) !== version)
         throw new RingfoldError(
@@ -199,7 +200,11 @@ function removePerson({ calls }: HttpEnvironment): Operation {
       // An interrupted removal may have removed the named customer already.
       const isLeft = person.customers.some(({ customerId }) => customerId === id);
       const { otherIds, ...removed } = await calls.removePerson(
-        { customerId: isLeft ? id : person.personId, ...expectationOf(person) },
+        {
+          customerId: isLeft ? id : person.personId,
+          ...expectationOf(person),
+          ...(by === 'email' && { email: id }),
+        },
         context,
       );
       if (!receipt) return { ...removed, ...doubtful };

@@ -34,7 +34,9 @@ export function readCustomer(
       asOfMs: content.isCreation ? asOfMs - 1 : asOfMs,
       registeredAtMs: registration.occurredAtMs,
     };
-    const customer = record.customer(customerId, keyed);
+    // Stripe repeats an unchanged address for ever, so that dates from the registration.
+    const isStale = content.previous !== undefined && !Object.hasOwn(content.previous, 'email');
+    const customer = { ...record.customer(customerId, keyed), ...(!isStale && { asOfMs }) };
     const contact = contactOf(registration, row);
     const { previous, object } = content;
     if (previous === undefined) {

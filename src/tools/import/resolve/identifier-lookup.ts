@@ -9,10 +9,10 @@ import type { NumberedAppend } from '../imported-append.js';
 import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 import { readCustomers } from './candidate-customers.js';
-import { type Answer, holderIdOf, type Identities, removedAtMs } from './identity-calls.js';
+import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { refusedIdentifier } from './identity-remarks.js';
 import { hasRecord, type KnownCustomer } from './known-customer.js';
-import { isGuestId, mainAppendOf, type PersonRecord, PHONE_ID, personOf } from './person-record.js';
+import { isGuestId, mainAppendOf, type PersonRecord, PHONE_ID, personOf, timeOf } from './person-record.js';
 
 const REMEMBERED_MAX = 200_000;
 
@@ -24,6 +24,8 @@ export interface LookedUpRecord extends PersonRecord {
   readonly isProvisional: boolean;
   /** When the person with the file's id was removed; 0 if never. */
   readonly removedAtMs: number;
+  /** Whether somebody has given the email address up, so that only the node can say whose it was at the record's time. */
+  readonly hasFormerAddress: boolean;
   /** The customer that has the phone number. Empty if it is free. */
   readonly phoneHolderId: string;
   /**
@@ -41,6 +43,7 @@ interface Holders {
   readonly ownId: string;
   readonly byAccount: string;
   readonly byEmail: string;
+  readonly hasFormerAddress: boolean;
   readonly byPayer: string;
   readonly byPhone: string;
   readonly removedAtMs: number;
@@ -55,10 +58,12 @@ export class IdentifierLookup {
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
   readonly #source: string;
+  readonly #asOf: Date | undefined;
   /** Maps a customer id to the first shop account that the file gives it. */
   readonly #accounts = lruCache<string>(REMEMBERED_MAX);
 
-  constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string) {
+  constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string, asOf?: Date) {
+    this.#asOf = asOf;
     this.#identities = identities;
     this.#streams = streams;
     this.#remarks = remarks;
@@ -76,7 +81,9 @@ export class IdentifierLookup {
       if (!asked.has(key)) asked.set(key, this.#identities.ask(ids));
       return asked.get(key)!;
     };
-    const all = await Promise.all(records.map((appends) => this.#holdersOf(appends, ask)));
+    const all = await Promise.all(
+      records.map(async (appends) => this.#atRecordTime(await this.#holdersOf(appends, ask))),
+    );
     const stored = await this.#storedCustomers(all);
     return all.map((holders) => {
       const { appends, person, ofId, byPhone, refusal, removedAtMs } = holders;
@@ -94,6 +101,7 @@ export class IdentifierLookup {
         person,
         fileId,
         removedAtMs,
+        hasFormerAddress: holders.hasFormerAddress,
         isProvisional: madeId !== undefined,
         appends: customerId === fileId ? appends : appends.map((append) => ({ ...append, customerId })),
         phoneHolderId: provisionalIdOf(byPhone) ?? byPhone,
@@ -143,6 +151,8 @@ export class IdentifierLookup {
       ownId,
       byAccount,
       byEmail,
+      hasFormerAddress:
+        others[1] !== undefined && isUsable(others[1]) && others[1].formerAddress !== undefined,
       byPayer,
       byPhone,
       removedAtMs: Math.max(removedAtMs(ofId), hasOnlyPhone(usable) ? removedAtMs(others[2]!) : 0),
@@ -152,6 +162,23 @@ export class IdentifierLookup {
         isAddress(fileId, person) &&
         refusals[isEmail(fileId) ? 1 : 2] !== undefined,
       refusal,
+    };
+  }
+
+  /** Replaces the holder of a former address, and the customer whose id it is, by its owner at the record's time. */
+  async #atRecordTime(holders: Holders): Promise<Holders> {
+    if (!holders.hasFormerAddress) return holders;
+    const { appends, person, ownId } = holders;
+    const answer = await this.#identities.askAt(person.email, timeOf(holders, this.#asOf));
+    const byEmail = holderIdOf(answer);
+    const isNamedByAddress = appends[0]!.customerId === person.email && person.number === '';
+    return {
+      ...holders,
+      byEmail,
+      // A payer's number takes precedence over an address that has passed on.
+      byAccount: holders.byAccount || holders.byPayer,
+      ownId: ownId === person.email && ownId !== byEmail ? '' : ownId,
+      removedAtMs: isNamedByAddress ? removedAtMs(answer) : holders.removedAtMs,
     };
   }
 
@@ -187,13 +214,18 @@ export class IdentifierLookup {
   }
 
   /** Returns a provisional id for a new customer. Undefined if it keeps the file's id, or has no usable identifier. */
-  #newId({ appends, person }: Holders, stored: ReadonlyMap<string, KnownCustomer>): string | undefined {
+  #newId(
+    { appends, person, hasFormerAddress }: Holders,
+    stored: ReadonlyMap<string, KnownCustomer>,
+  ): string | undefined {
     const fileId = appends[0]!.customerId;
     const hasAccount = accountOf(person) !== undefined;
     if (!isAddress(fileId, person))
       return (hasAccount || person.contact !== undefined) && !person.isIdChosen ? fileId : undefined;
-    const isUsable = isEmail(fileId) ? person.email !== '' : person.phone !== '';
-    if (isUsable && !this.hasOtherAccount(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
+    // The address cannot stand for the new customer, because it may be its former holder's id.
+    if (hasFormerAddress && fileId === person.email) return `${fileId} (new owner ${person.number})`;
+    const isFree = isEmail(fileId) ? person.email !== '' : person.phone !== '';
+    if (isFree && !this.hasOtherAccount(stored.get(fileId) ?? { customerId: fileId, numbers: [] }, person))
       return fileId;
     if (hasAccount) return `${person.vendor} ${person.number}`;
     return person.email || (person.number === '' && person.phone) || undefined;

@@ -3,8 +3,8 @@ import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { Semaphore } from '../../../lib/async/semaphore.js';
-import type { Occurrence } from '../../../sources/record-time.js';
 import { lruCache } from '../lru-cache.js';
+import type { RecordTime } from './person-record.js';
 import { RetriedIdentify } from './retried-identify.js';
 
 const CALLS_AT_ONCE_MAX = 256;
@@ -55,6 +55,11 @@ export class Identities {
     return this.#identify(ids, { dryRun: true, passive: true });
   }
 
+  /** Looks up who a record of this time belongs to, if its email address has had several holders. It stores nothing. */
+  askAt(email: string, { atMs, isPassive, asOf }: RecordTime): Promise<Answer> {
+    return this.#identify({ email }, { dryRun: true, passive: isPassive, occurredAt: new Date(atMs), asOf });
+  }
+
   /**
    * Finds or creates the customer with these ids, and claims them.
    * @param name a key that all records of the customer share. A dry run remembers under it that a removed person has
@@ -63,7 +68,7 @@ export class Identities {
   async identify(
     ids: Identifiers,
     guest: boolean,
-    when: Occurrence,
+    when: RecordTime,
     name: string,
     contact?: string,
   ): Promise<Answer> {
@@ -72,6 +77,7 @@ export class Identities {
       guest,
       passive,
       occurredAt: new Date(when.atMs),
+      asOf: when.asOf,
       dryRun: this.isDryRun,
       imported: true,
       contact,
@@ -96,6 +102,8 @@ export class Identities {
   async idsToKeepAddress(email: string): Promise<Identifiers | undefined> {
     const holder = await this.ask({ email });
     if (!isUsable(holder)) return undefined;
+    // A call with only a former address would take it away from its holder.
+    if (holder.status === 'found' && holder.formerAddress) return undefined;
     return { customerId: holder.status === 'found' ? undefined : email, email };
   }
 

@@ -9,6 +9,13 @@ export const LINKED: Remark = {
     '`ringfold person ID` shows them, and `ringfold unlink` takes one back.',
 };
 
+export const ADDRESS_PASSED_ON: Remark = {
+  code: 'address-passed-on',
+  text: (count) =>
+    `Somebody had given up the email address of ${counted(count, 'record')}, so its two holders are kept apart. ` +
+    '`ringfold identifiers review` names them. If they are one person, join them with `ringfold link`.',
+};
+
 export const NOT_CLAIMED: Remark = {
   code: 'address-not-claimed',
   text: (count) =>
@@ -30,6 +37,7 @@ const REASONS: Record<RefusalReason, string> = {
   'shared-identifier':
     'it belongs to another account. If the two are one person, join them with `ringfold link`',
   unlinked: 'it belongs to a customer that was unlinked from this one',
+  'address-passed-on': 'it has passed to somebody else',
   'too-many-customers': 'the person would have too many customers',
   'too-many-devices': 'the person would have too many devices',
   'too-many-identifiers': 'the customer has too many identifiers',

@@ -2,6 +2,7 @@ import type { RecordedEvent } from '../../../client/types.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { hasStandIn } from '../../../core/provisional-link-evidence.js';
 import { REDACTED } from '../../../core/redaction.js';
+import { isIdOwnAddress } from '../../../core/shop/address-periods.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
 import { holderNumberIn } from '../../../core/shop/vendor-customer-numbers.js';
 import { plainWord } from '../../../sources/labels-and-booleans.js';
@@ -107,7 +108,7 @@ export function united(known: KnownCustomer, later: KnownCustomer): KnownCustome
 
 /** Whether the customer's id is an email address that its profile has never had, such as a sale's contact address. */
 export function hasForeignId({ customerId, storedEmails }: KnownCustomer): boolean {
-  return customerId.includes('@') && storedEmails.length > 0 && !storedEmails.includes(customerId);
+  return customerId.includes('@') && !isIdOwnAddress(customerId, storedEmails);
 }
 
 /**

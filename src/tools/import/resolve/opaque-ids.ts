@@ -17,10 +17,10 @@ import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-ap
 import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identity-calls.js';
-import { LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
+import { ADDRESS_PASSED_ON, LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
 import type { KnownCustomer } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';
-import { idOf, isAfter, isGuestId, occurrenceOf, type Resolution } from './person-record.js';
+import { idOf, isAfter, isGuestId, type Resolution, timeOf } from './person-record.js';
 import { type Clearance, precedesRemoval } from './suppressions.js';
 
 const REMEMBERED_MAX = 200_000;
@@ -31,6 +31,7 @@ interface Parts {
   readonly finder: EvidenceFinder;
   readonly remarks: Remarks;
   readonly onRemoved: OnRemoved | undefined;
+  readonly asOf: Date | undefined;
   /** Whether the import continues after a bad line. */
   readonly keepsGoing: boolean;
 }
@@ -146,7 +147,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
    */
   #narrowed(
     evidence: Evidence,
-    { person, isProvisional, removedAtMs, phoneHolder }: LookedUpRecord,
+    { person, isProvisional, removedAtMs, phoneHolder, hasFormerAddress }: LookedUpRecord,
   ): Evidence {
     const isOlder = ({ customerId }: KnownCustomer) => !this.#provisionalIds.has(customerId);
     const { own, byOrder, byNumber, duplicates, byEmail, byPhone } = evidence;
@@ -159,7 +160,9 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       byOrder: byOrder.filter(isOlder),
       byNumber: byNumber && isOlder(byNumber) ? byNumber : undefined,
       duplicates: duplicates.filter(isOlder),
-      byEmail: byEmail.filter((one) => isOlder(one) && !this.#parts.identifiers.hasOtherAccount(one, person)),
+      byEmail: byEmail.filter(
+        (one) => !hasFormerAddress && isOlder(one) && !this.#parts.identifiers.hasOtherAccount(one, person),
+      ),
       byPhone: byPhone
         .concat(phoneHolder !== undefined && own === undefined ? phoneHolder : [])
         .filter(isOlder),
@@ -216,7 +219,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       this.#parts.remarks.add(refusedIdentifier(reason), { ...record.appends[0]!, customerId });
     const isGuest = this.#realIds.has(chosenId) || this.#isGuest(chosenId, record.person);
     const identifyAgain = async () => {
-      const when = occurrenceOf(record.appends);
+      const when = timeOf(record, this.#parts.asOf);
       const again = await this.#parts.identities.identify(
         { customerId, ...ids },
         isGuest,
@@ -256,11 +259,13 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     const answer = await identities.identify(
       { customerId, ...ids },
       realId !== undefined || this.#isGuest(chosenId, person),
-      occurrenceOf(appends),
+      timeOf({ appends, person }, this.#parts.asOf),
       chosenId,
       contact,
     );
     if (!isUsable(answer)) return answer;
+    if (answer.formerAddress === 'passed-on')
+      this.#parts.remarks.add(ADDRESS_PASSED_ON, { ...appends[0]!, customerId: answer.customerId });
     for (const linkedId of answer.linked)
       this.#parts.remarks.add(LINKED, { ...appends[0]!, customerId: linkedId });
     // Do not cache the answer for a person who was removed, because it depends on the record's time.

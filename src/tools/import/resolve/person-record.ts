@@ -63,6 +63,16 @@ export function occurrenceOf(appends: readonly NumberedAppend[]): Occurrence {
   return occurrenceIn(appends.flatMap((append) => append.events));
 }
 
+export interface RecordTime extends Occurrence {
+  /** When a list's row had its email address, which may be long after the registration. */
+  readonly asOf?: Date | undefined;
+}
+
+/** @param asOf the time of the export */
+export function timeOf(record: PersonRecord, asOf: Date | undefined): RecordTime {
+  return { ...occurrenceOf(record.appends), asOf: isListRow(record) ? asOf : undefined };
+}
+
 /**
  * Returns the record's person. Without a ready mapping, only its email address is known, from the id or a profile
  * event.

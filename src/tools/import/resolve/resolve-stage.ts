@@ -275,13 +275,14 @@ function idSchemeFor(parts: Parts, { identify, source, asOf, onRemoved }: Option
   const { identities } = people;
   const finder = new EvidenceFinder(client, callOptions, streams, remarks);
   if (identify === true) {
-    const identifiers = new IdentifierLookup(identities, streams, remarks, source);
+    const identifiers = new IdentifierLookup(identities, streams, remarks, source, asOf);
     return new OpaqueIds({
       identities,
       identifiers,
       finder,
       remarks,
       onRemoved,
+      asOf,
       keepsGoing: badLines.keepsGoing,
     });
   }

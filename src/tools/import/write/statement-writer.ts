@@ -129,7 +129,11 @@ export class StatementWriter {
         );
       else if (!COUNTED_WARNINGS.includes(code))
         this.#result.remarks.add(
-          { code, text: (count) => `${counted(count, 'row')} not fully stored. ${message}` },
+          {
+            code,
+            text: (count) =>
+              `${counted(count, 'row')} ${code === 'address-reused' ? 'to check' : 'not fully stored'}. ${message}`,
+          },
           append,
         );
     }

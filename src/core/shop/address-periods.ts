@@ -1,0 +1,110 @@
+/** Decides who had an email address at which time. docs/reference/people.md has the rules. Addresses are in normal form. */
+import { UNDATED_AT_MS } from '../undated-time.js';
+
+/** A source has said that this was the customer's own address at that time. */
+export interface AddressStatement {
+  readonly address: string;
+  readonly atMs: number;
+  readonly recordedAtMs: number;
+}
+
+/** A time during which one customer had one address. */
+export interface AddressPeriod {
+  readonly address: string;
+  readonly first: AddressStatement;
+  readonly last: AddressStatement;
+  /** The first statement of the next address. Undefined if the customer still has this one. */
+  readonly end: AddressStatement | undefined;
+}
+
+export interface AddressHistory {
+  /** Oldest first. */
+  readonly periods: readonly AddressPeriod[];
+  /** The sales without a vendor's customer number. An address alone may have named their buyer. */
+  readonly sales: readonly Omit<AddressStatement, 'address'>[];
+}
+
+/** @param statements of one customer. The later one in the list wins a tie. */
+export function periodsOf(statements: readonly AddressStatement[]): AddressPeriod[] {
+  const periods: AddressPeriod[] = [];
+  for (const statement of statements.toSorted((one, other) => one.atMs - other.atMs)) {
+    const { address } = statement;
+    const previous = periods.pop();
+    if (previous?.address === address) periods.push({ ...previous, last: statement });
+    else {
+      if (previous !== undefined) periods.push({ ...previous, end: statement });
+      periods.push({ address, first: statement, last: statement, end: undefined });
+    }
+  }
+  return periods;
+}
+
+function periodsWith(person: readonly AddressHistory[], address: string): AddressPeriod[] {
+  return person.flatMap(({ periods }) => periods.filter((period) => period.address === address));
+}
+
+/** A change without a date counts from its arrival. */
+function changeTimeMs({ atMs, recordedAtMs }: AddressStatement): number {
+  return atMs > UNDATED_AT_MS ? atMs : recordedAtMs;
+}
+
+function earliest(timesMs: readonly number[]): number | undefined {
+  return timesMs.toSorted((one, other) => one - other)[0];
+}
+
+/** Returns when the person first had the address, if ever. */
+export function takenAtMs(person: readonly AddressHistory[], address: string): number | undefined {
+  return earliest(periodsWith(person, address).map(({ first }) => first.atMs));
+}
+
+/**
+ * Returns when the person gave the address up. Undefined if the person still has it, or never had it. A linked customer
+ * whose source only repeats the address does not bring it back.
+ */
+export function givenUpAtMs(person: readonly AddressHistory[], address: string): number | undefined {
+  const periods = periodsWith(person, address);
+  const endsMs = periods.flatMap(({ end }) => (end ? changeTimeMs(end) : []));
+  return earliest(endsMs.filter((endMs) => periods.every(({ first }) => first.atMs <= endMs)));
+}
+
+/** Returns the customer's history with one more statement. */
+export function withStatement(history: AddressHistory, statement: AddressStatement): AddressHistory {
+  const known = history.periods.flatMap(({ first, last }) => [first, last]);
+  return { ...history, periods: periodsOf([statement, ...known]) };
+}
+
+/** Returns the handover that ended the period in which a record falls. An undated record belongs to the present. */
+export function handoverAfter(handoversMs: readonly number[], atMs: number): number | undefined {
+  return atMs > UNDATED_AT_MS ? earliest(handoversMs.filter((untilMs) => atMs <= untilMs)) : undefined;
+}
+
+/** Returns the addresses that the person has now: of those not given up, the ones that were stated last. */
+export function presentAddresses(person: readonly AddressHistory[]): string[] {
+  const open = person
+    .flatMap(({ periods }) => periods.at(-1) ?? [])
+    .filter(({ address }) => givenUpAtMs(person, address) === undefined);
+  const latestMs = Math.max(...open.map(({ last }) => last.atMs));
+  return open.filter(({ last }) => last.atMs === latestMs).map(({ address }) => address);
+}
+
+/** Whether a linked customer first had the address after the period's end, and so may be its next owner. */
+export function isTakenAfter({ address, end }: AddressPeriod, other: AddressHistory): boolean {
+  return end !== undefined && (takenAtMs([other], address) ?? UNDATED_AT_MS) > changeTimeMs(end);
+}
+
+/** Whether the address's holder got a sale or a statement that is dated after the period's end, but arrived before it. */
+export function isUsedAfter({ address, first, end }: AddressPeriod, holder: AddressHistory): boolean {
+  if (end === undefined) return false;
+  return [...holder.sales, ...periodsWith([holder], address).map((period) => period.first)].some(
+    ({ atMs, recordedAtMs }) =>
+      atMs > changeTimeMs(end) && first.recordedAtMs <= recordedAtMs && recordedAtMs < end.recordedAtMs,
+  );
+}
+
+/**
+ * Whether a customer id in the form of an address is one of the customer's own addresses. It is not if the profile has
+ * had only others, because an import may have taken the id from a sale's contact.
+ */
+export function isIdOwnAddress(customerId: string, profileAddresses: readonly string[]): boolean {
+  return profileAddresses.length === 0 || profileAddresses.includes(customerId);
+}

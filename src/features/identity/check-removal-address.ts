@@ -1,0 +1,38 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
+import { presentAddresses } from '../../core/shop/address-periods.js';
+import { addressHistories } from './address-history.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { doubtfulLinks } from './doubtful-links.js';
+import { CUSTOMER_ID } from './identifiers.js';
+import { inOrder, isKnown } from './person-graph.js';
+import type { IdentityServices } from './services.js';
+
+/**
+ * Stops a removal by an email address that would erase somebody whose own address is now another. The message names no
+ * other address, because the caller may be masked.
+ * @throws REVISION_CONFLICT
+ */
+export async function checkRemovalAddress(
+  services: IdentityServices,
+  person: readonly CustomerIdentity[],
+  email: string,
+  context: CallContext,
+): Promise<void> {
+  const known = inOrder(person.filter(isKnown));
+  const present = presentAddresses(await addressHistories(services, known, context));
+  const doubt = (await doubtfulLinks(services, known, context)).find(
+    ({ kind, value, reason }) =>
+      reason !== 'shared-contact' && (kind === CUSTOMER_ID || value === normalEmail(email)),
+  );
+  if (doubt === undefined && (present.length === 0 || present.includes(normalEmail(email)))) return;
+  const cause =
+    doubt?.kind === CUSTOMER_ID
+      ? `${JSON.stringify(doubt.customerId)} and ${JSON.stringify(doubt.holderId)}, who are linked but have different addresses`
+      : `${JSON.stringify(known[0]!.customerId)}, whose own address is now another`;
+  const message =
+    `nothing was removed, because the address leads to ${cause}. Check with \`ringfold person\` and ` +
+    '`ringfold identifiers review` who is meant, and remove that person by its id';
+  throw new RingfoldError('REVISION_CONFLICT', message, { details: { reason: 'other-address' } });
+}
