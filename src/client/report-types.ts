@@ -95,6 +95,8 @@ export interface ImportedProfileReport extends ProfileReport {
     metadata: Readonly<Record<string, unknown>>;
     notRemovedAfter?: number | undefined;
     isDryRun?: boolean | undefined;
+    /** Orders have left the customer, so the node retracts their billing names. */
+    hasLostSales?: boolean | undefined;
     /** By purpose: whether the list's answer has a date of its own, or the customer has never answered. */
     consents?: Readonly<Record<string, 'dated' | 'undated' | 'unasked'>> | undefined;
     /** The tags of the list that `metadata` names. With `all`, the customer has no others there. */

@@ -1,6 +1,8 @@
 import { CUSTOMER } from '../core/access/caller.js';
 import type { RecordedEvent } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { foldedEvent } from '../core/model/folded-event.js';
+import { NAMING_EVENTS, namesIn, type StoredName } from '../core/shop/sales/buyer-names.js';
 import { Ledger } from '../core/shop/sales/ledger.js';
 import { itemsIn } from '../core/shop/sales/order-value.js';
 import type { SaleEvent } from '../core/shop/sales/report.js';
@@ -14,12 +16,14 @@ import { saleOutline } from './sale-outline.js';
 
 /** Longer histories are loaded one at a time, which bounds their memory. */
 export const SHORT_READ_EVENTS_MAX = 2000;
-/** Roughly the memory that a ledger takes for each event, each item, and each stored byte that it keeps. */
-const MEMORY_BYTES = { event: 975, item: 125, byte: 3 };
+/** Roughly the memory that a ledger takes for each event, each item, each name, and each stored byte that it keeps. */
+const MEMORY_BYTES = { event: 975, item: 125, byte: 3, name: 250 };
 
 /** Builds a ledger from stored events, within a bound of memory. */
 export class LedgerLoader {
   readonly ledger = new Ledger(shortSha256);
+  /** Empty for outlines. */
+  readonly names: StoredName[] = [];
   memoryBytes = 0;
   readonly #isWhole: boolean;
   #previous: SaleEvent | undefined;
@@ -29,11 +33,13 @@ export class LedgerLoader {
     this.#isWhole = detail === 'whole';
   }
 
-  /** Adds all events about sales, or none. It skips other events. @throws REQUEST_TOO_LARGE */
+  /** Adds all events about sales and names, or none. It skips other events. @throws REQUEST_TOO_LARGE */
   add(events: readonly RecordedEvent[]): void {
     let { memoryBytes } = this;
     const sales: SaleEvent[] = [];
+    const names: StoredName[] = [];
     for (const event of events) {
+      if (this.#isWhole && NAMING_EVENTS.includes(event.type)) names.push(...namesIn(foldedEvent(event)));
       const whole = saleEventOf(event);
       if (whole === undefined) continue;
       const sale = this.#isWhole ? whole : saleOutline(whole, this.#previous);
@@ -44,7 +50,8 @@ export class LedgerLoader {
       this.#previous = sale;
       sales.push(sale);
     }
-    this.memoryBytes = memoryBytes;
+    this.memoryBytes = memoryBytes + names.length * MEMORY_BYTES.name;
+    this.names.push(...names);
     for (const sale of sales) this.ledger.add(sale);
   }
 

@@ -2,6 +2,7 @@ import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import type { Address, CustomerEventData } from './customer-events.js';
 import { type ChangeTimes, type CustomerState, changed, type Profile } from './customer-state.js';
+import { isBillingName, withBillingName } from './profile/billing-names.js';
 import { DELETED_TRAITS_MAX, withTraits } from './profile/traits.js';
 
 interface ProfileEvent extends FoldedEvent {
@@ -16,6 +17,7 @@ interface ProfileEvent extends FoldedEvent {
 
 /** Folds the events that change only the profile. */
 export function profileChanged(state: CustomerState, event: ProfileEvent): CustomerState {
+  if (isBillingName(event)) return withBillingName(state, event.data.name!, event.occurredAtMs);
   return changed(state, profileAfter(state, event, state.registeredAtMs));
 }
 
@@ -71,7 +73,9 @@ function profileAfter(
   for (const part of CONTACT_FIELDS) {
     const given = event.data[part];
     const knownAtMs = changedAtMs[part] ?? (known[part] === undefined ? null : knownRegisteredAtMs);
-    const isNew = given !== undefined && !isOutdated(event, knownAtMs);
+    const isBilled = part === 'name' && changedAtMs.billingName !== undefined;
+    const isNew = given !== undefined && (isBilled || !isOutdated(event, knownAtMs));
+    if (isBilled && !isNew) times.billingName = changedAtMs.billingName;
     const value = isNew ? given : known[part];
     const atMs = isNew ? event.occurredAtMs : knownAtMs;
     const isThere = value !== undefined && value !== null;

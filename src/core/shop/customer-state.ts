@@ -40,6 +40,8 @@ export interface ChangeTimes {
   readonly email?: number;
   readonly phone?: number;
   readonly address?: number;
+  /** Present while the name is only a billing name: the time of its sale. */
+  readonly billingName?: number;
   /** By name, for the current traits and the latest deleted ones. */
   readonly traits?: Readonly<Record<string, number>>;
   /** For each of the customer's `tags`, in the same order: the times at which it was set. */

@@ -8,6 +8,7 @@ import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
+import { isBillingName } from '../../core/shop/profile/billing-names.js';
 import {
   eventsOf,
   type NewFact,
@@ -142,7 +143,7 @@ export class ProfileStreams {
     return snapshots.filter((snapshot) => snapshot !== undefined);
   }
 
-  /** Reads a customer's events of the given types. Unlike the state, they show which source has set a value. */
+  /** Reads a customer's events of the given types, except billing names. Unlike the state, they show which source has set a value. */
   async eventsOf(
     customerId: string,
     types: readonly string[],
@@ -158,7 +159,7 @@ export class ProfileStreams {
     for await (const { events } of this.#parts.calls.read({ ...all, ...LINEARIZABLE }, context))
       for (const event of events.filter(({ type }) => types.includes(type)))
         found.push({ ...event, data: parseJsonBytes(event.data), metadata: metadataOf(event) });
-    return found;
+    return found.filter((event) => !isBillingName(event));
   }
 
   withTagEvents(profiles: readonly ReadProfile[], context: CallContext): Promise<TaggedProfile[]> {

@@ -13,6 +13,7 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
+import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { timesOf } from '../../core/shop/profile/change.js';
 import { type Fact, type Field, isSameValue, pathOf, storedFact } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
@@ -53,6 +54,9 @@ export async function redactWithCopies(
   request: RedactRequest,
   caller: CallContext,
 ): Promise<RedactResult> {
+  // A name that leaves with its sale is not erased, so other sales keep theirs.
+  if (utf8Text(request.replacement) === JSON.stringify(RETRACTED_NAME))
+    return await parts.redactOne(request, caller);
   const context = new InnerContext(caller);
   const erased = await erasedBy(parts, request, context);
   const copies = erased.length === 0 ? [] : await copiesOf(parts, request, erased, context);

@@ -14,6 +14,7 @@ import type {
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import type { Model } from '../../core/model/model.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
@@ -60,11 +61,8 @@ export class NewBuyerWrite {
     const aggregate = model.aggregate(CUSTOMER);
     // A model with stages or rules needs separate writes. They may change or refuse the address, and the profile
     // depends on it.
-    const isJudged =
-      aggregate.rules !== undefined || model.intake.some((stage) => stage.aggregateType === CUSTOMER);
     this.#parts = parts;
-    this.#details =
-      hasBuiltInFields(aggregate) && !isJudged && model.previous === undefined ? details : undefined;
+    this.#details = hasBuiltInFields(aggregate) && !mayJudgeCustomer(model) ? details : undefined;
   }
 
   get isOpen(): boolean {
@@ -125,13 +123,22 @@ export class NewBuyerWrite {
   }
 }
 
+/** Whether a rule or a stage may change or refuse an event of `customer`. During a rollout, the other model's may. */
+export function mayJudgeCustomer(model: Model): boolean {
+  return (
+    model.aggregate(CUSTOMER).rules !== undefined ||
+    model.intake.some(isOfCustomer) ||
+    model.previous !== undefined
+  );
+}
+
 function isOfCustomer({ aggregateType }: { readonly aggregateType: string }): boolean {
   return aggregateType === CUSTOMER;
 }
 
 /**
- * Folds a new customer's state from these events. The sale's events can be left out, because they do not change the
- * profile.
+ * Folds a new customer's state from these events. The sale's events can be left out, because no statement is
+ * compared with them.
  */
 function stateAfter(customerId: string, events: readonly ProposedEvent[]): CustomerState {
   return events.reduce<unknown>(

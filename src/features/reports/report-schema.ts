@@ -85,6 +85,7 @@ const importSchema = z.strictObject({
   metadata: z.record(z.string(), z.unknown()),
   notRemovedAfter: z.int().min(0).optional(),
   isDryRun: z.boolean().optional(),
+  hasLostSales: z.boolean().optional(),
   consents: z.record(purpose, z.enum(['dated', 'undated', 'unasked'])).optional(),
   tags: z
     .strictObject({

@@ -20,6 +20,7 @@ import { writingModel } from '../../core/model/rollout.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import type { ReportRequest } from '../../core/reports.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
+import type { BillingName } from '../../core/shop/sales/buyer-names.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { entryKindOf, isMoney, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { reportOf } from '../../core/shop/sales/report-request.js';
@@ -48,6 +49,8 @@ export interface SaleOptions {
    * report it.
    */
   readonly profile?: BuyerDetails['profile'];
+  /** Give it only if `keepsBillingNames` is true. */
+  readonly billingName?: BillingName | undefined;
   /** The result of `startReads`, if the caller has called it. */
   readonly firstReads?: FirstReads | undefined;
 }
@@ -94,6 +97,8 @@ export class Reporter {
   async #store(report: unknown, receivedAtMs: number, context: CallContext): Promise<NodeReportResult> {
     // All checks come first, because `identify` creates and links customers.
     const checked = checkReport(report, receivedAtMs);
+    if ('statement' in checked && checked.import?.hasLostSales && !checked.import.isDryRun)
+      await this.#writer.settler.retractLeftNames(checked.customer.customerId!, context);
     const result =
       'sale' in checked
         ? await this.reportSale(
@@ -125,7 +130,7 @@ export class Reporter {
   async reportSale(
     report: Report,
     named: IdentifyRequest,
-    { keepsAddress, profile, firstReads }: SaleOptions,
+    { keepsAddress, profile, billingName, firstReads }: SaleOptions,
     context: CallContext,
   ): Promise<SaleResult> {
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
@@ -154,7 +159,10 @@ export class Reporter {
       const newBuyerWrite =
         completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
       const outcome = await this.#writer
-        .write({ ...recipient, report, isRemoved, newBuyerWrite, firstSearch: searches.pop() }, context)
+        .write(
+          { ...recipient, report, billingName, isRemoved, newBuyerWrite, firstSearch: searches.pop() },
+          context,
+        )
         .finally(() => newBuyerWrite?.checks);
       if (outcome.isRemoved) return 'suppressed';
       const sale = outcome.customerId === customerId ? undefined : reportedSaleOf(report);

@@ -1,10 +1,12 @@
 import type { RemovalGuards } from '../../core/guarded-write.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
+import { namesToRetract } from '../../core/shop/sales/buyer-names.js';
 import type { Move, Step } from '../../core/shop/sales/moves-between-customers.js';
 import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent } from '../../core/shop/sales/report.js';
 import { hasChangedSince } from '../../core/shop/sales/stored-sale.js';
 import { ANY, unchanged } from '../reserved-streams.js';
+import { keepsBillingNames, retractNames } from './billing-names.js';
 import { type Mark, saleMarks } from './sale-marks.js';
 import type { SaleStreams, Stored } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
@@ -86,6 +88,7 @@ export class SaleMoves {
     removalGuards: RemovalGuards,
   ): Promise<MovesEnd | undefined> {
     const { customerId, report } = step;
+    const { parts, context } = this.#streams;
     const stream = await this.#streams.read(customerId);
     const isFenced = report.move === 'out' && this.#marksRevisions.has(customerId);
     const revision = this.#marksRevisions.get(customerId);
@@ -95,6 +98,15 @@ export class SaleMoves {
     )
       return 'overtaken';
     if (stream.revision === undefined) return 'blocked';
+    if (
+      report.move === 'out' &&
+      namesToRetract(stream, report.lines[0]!.id).length > 0 &&
+      keepsBillingNames(parts)
+    ) {
+      // The name goes first, because nothing is planned for this customer once the order has left.
+      await retractNames(parts, stream, context, report.lines[0]!.id);
+      return undefined;
+    }
     const guards = isFenced
       ? [{ aggregateType: saleMarks.type, expected: unchanged({ revision }) }]
       : undefined;

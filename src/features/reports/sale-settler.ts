@@ -23,6 +23,7 @@ import { entriesHeldBy } from '../identity/sales-for-removal.js';
 import { InnerContext } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { finishAccountClaim } from '../webhooks/imported-account.js';
+import { retractNames } from './billing-names.js';
 import { entryFieldsOf, type Mark, type TaskOf } from './sale-marks.js';
 import { SaleMoves } from './sale-moves.js';
 import { SaleStreams, type WriteParts } from './sale-streams.js';
@@ -79,8 +80,10 @@ export class SaleSettler {
     const shared = await this.#sharedSales(customerId, options, context).catch(unlessTooLarge);
     // Marks come first, because they know which copy has arrived last.
     const blocked: BlockedSale[] = [];
-    for (const id of new Set([customerId, ...shared.flatMap(({ holderIds }) => holderIds)]))
+    for (const id of new Set([customerId, ...shared.flatMap(({ holderIds }) => holderIds)])) {
       blocked.push(...(await this.finishMarks(id, context).catch(unlessTooLarge)));
+      if (shared.length > 0) await this.retractLeftNames(id, context).catch(unlessTooLarge);
+    }
     const before = options.isRestored ? 'left' : 'held';
     for (const { entry } of shared) {
       if (blocked.some((sale) => sale.entry.id === entry.id && concerns(sale, customerId))) continue;
@@ -91,6 +94,11 @@ export class SaleSettler {
         await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
     }
     return blocked.filter((sale) => concerns(sale, customerId));
+  }
+
+  /** Retracts the billing names of the sales that an import has moved away. An import itself only appends. */
+  async retractLeftNames(customerId: string, context: CallContext): Promise<void> {
+    await retractNames(this.#parts, await this.#parts.ledgers.read(customerId, context), context);
   }
 
   /** Gives a blocked sale's entries to their new holder, as far as the model allows. Call it before the old one is removed. */

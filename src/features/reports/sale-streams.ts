@@ -10,7 +10,7 @@ import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { type Buyer, type Holder, hasSaleOf } from '../../core/shop/sales/order-holders.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
-import { copiesIn, type Possession } from '../../core/shop/sales/stored-sale.js';
+import { copiesIn, mainEntryAt, type Possession, possessionOf } from '../../core/shop/sales/stored-sale.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { CustomerLocks } from '../admission/customer-locks.js';
 import { ANY, appendWith, unchanged } from '../reserved-streams.js';
@@ -63,6 +63,8 @@ export interface Stored {
 interface StoreOptions extends Partial<Pick<AppendRequest, 'appendId' | 'guards'>> {
   /** Stored with the report, unless that is refused. */
   readonly mark?: Mark | undefined;
+  /** The event for the report's billing name. It is stored in the same append. */
+  readonly name?: NewSaleEvent | undefined;
 }
 
 /** The streams as one call sees them. */
@@ -170,7 +172,8 @@ export class SaleStreams {
     options: StoreOptions,
   ): Promise<Stored | undefined> {
     const decision = this.#decide(stream, report);
-    const { refusal, events, warnings } = asOneAppend(decision);
+    const { refusal, events: ofSale, warnings } = asOneAppend(decision);
+    const events = options.name === undefined ? ofSale : [...ofSale, options.name];
     if (refusal !== undefined || events.length === 0) {
       if (refusal === undefined && options.mark !== undefined)
         await this.parts.marks.add(stream.customerId, options.mark, this.context);
@@ -182,6 +185,19 @@ export class SaleStreams {
       return { decision, refusal, warnings, events: appended.repeated ? [] : events, appended };
     const kept = await this.#eventsOf(stream.customerId, appended);
     return { decision, refusal, warnings: [...warnings, 'filtered'], events: kept, appended };
+  }
+
+  /** Appends a billing name by itself. Returns false if the report's sale has left the customer, or a stage drops it. */
+  storeName(customerId: string, report: Report, name: NewSaleEvent): Promise<boolean> {
+    return this.untilStored(
+      () => customerId,
+      async (guards) => {
+        const stream = await this.read(customerId);
+        if (possessionOf(stream.ledger, mainEntryAt(stream, report)) !== 'held') return false;
+        const appended = await this.#append(stream, [name], guards, {});
+        return appended && !appended.filteredEvents;
+      },
+    );
   }
 
   #decide({ customerId, ledger, isTruncated }: StreamLedger, report: Report): Decision {

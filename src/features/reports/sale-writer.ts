@@ -6,15 +6,17 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RemovalGuards } from '../../core/guarded-write.js';
 import { untilDecided } from '../../core/retry-budget.js';
+import { type BillingName, billingNameEvent, isForNamedBuyer } from '../../core/shop/sales/buyer-names.js';
 import type { Decision } from '../../core/shop/sales/decision.js';
 import type { Move } from '../../core/shop/sales/moves-between-customers.js';
 import { hasOrderOf } from '../../core/shop/sales/order-holders.js';
 import { planSale, type SalePlan } from '../../core/shop/sales/plan-sale.js';
-import type { Report } from '../../core/shop/sales/report.js';
+import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { mainEntryAt, possessionOf } from '../../core/shop/sales/stored-sale.js';
 import { CustomerLocks } from '../admission/customer-locks.js';
 import { type HolderSearch, isUnreachable, NO_SEARCH, searchHolders } from '../find-customers-by-index.js';
 import type { SalesParts } from './dependencies.js';
+import { mayJudgeCustomer } from './new-buyer-write.js';
 import { entryFieldsOf, type Mark, Marks } from './sale-marks.js';
 import { type MovesEnd, SaleMoves } from './sale-moves.js';
 import { SaleSettler } from './sale-settler.js';
@@ -33,6 +35,7 @@ import type { SaleWarning } from './warnings.js';
 /** A report to store, with the customer that `identify` has found for it. */
 export interface SaleRequest extends NamedBuyer {
   readonly report: Report;
+  readonly billingName?: BillingName | undefined;
   /** The result of `SaleWriter.search`, if the caller has started it early. */
   readonly firstSearch?: Promise<HolderSearch> | undefined;
   /** The id for the report's append. By default, a new one is generated. */
@@ -108,6 +111,8 @@ class SaleWrite {
   /** The stream that the last plan has chosen. */
   #holder: StreamLedger | undefined;
   #outcome: SaleOutcome | undefined;
+  /** A billing name that a rule or stage may refuse. It is stored last, so that it cannot fail the sale. */
+  #lateName: NewSaleEvent | undefined;
   /** What has come of the sale's unfinished writes. Undefined if this pass has met none. */
   #earlierWrites: 'moved' | 'not-moved' | undefined;
 
@@ -133,6 +138,9 @@ class SaleWrite {
       if (!isUnreachable(thrown)) throw thrown;
       this.#warn('unfinished');
     }
+    const { customerId } = this.#outcome!;
+    if (this.#lateName && (await this.#streams.storeName(customerId, report, this.#lateName)))
+      this.#record({ ...NOTHING_STORED, customerId, events: [this.#lateName] });
     return this.#outcome!;
   }
 
@@ -204,8 +212,13 @@ class SaleWrite {
     );
     // A tracked message is marked afterwards, because its retry must make the same append.
     const mark = !this.#isTracked && (missing || plan.moves.length > 0) ? this.#createMark() : undefined;
-    const stored = await this.#streams.store(holder, plan.report, guards, { appendId, mark });
+    const billingName = isForNamedBuyer(plan) ? this.#request.billingName : undefined;
+    const name = billingName && billingNameEvent(holder, report, billingName, 'stored');
+    const isNameLate = billingName !== undefined && mayJudgeCustomer(this.#parts.model);
+    const options = { appendId, mark, name: isNameLate ? undefined : name };
+    const stored = await this.#streams.store(holder, plan.report, guards, options);
     if (stored === undefined) return undefined;
+    this.#lateName = isNameLate && stored.refusal === undefined ? (this.#lateName ?? name) : undefined;
     if (mark !== undefined && stored.refusal === undefined) this.#marks.push({ customerId, mark });
     return { plan, stored, moves, mark };
   }

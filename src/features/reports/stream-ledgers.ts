@@ -3,7 +3,7 @@ import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { MARKS_AGGREGATE } from '../../core/reserved-names.js';
-import type { Ledger } from '../../core/shop/sales/ledger.js';
+import type { NamedHolder } from '../../core/shop/sales/buyer-names.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -15,9 +15,7 @@ import type { Derivation, Reading } from '../reading/reading.js';
 import type { SalesParts } from './dependencies.js';
 
 /** The ledger of one stream. Another call may extend it, so use `ledger` and `revision` without an `await` in between. */
-export interface StreamLedger {
-  readonly customerId: string;
-  readonly ledger: Ledger;
+export interface StreamLedger extends NamedHolder {
   /** The last revision that the ledger includes. Undefined if the stream has no events. */
   readonly revision: number | undefined;
   /** Whether retention has dropped the stream's oldest events. */
@@ -112,6 +110,7 @@ function empty(customerId: string, head: Head | undefined): Loaded {
     customerId,
     loader,
     ledger: loader.ledger,
+    names: loader.names,
     revision: undefined,
     isTruncated: head?.isTruncated ?? false,
   };

@@ -21,6 +21,7 @@ import { type HolderSearch, searchPayers } from '../find-customers-by-index.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { holdersOfOrder, suppressSale } from '../identity/sales-for-removal.js';
 import { forCustomer } from '../identity/write-for-sender.js';
+import { keepsBillingNames } from '../reports/billing-names.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import { reportProfile } from '../reports/report-profile.js';
 import type { Reporter, SaleOptions, SaleResult } from '../reports/reporter.js';
@@ -36,6 +37,7 @@ import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
 import { WEBHOOK_LIMITS } from './limits.js';
 import type { LostWebhooks } from './lost-webhooks.js';
 import type { DeliveredCustomer, DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
+import { withNameOnSale } from './vendors/read-sale.js';
 
 const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], RejectionReason> = {
   unreadable: 'invalid-message',
@@ -94,7 +96,9 @@ export class DeliveryWriter {
         return await this.#requestBuyerDeletion(meaning.report).catch((thrown) => this.#rejectAsLost(thrown));
       case 'writes':
         this.warnings.push(...meaning.warnings);
-        return await this.#writeAll(meaning.writes);
+        return await this.#writeAll(
+          keepsBillingNames(this.#parts) ? withNameOnSale(meaning.writes) : meaning.writes,
+        );
     }
   }
 
@@ -166,7 +170,7 @@ export class DeliveryWriter {
   }
 
   async #writeSale(
-    { report, customer: { importedId, ...customer } }: Extract<DeliveryWrite, { kind: 'sale' }>,
+    { report, billingName, customer: { importedId, ...customer } }: Extract<DeliveryWrite, { kind: 'sale' }>,
     profile: SaleOptions['profile'],
     firstReads: SaleOptions['firstReads'],
   ): Promise<SaleResult> {
@@ -179,7 +183,7 @@ export class DeliveryWriter {
     const result = await reporter.reportSale(
       report,
       customer,
-      { keepsAddress: true, profile, firstReads },
+      { keepsAddress: true, profile, billingName, firstReads },
       this.#context,
     );
     if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);

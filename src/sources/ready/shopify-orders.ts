@@ -24,6 +24,23 @@ const ofItem = (field: string) => [
   `lineItems.edges.node.${field}`,
 ];
 
+const OWN_NAME = ['ownFirstName', 'ownLastName'];
+
+/**
+ * The bill may go to somebody else, so the account's name stands in for the billing name. The event applies if its
+ * columns include exactly those parts of the account's name that the order has.
+ */
+const nameEvent = (columns: string[]) => ({
+  type: 'name-changed',
+  key: `name-${columns.map((column) => `{${column}}`).join(' ')}`,
+  time: 'createdAt',
+  when: [
+    { column: 'billingName', given: true },
+    ...OWN_NAME.map((column) => ({ column, given: columns.includes(column) })),
+  ],
+  data: { name: columns.length === 1 ? columns[0]! : { join: columns } },
+});
+
 /** https://help.shopify.com/en/manual/fulfillment/managing-orders/exporting-orders, and orders of the Admin APIs. */
 export const SHOPIFY_ORDERS: ReadyMapping = {
   recognisedBy: ['number', 'createdAt', 'total', ['quantity', 'status'], 'currency'],
@@ -34,6 +51,8 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
     ownEmail: ['customer.email', 'customer.defaultEmailAddress.emailAddress'],
     customerNumber: ['customer.id', 'customer.legacyResourceId'],
     phone: ['Phone', 'customer.phone', 'Billing Phone'],
+    ownFirstName: 'customer.first_name',
+    ownLastName: 'customer.last_name',
     billingName: ['Billing Name', 'billing_address.name'],
     createdAt: ['Created at', 'processed_at'],
     storedAt: 'stored_at',
@@ -68,13 +87,9 @@ export const SHOPIFY_ORDERS: ReadyMapping = {
   customerId: ['email', 'customerNumber', 'phone'],
   rowsOf: 'number',
   events: [
-    {
-      type: 'name-changed',
-      key: 'name-{billingName}',
-      time: 'createdAt',
-      when: [{ column: 'billingName', given: true }],
-      data: { name: 'billingName' },
-    },
+    nameEvent(['billingName']),
+    nameEvent(OWN_NAME),
+    ...OWN_NAME.map((part) => nameEvent([part])),
     {
       type: 'email-changed',
       key: 'email-{email}',

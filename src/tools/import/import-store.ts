@@ -20,6 +20,7 @@ export type ImportStore = Pick<
   | 'restore'
   | 'person'
   | 'readableModel'
+  | 'featureLevel'
 > & { report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> };
 
 /** The part of a session that an import uses. It cannot print. */
@@ -30,8 +31,13 @@ export type Connection = Pick<Session, 'withClient' | 'callOptions' | 'stopped'>
  * It throws a retryable error instead of returning it, because such an error says nothing about the item.
  */
 export function importStoreOf(client: Client): ImportStore {
-  let featureLevel: Promise<number> | undefined;
+  let level: Promise<number> | undefined;
+  const featureLevel = (options?: CallOptions) => {
+    level ??= client.featureLevel(options);
+    return level;
+  };
   return {
+    featureLevel,
     appendMany: (...given) => client.appendMany(...given),
     getMany: (...given) => client.getMany(...given),
     read: (...given) => client.read(...given),
@@ -43,14 +49,13 @@ export function importStoreOf(client: Client): ImportStore {
     report: (...given) => client.report(...given),
     async checkAppends(appends, options) {
       if (appends.length === 0) return [];
-      featureLevel ??= client.featureLevel(options);
       const items = appends.map(({ customerId, aggregate, appendId, events }) => ({
         customerId,
         aggregate,
         appendId,
         events,
       }));
-      const hasCall = (await featureLevel) >= FEATURE_LEVELS.appendChecks;
+      const hasCall = (await featureLevel(options)) >= FEATURE_LEVELS.appendChecks;
       const checks = await (hasCall
         ? client.checkAppends(items, options)
         : probeAppends(client, items, options));

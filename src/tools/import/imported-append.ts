@@ -32,6 +32,8 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
   person?: Person;
   /** Returns the data that earlier versions made from the same record and mapping, or undefined if they could not. */
   formerData?: () => unknown;
+  /** For the name on a vendor's order, the append id of that order. The name is part of its own key. */
+  billedOn?: string | undefined;
   /** The shop's internal id of the order. */
   internalId?: string;
   /** When the record was written, if the file is a log, such as one of a vendor's webhook events. */

@@ -8,6 +8,7 @@ import { ownField } from '../../model/label-maps.js';
 import { REDACTED } from '../../redaction.js';
 import { CONTACT_FIELDS } from '../customer-profile.js';
 import type { CustomerState } from '../customer-state.js';
+import { hasBillingName } from './billing-names.js';
 
 export interface Field {
   readonly kind: 'contact' | 'traits' | 'consents';
@@ -84,6 +85,8 @@ function valueAndTime(state: StoredProfile['state'], { kind, name }: Field): [un
     const consent = ownField(consents ?? {}, name);
     return consent ? [consent.withdrawnAtMs === undefined, consent.withdrawnAtMs ?? consent.givenAtMs] : [];
   }
+  // Any stated name replaces a billing name, so that one is no fact to compare with.
+  if (name === 'name' && hasBillingName(state)) return [];
   const field = name as (typeof CONTACT_FIELDS)[number];
   const value = profile?.[field];
   return [value, changedAtMs?.[field] ?? (value === undefined ? null : registeredAtMs)];

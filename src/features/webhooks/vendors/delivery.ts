@@ -1,6 +1,7 @@
 /** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
 import type { Identifier, IdentifyRequest } from '../../../core/people.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
+import type { BillingName } from '../../../core/shop/sales/buyer-names.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
 import type { VendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
 import type { VendorName } from '../../../core/shop/vendors.js';
@@ -45,7 +46,12 @@ export interface DeliveredCustomer extends IdentifyRequest {
 
 /** One write that a webhook asks for. Each can safely be repeated. */
 export type DeliveryWrite =
-  | { readonly kind: 'sale'; readonly customer: DeliveredCustomer; readonly report: Report }
+  | {
+      readonly kind: 'sale';
+      readonly customer: DeliveredCustomer;
+      readonly report: Report;
+      readonly billingName?: BillingName;
+    }
   /** A refund names no customer. It belongs to the customer who has the payment. */
   | { readonly kind: 'refund'; readonly paymentId: string; readonly report: Report }
   /** A deletion names only the shop's internal id of the order, as `internalIdReference` writes it. */

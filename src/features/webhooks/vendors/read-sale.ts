@@ -43,6 +43,19 @@ export function readSale(record: DeliveredRecord, asOfMs: number): Meaning {
   }));
 }
 
+/** Takes the name out of the profile that `readSale` has returned, and gives it to the sale. */
+export function withNameOnSale(writes: readonly DeliveryWrite[]): readonly DeliveryWrite[] {
+  const [sale, buyer] = writes;
+  if (sale?.kind !== 'sale' || buyer?.kind !== 'profile') return writes;
+  const { name, ...profile } = buyer.statement.profile;
+  if (name === undefined) return writes;
+  const billingName = { name, atMs: Math.min(sale.customer.occurredAtMs!, buyer.statement.asOfMs) };
+  return [
+    { ...sale, billingName },
+    { ...buyer, statement: { ...buyer.statement, profile } },
+  ];
+}
+
 function saleReportOf(record: DeliveredRecord, events: readonly KeyedEvent[], asOfMs: number): Report {
   const origin = originOf(record, asOfMs);
   const stated = events.filter(({ type }) => isStating(type)).map((event) => lineOf(record, event));

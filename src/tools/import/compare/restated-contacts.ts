@@ -12,9 +12,17 @@ const CONTACT_TYPES = ['name-changed', 'email-changed'];
  * Whether an order repeats the name or email address of an earlier order in the file. It has the same append id and
  * another time, so the node would refuse it, and finding out that nothing has changed would take two more calls.
  */
-export function isRestatedContact({ isRepeatInFile, person, row, events }: NumberedAppend): boolean {
+export function isRestatedContact({
+  isRepeatInFile,
+  person,
+  row,
+  events,
+  billedOn,
+}: NumberedAppend): boolean {
   return (
     isRepeatInFile &&
+    // A billing name is decided together with its order.
+    billedOn === undefined &&
     person?.vendor !== undefined &&
     row === undefined &&
     CONTACT_TYPES.includes(events[0]!.type)

@@ -43,6 +43,7 @@ export class ConsumerNotices {
     };
     return {
       checkAppends: store.checkAppends.bind(store),
+      featureLevel: store.featureLevel.bind(store),
       getMany: store.getMany.bind(store),
       read: store.read.bind(store),
       find: store.find.bind(store),

@@ -70,10 +70,16 @@ export class AppendLane {
   }
 
   #takeBatch(): NumberedAppend[] {
+    // A billing name is decided together with its order, so a batch does not end between the two.
+    let name: NumberedAppend | undefined;
     let count = 0;
     let sizeBytes = 0;
     for (const append of this.#waiting) {
-      if (count === BATCH_APPENDS_MAX || (count > 0 && sizeBytes + append.sizeBytes > BATCH_BYTES_MAX)) break;
+      const isFull =
+        count >= BATCH_APPENDS_MAX || (count > 0 && sizeBytes + append.sizeBytes > BATCH_BYTES_MAX);
+      if (isFull && append.record !== name?.record) break;
+      if (append.billedOn !== undefined) name = append;
+      else if (append.appendId === name?.billedOn) name = undefined;
       count++;
       sizeBytes += append.sizeBytes;
     }

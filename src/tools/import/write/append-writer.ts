@@ -46,6 +46,7 @@ export class AppendWriter {
   readonly #changedLines: ChangedLines;
   readonly #restorer: ExportRestorer;
   readonly #lists: ListComparison;
+  readonly #sales: SalesComparison;
   readonly #statements: StatementWriter;
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
@@ -70,8 +71,8 @@ export class AppendWriter {
     this.#writer = new DeduplicatingWriter({ store, callOptions, policy, writes, streams, changedLines });
     this.#lists = new ListComparison(store, callOptions, policy, compared);
     this.#statements = new StatementWriter(writes, streams, compared);
-    const sales = new SalesComparison(store, callOptions, policy, compared.remarks, people?.identities);
-    this.#comparisons = [new UndatedConsents(compared), this.#lists, sales];
+    this.#sales = new SalesComparison(store, callOptions, policy, compared.remarks, people?.identities);
+    this.#comparisons = [new UndatedConsents(compared), this.#lists, this.#sales];
   }
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
@@ -95,6 +96,7 @@ export class AppendWriter {
       // and sending them all each time would take quadratic time.
       perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
+    await this.#sales.retractNames(others);
     await this.#statements.write(this.#lists.statementsOf(others), fates);
     await this.#statements.restoreAfter(fates, this.#people?.identities);
     return fates;

@@ -118,6 +118,9 @@ export class DeduplicatingWriter {
     for (const [at, append] of appends.entries()) {
       const outcome = outcomes[at]!;
       if (recordFiltered(append, outcome)) fates.set(append, 'filtered');
+      // Another order, or an earlier release, has stored the same name.
+      else if (!outcome.ok && append.billedOn !== undefined && firstRevisionOf(outcome) !== undefined)
+        known.set(append, firstRevisionOf(outcome)!);
       else if (!outcome.ok) {
         fates.set(append, explained(outcome.error, append));
         if (outcome.error.code === 'APPEND_ID_REUSED') reused.set(append, outcome.error);

@@ -3,6 +3,7 @@ import { isOutdated } from '../../../model/is-outdated.js';
 import { customer } from '../../customer.js';
 import { type CustomerState, noCustomer } from '../../customer-state.js';
 import { isDerivedId } from '../../sales/derived-ids.js';
+import { isBillingName } from '../billing-names.js';
 import { LIST_FIELD, type ListName, type ListRow, type StoredEvent } from './list-row.js';
 import { storedNumber } from './shopify-ids.js';
 
@@ -26,7 +27,8 @@ export class ListHistory {
   readonly isMasked: boolean;
 
   constructor(events: readonly StoredEvent[], row: ListRow) {
-    this.events = events;
+    // A list's name replaces any billing name, so the two are not compared.
+    this.events = events.filter((event) => !isBillingName(event));
     const profile = events.filter((event) => isAboutProfile(event) || isAboutTraits(event));
     this.isMasked =
       profile.length > 0 &&

@@ -1,4 +1,5 @@
 import type { Expected, NewEvent, RecordedEvent } from '../../../../client/types.js';
+import { namesIn, type StoredName } from '../../../../core/shop/sales/buyer-names.js';
 import { Ledger } from '../../../../core/shop/sales/ledger.js';
 import {
   entryKindOf,
@@ -28,6 +29,7 @@ export interface Versions {
 /** A customer's ledger as it will be after the appends of the current batch. It follows an overlay of the stream. */
 export class PlannedLedger {
   readonly ledger = new Ledger(shortSha256);
+  readonly names: StoredName[] = [];
   readonly #firstEvents = new Map<string, SaleEvent>();
   #stored: StoredStream;
   #overlay: StreamOverlay;
@@ -118,6 +120,7 @@ export class PlannedLedger {
     const event = saleEventOf(recorded);
     if (!this.#firstEvents.has(event.appendId)) this.#firstEvents.set(event.appendId, event);
     this.ledger.add(event);
+    this.names.push(...namesIn(event));
   }
 }
 

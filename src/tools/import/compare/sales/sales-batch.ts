@@ -3,6 +3,7 @@
  * Each append is added to its planned stream at once, so later lines are decided as if it were stored.
  */
 import { RingfoldError } from '../../../../core/errors.js';
+import { isForNamedBuyer } from '../../../../core/shop/sales/buyer-names.js';
 import { decide } from '../../../../core/shop/sales/decide.js';
 import {
   asOneAppend,
@@ -14,7 +15,12 @@ import {
 import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
 import { stepsOutOf } from '../../../../core/shop/sales/moves-between-customers.js';
 import { isFormerBuyer } from '../../../../core/shop/sales/order-holders.js';
-import { nextStep, planSale, type StepOutcome } from '../../../../core/shop/sales/plan-sale.js';
+import {
+  nextStep,
+  planSale,
+  type SalePlan,
+  type StepOutcome,
+} from '../../../../core/shop/sales/plan-sale.js';
 import {
   entryKindOf,
   isMoney,
@@ -31,6 +37,7 @@ import type { NumberedAppend } from '../../imported-append.js';
 import type { OnOverlap } from '../../option-values.js';
 import type { Decision, WritePolicy } from '../comparison.js';
 import type { SupportedEvents } from '../supported-events.js';
+import { nameAppend } from './billing-name-lines.js';
 import type { ChangedSales } from './changed-sales.js';
 import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
 import { itemsLeftOut, itemsOf } from './order-items.js';
@@ -93,20 +100,23 @@ export class SalesBatch {
     this.#streams = streams;
   }
 
-  add({ record, appends, candidates, buyer }: RecordPart): void {
+  /** Decides on a record's billing name. Call it before `add`. */
+  addName(line: NumberedAppend, part: RecordPart): void {
+    const plan = this.#planOf(part);
+    const stream = this.#streamOf(plan.customerId);
+    const append = isForNamedBuyer(plan) ? nameAppend(line, plan.report, plan.customerId, stream) : undefined;
+    if (append !== undefined) stream.plan(append);
+    if (append !== line) this.#add(line, append === undefined ? [] : [append]);
+  }
+
+  add(part: RecordPart): void {
+    const { record, appends } = part;
     const first = appends[0]!;
     if (first.hasRemovedBuyer) {
       this.#takeFromFormerBuyer(record, appends);
       return;
     }
-    const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
-      customerId,
-      isLinked,
-      buyer,
-      ledger: this.#streamOf(customerId).ledger,
-    });
-    const own = holderOf({ customerId: first.customerId, isLinked: true, buyer });
-    const plan = planSale(record.report, own, candidates.map(holderOf), this.#nowMs);
+    const plan = this.#planOf(part);
     if (plan.isOutdated) {
       for (const append of appends) this.decisions.set(append, 'repeated');
       return;
@@ -118,19 +128,19 @@ export class SalesBatch {
     const stays = (append: NumberedAppend) =>
       !plan.warnings.includes('other-customer') &&
       moves.length === 0 &&
-      isHeld(this.#streamOf(own.customerId), append);
-    const elsewhere = plan.customerId === own.customerId ? [] : appends.filter((append) => !stays(append));
+      isHeld(this.#streamOf(first.customerId), append);
+    const elsewhere = plan.customerId === first.customerId ? [] : appends.filter((append) => !stays(append));
     this.#submit(
       record,
       appends.filter((append) => !elsewhere.includes(append)),
-      own.customerId,
+      first.customerId,
     );
     this.#submit(record, elsewhere, plan.customerId);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
     let step = nextStep(moves, 'report', isRefused ? 'failed' : 'stored');
     while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
     const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
-    if (sale !== undefined) this.namedSales.push({ customerId: own.customerId, sale });
+    if (sale !== undefined) this.namedSales.push({ customerId: first.customerId, sale });
     for (const code of ['maybe-other-customer', 'correction-stays'] as const)
       if (plan.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
     if (plan.warnings.includes('other-customer'))
@@ -141,6 +151,17 @@ export class SalesBatch {
   /** Ends the batch by deciding on the postponed lines, which may duplicate a stored payment or refund. */
   end(): void {
     for (const submit of this.#postponed) submit();
+  }
+
+  #planOf({ record, appends, candidates, buyer }: RecordPart): SalePlan {
+    const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
+      customerId,
+      isLinked,
+      buyer,
+      ledger: this.#streamOf(customerId).ledger,
+    });
+    const own = holderOf({ customerId: appends[0]!.customerId, isLinked: true, buyer });
+    return planSale(record.report, own, candidates.map(holderOf), this.#nowMs);
   }
 
   /** Stores the statement before the order leaves, so that an older one cannot bring it back. */

@@ -10,16 +10,21 @@
  */
 import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
+import { FEATURE_LEVELS } from '../../../../core/feature-levels.js';
+import { namesToRetract } from '../../../../core/shop/sales/buyer-names.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
 import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
+import { UNDATED_AT_MS } from '../../../../core/undated-time.js';
 import { groupBy } from '../../../../lib/collections/group-by.js';
-import type { ImportStore } from '../../import-store.js';
-import type { NumberedAppend } from '../../imported-append.js';
+import { type ImportStore, unlessRefused } from '../../import-store.js';
+import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
 import type { Identities } from '../../resolve/identity-calls.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
+import { reportOf } from '../lists/row-statement.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
 import { SupportedEvents } from '../supported-events.js';
+import { withSaleId } from './billing-name-lines.js';
 import { ChangedSales } from './changed-sales.js';
 import { itemsLeftOut, unstorableItems } from './order-items.js';
 import { OtherHolders, unlessOlderNode } from './other-holders.js';
@@ -31,6 +36,7 @@ import {
   cannotCompareDates,
   DATE_NOT_KEPT,
   GUESTS_AS_CUSTOMER,
+  NAME_STAYS,
   NOT_COMPARED,
   PAYMENTS_NOT_SEARCHED,
   TRUNCATED,
@@ -54,6 +60,9 @@ export class SalesComparison implements Comparison {
   readonly #records = new WeakMap<object, SaleRecord>();
   readonly #longStreams = new LRUCache<string, PlannedLedger>({ maxSize: KEPT_EVENTS_MAX });
   #context: Promise<SalesContext> | undefined;
+  /** The customers whose billing names must be retracted, by the first record of the batch that has found them. */
+  readonly #formerHolderIds = new WeakMap<SourceRecord, string[]>();
+  #marksNames = false;
   #mayRead = true;
   #hasCheckedGuests = false;
 
@@ -80,11 +89,18 @@ export class SalesComparison implements Comparison {
   ): Promise<Map<NumberedAppend, Decision>> {
     const unstorable = await unstorableItems(batch.filter(isSale), this.#probe);
     for (const [order, remark] of unstorable) this.#remarks.add(remark, order);
-    const lines = batch.map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line));
+    if (batch.some(({ billedOn }) => billedOn !== undefined))
+      this.#marksNames = (await this.#store.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.saleMarks;
+    const lines = batch
+      .map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line))
+      .map((line) => (this.#marksNames ? withSaleId(line) : line));
     const sales = lines.filter(isSale);
     const stored = await this.#read(sales, streams);
     const removed = new Set(await this.#removed.among(sales, stored));
     for (const line of removed) stored.delete(line);
+    const removedRecords = new Set(Array.from(removed, ({ record }) => record));
+    for (const line of lines)
+      if (line.billedOn !== undefined && removedRecords.has(line.record)) removed.add(line);
     const planned =
       stored.size === 0
         ? undefined
@@ -99,6 +115,21 @@ export class SalesComparison implements Comparison {
       if (decision !== undefined || line !== batch[at]) decisions.set(batch[at]!, decision ?? [line]);
     }
     return decisions;
+  }
+
+  /**
+   * Has the node retract the billing names of the orders that have left their customers. Call it once the batch is
+   * written. If the import ends before that, the next one finds the same names.
+   */
+  async retractNames(batch: readonly NumberedAppend[]): Promise<void> {
+    const statement = { profile: {}, consents: [], asOfMs: UNDATED_AT_MS, isDated: true };
+    for (const id of new Set(batch.flatMap(({ record }) => this.#formerHolderIds.get(record) ?? [])))
+      await this.#store
+        .report(reportOf(id, statement, { metadata: {}, hasLostSales: true }), this.#callOptions)
+        .catch(
+          (thrown) =>
+            unlessRefused(thrown) ?? this.#remarks.add(NAME_STAYS, { ...batch[0]!, customerId: id }),
+        );
   }
 
   async #plan(
@@ -117,13 +148,22 @@ export class SalesComparison implements Comparison {
     const streamOf = ({ aggregate, customerId }: NumberedAppend) =>
       aggregate === 'customer' ? planned.get(customerId) : undefined;
     const plan = new SalesBatch(context, planned);
+    const partsByRecord = new Map(Array.from(parts, ([{ record }, part]) => [record, part]));
+    const comparesNames = this.#marksNames && !context.isMasked;
     for (const line of lines) {
       const part = parts.get(line);
-      if (!sales.has(line)) streamOf(line)?.plan(line);
+      const billed = comparesNames && line.billedOn !== undefined && partsByRecord.get(line.record);
+      if (billed) plan.addName(line, billed);
+      else if (!sales.has(line)) streamOf(line)?.plan(line);
       else if (part !== undefined) plan.add(part);
       if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
     }
     plan.end();
+    const formerIds = [...planned].flatMap(([id, stream]) => (namesToRetract(stream).length > 0 ? id : []));
+    this.#formerHolderIds.set(
+      first!.record,
+      formerIds.concat(this.#formerHolderIds.get(first!.record) ?? []),
+    );
     await Promise.all(
       plan.namedSales.map(({ customerId, sale }) => this.#identities?.recordNamedSale(customerId, sale)),
     );

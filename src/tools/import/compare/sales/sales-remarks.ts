@@ -151,6 +151,12 @@ const MAY_COUNT_TWICE: Remark = {
     'with --on-overlap merge.',
 };
 
+export const NAME_STAYS: Remark = {
+  code: 'name-stays',
+  text: (count) =>
+    `${counted(count, 'customer')} kept the billing name of an order that has moved, because this account or model cannot change profiles. Import the file again with an account that has --append customer, or use \`ringfold redact\`.`,
+};
+
 export const NOT_COMPARED: Remark = {
   code: 'sales-not-compared',
   text: () =>

@@ -1,4 +1,5 @@
 import type { NewEvent } from '../../../../client/types.js';
+import { NAME_CHANGED } from '../../../../core/shop/profile/billing-names.js';
 import { BadLine } from '../../../../sources/bad-line.js';
 import type { Scope } from '../../../../sources/evaluate-mapping.js';
 import { undeniedTypesOf } from '../../../../sources/keyed-event.js';
@@ -39,6 +40,7 @@ export function mapRecord(
   const person =
     aggregate === 'customer' ? readPerson(record, chosen, customerId, appendIds.source) : undefined;
   const recordTypes = undeniedTypesOf(keyed);
+  const order = chosen.sales && keyed.find(({ type }) => type === 'order-placed');
   const appends = keyed.map(({ key, formerData, internalId, statedAtMs, silentOn: _, ...event }) => {
     const appendId = appendIds.ofKey(aggregate, key);
     const sizeBytes = EVENT_BYTES + Buffer.byteLength(JSON.stringify([event.data, event.metadata]));
@@ -53,6 +55,7 @@ export function mapRecord(
       recordTypes,
       formerData,
       internalId,
+      billedOn: order && event.type === NAME_CHANGED ? appendIds.ofKey(aggregate, order.key) : undefined,
       statedAtMs,
     };
   });
