@@ -37,11 +37,13 @@ import type {
   RemovePersonResult,
 } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
+import { overriddenWithdrawals } from '../../core/shop/profile/consent-doubts.js';
 import type { Withdrawal } from '../../core/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
+import { fieldWarning } from '../profiles/warnings.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
@@ -289,10 +291,15 @@ export class NodePeople implements People {
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
     // Check the provisional links again, because the new link may bring in an email address that disproves one.
     if (hasProvisionalLinks) await endDisprovedLinks(this.services, first.customerId, context);
-    await this.profiles.restate(first, context);
+    const profiles = await this.profiles.restate(first, context);
     const person = await this.identitiesOf(request.customerId, context);
     const joinedIds = isNew ? [one.customerId, other.customerId] : [];
     const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);
+    const overridden = this.profiles.streams.keepsAnswers ? overriddenWithdrawals(profiles) : [];
+    // The warnings of a link have no full stop.
+    warnings.push(
+      ...fieldWarning('withdrawal-overridden', overridden).map(({ message }) => message.slice(0, -1)),
+    );
     return {
       isChanged: outcome === 'linked',
       personId: person[0]!.customerId,
@@ -317,6 +324,7 @@ export class NodePeople implements People {
       for (const customer of pair)
         if ((await this.services.identities.presence(customer, context)) === 'not_found')
           throw nobody(customer);
+    await this.profiles.restateApart(pair, context);
     const person = await this.identitiesOf(request.customerId, context);
     const remainingPath = pathBetween(linksOf(person), request.customerId, request.otherId);
     return { isChanged, personId: person[0]!.customerId, sharedOrders: [], remainingPath, warnings: [] };

@@ -230,7 +230,7 @@ describe('--as-of', () => {
       await files.import(number === '2' ? middle : outer, ALL, asOf(Number(number)), `--source=${number}`);
     expect([await profileOf(email), await hasConsent(email)]).toEqual([
       { name: 'Nia', email, traits: { plan: 'pro' } },
-      true,
+      false, // The third source has never said no, so its yes is no new decision.
     ]);
   });
 

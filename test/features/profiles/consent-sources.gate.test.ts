@@ -1,0 +1,157 @@
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { ConnectedShop, permutationsOf, shopifyCustomer, shopifyOptOut } from '../webhooks/connected-shop.js';
+
+const PURPOSE = 'email-marketing';
+let connected: ConnectedShop;
+let number = 8300;
+let email: string;
+
+beforeAll(async () => {
+  connected = await ConnectedShop.start();
+});
+afterAll(() => connected.shop.close());
+beforeEach(nextPerson);
+
+function nextPerson(): void {
+  email = `nell${++number}@example.com`;
+}
+
+const day = (at: number) => new Date(Date.UTC(2025, 8, at)).toISOString();
+const isMailed = async () => (await connected.mailed(email)).length > 0;
+
+async function report(at: number, answer: boolean | { given: true; at: string }, more: object = { email }) {
+  const profile = { consents: { [PURPOSE]: answer } };
+  const { warnings } = await connected.shop.client.report({
+    source: 'mailer',
+    asOf: day(at),
+    profile,
+    ...more,
+  });
+  return warnings.map(({ code }) => code);
+}
+
+function record(at: number, state: string, answeredAt: string | null = null, id = number) {
+  const consent = { state, consent_updated_at: answeredAt };
+  return shopifyCustomer(id, email, state, { updated_at: day(at), email_marketing_consent: consent });
+}
+
+const webhook = (...given: Parameters<typeof record>) => connected.send(record(...given));
+const webhookWarnings = async () => JSON.stringify(await connected.shop.admin.writeKeys.warnings('shopify'));
+
+async function file(at: number, cell: string, ...options: string[]): Promise<string> {
+  const rows = `Customer ID,Email,Accepts Email Marketing\n${number},${email},${cell}\n`;
+  return JSON.stringify(await connected.shop.import(rows, '--identify', '--as-of', day(at), ...options));
+}
+
+it('a list that still says yes leaves an opt-out in force, and says so', async () => {
+  await file(1, 'yes');
+  await report(10, false);
+  expect(await file(20, 'yes', '--dry-run')).toContain('withdrawal-stands');
+  expect(await file(20, 'yes', '--on-change', 'correct')).toContain('withdrawal-stands');
+  expect(await isMailed()).toBe(false);
+});
+
+it("a yes with its own date counts, even if that is the list's date", async () => {
+  await report(10, false);
+  const summary = await connected.import(
+    [record(20, 'subscribed', day(20))],
+    '--identify',
+    '--as-of',
+    day(20),
+  );
+  expect(JSON.stringify(summary)).toContain('given-again');
+  expect(await isMailed()).toBe(true);
+});
+
+it('a webhook that still says yes leaves an opt-out in force, in any order', async () => {
+  for (const steps of permutationsOf([
+    () => webhook(1, 'subscribed'),
+    () => report(10, false),
+    () => webhook(20, 'subscribed'),
+  ])) {
+    nextPerson();
+    for (const step of steps) await step();
+    expect(await isMailed()).toBe(false);
+  }
+  expect(await webhookWarnings()).toContain('withdrawal-stands');
+});
+
+it("a webhook's yes counts if the shop's list said no in between, in any order", async () => {
+  for (const steps of permutationsOf<() => Promise<unknown>>([
+    () => report(10, false),
+    () => file(15, 'no'),
+    () => webhook(20, 'subscribed'),
+  ])) {
+    nextPerson();
+    for (const step of steps) await step();
+    expect(await isMailed()).toBe(true);
+  }
+});
+
+it('a second account in the shop does not undo the opt-out of the first', async () => {
+  await webhook(1, 'subscribed', null, number + 1000);
+  await connected.send(shopifyOptOut(number, email, day(10)));
+  await webhook(20, 'subscribed', null, number + 1000);
+  expect(await isMailed()).toBe(false);
+});
+
+it('an appended withdrawal comes from another source', async () => {
+  await webhook(1, 'subscribed');
+  const event = { type: 'consent-withdrawn', data: { purpose: PURPOSE }, occurredAt: new Date(day(10)) };
+  await connected.shop.client.append((await connected.idOf({ email }))!, event);
+  await webhook(20, 'subscribed');
+  expect(await isMailed()).toBe(false);
+});
+
+it.for(['webhook', 'file'])('"never asked" in a %s ends only the yes of its own source', async (entrance) => {
+  const unasked = async () => void (await (entrance === 'file' ? file : webhook)(20, 'not_subscribed'));
+  for (const steps of permutationsOf<() => Promise<unknown>>([() => report(10, true), unasked])) {
+    nextPerson();
+    for (const step of steps) await step();
+    expect(await isMailed()).toBe(true);
+  }
+  nextPerson();
+  await webhook(10, 'subscribed');
+  await unasked();
+  expect(await isMailed()).toBe(false);
+});
+
+it("warns if a repeated no ends another source's yes", async () => {
+  await report(10, { given: true, at: day(10) });
+  await webhook(20, 'unsubscribed');
+  expect(await isMailed()).toBe(false);
+  expect(await webhookWarnings()).toContain('consent-overridden');
+});
+
+it('a plain true overrides a withdrawal with a warning, whichever arrives last', async () => {
+  expect(await report(1, true, { email, source: 'app' })).toEqual([]);
+  await report(10, false);
+  expect(await report(20, true, { email, source: 'app' })).toEqual(['withdrawal-overridden']);
+  expect(await report(15, false)).toContain('withdrawal-overridden');
+  expect(await isMailed()).toBe(true);
+  expect(await report(21, { given: true, at: day(21) })).toEqual([]);
+});
+
+it.for(['before', 'after'])(
+  "a withdrawal holds from a link %s the shop's yes until the unlink",
+  async (when) => {
+    const { client } = connected.shop;
+    const customerId = `user-${number}`;
+    await report(10, false, { customerId });
+    await webhook(1, 'not_subscribed');
+    const buyerId = (await connected.idOf({ email }))!;
+    if (when === 'before') await client.link(customerId, buyerId);
+    await webhook(20, 'subscribed');
+    if (when === 'after') await client.link(customerId, buyerId);
+    expect((await connected.person(buyerId))!.state!.consents[PURPOSE]).toHaveProperty('withdrawnAtMs');
+    await client.unlink(customerId, buyerId);
+    expect(await isMailed()).toBe(true);
+  },
+);
+
+it('a link warns if it lets a plain true override a withdrawal', async () => {
+  await report(10, false);
+  await report(20, true, { customerId: 'repeater', source: 'app' });
+  const { warnings } = await connected.shop.client.link('repeater', (await connected.idOf({ email }))!);
+  expect(warnings).toEqual([expect.stringContaining('despite a withdrawal')]);
+});
