@@ -1,5 +1,7 @@
 /** The keys of the tracking port, in domain types. docs/reference/tracking.md has the rules. */
+
 import type { CallContext } from './customer-store.js';
+import type { DeletedRecord, RemainingRecords } from './deletion-details.js';
 import { HIDDEN_ID_PREFIX } from './reserved-names.js';
 
 /** The stream that holds all write keys of a cluster. It exists from the first key on. */
@@ -47,6 +49,10 @@ export interface DeletionRequest {
   readonly personId: string;
   /** `KIND=VALUE`. Releasing this identifier dismisses the request. */
   readonly identifier: string;
+  /** What the vendor has deleted. Absent if an earlier release has listed the request, and far down a long list. */
+  readonly deleted?: readonly DeletedRecord[] | undefined;
+  /** Absent unless all deleted records are known. */
+  readonly remaining?: RemainingRecords | undefined;
 }
 
 export interface WriteKey {

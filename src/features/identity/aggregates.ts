@@ -27,6 +27,18 @@ const linkHalf = z.strictObject({
   evidence: z.string(),
 });
 
+const requestCause = { keyName: z.string(), kind: z.string(), topic: z.string() };
+const vendorDeletion = z.strictObject({
+  ...requestCause,
+  requestId: z.string(),
+  id: z.string(),
+  name: z.string(),
+});
+const keptRequest = z.strictObject({ ...requestCause, removedAtMs: z.number() });
+
+/** A `DeletedRecord` with its request, and with its name for `remainingRecords`. */
+export type VendorDeletion = z.output<typeof vendorDeletion>;
+export type KeptRequest = z.output<typeof keptRequest>;
 export type Beginning = z.output<typeof beginning>;
 /** One customer's side of a link. The link exists only while the other customer has its half too. */
 export type LinkHalf = z.output<typeof linkHalf>;
@@ -126,6 +138,7 @@ export const identity = defineReserved({
       }),
       fold: (state, { data }) => ({ ...state, refusals: [...state.refusals, data] }),
     },
+    'deleted-by-vendor': { schema: vendorDeletion, fold: (state) => state },
     /** A sale has named this customer as its buyer or payer, and another customer holds it. */
     'sale-named': { schema: z.strictObject({ sale: z.string() }), fold: (state) => state },
   },
@@ -214,6 +227,8 @@ export const restriction = defineReserved({
       }),
       fold: (state) => state,
     },
+    /** A vendor's request to delete the removed person. It is listed again if the removal is undone. */
+    'deletion-requested': { schema: keptRequest, fold: (state) => state },
     withdrawn: {
       schema: z.strictObject({ purpose: z.string(), atMs: z.number() }),
       fold(state, { data: { purpose, atMs } }) {

@@ -17,8 +17,8 @@ import { checkFeatureLevel } from '../history/restore-history.js';
 
 const ADDRESS_EVENTS = ['registered', 'address-changed'];
 const LIFTING_EVENTS = new Map([
-  [RESTRICTION_AGGREGATE, ['lifted', 'scope-recorded']],
-  [IDENTITY_AGGREGATE, ['removal-undone']],
+  [RESTRICTION_AGGREGATE, ['lifted', 'scope-recorded', 'deletion-requested']],
+  [IDENTITY_AGGREGATE, ['removal-undone', 'deleted-by-vendor']],
 ]);
 
 type EncodedEvent = Pick<RecordedEvent, 'type' | 'data'>;
@@ -61,7 +61,11 @@ export function checkRestoredEventLevels(
   if (events.some(({ aggregateType }) => aggregateType === MARKS_AGGREGATE))
     checkFeatureLevel(level, FEATURE_LEVELS.saleMarks, 'keep the marks of unfinished sales');
   if (events.some(({ aggregateType, type }) => LIFTING_EVENTS.get(aggregateType)?.includes(type)))
-    checkFeatureLevel(level, FEATURE_LEVELS.liftings, 'keep the suppressions of an upgraded cluster');
+    checkFeatureLevel(
+      level,
+      FEATURE_LEVELS.liftings,
+      'keep the suppressions and deletion requests of an upgraded cluster',
+    );
   if (events.some(isHandover))
     checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former holders of addresses');
   if (
