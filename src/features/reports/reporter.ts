@@ -210,6 +210,7 @@ function resultOf(
   // A removal does not reset revisions, so a stream that begins above 0 was removed before.
   if (appended?.beganStream && appended.firstRevision > 0 && identified.removedAtMs === 0)
     codes.push('was-removed');
+  if (identified.formerAddress === 'passed-on') codes.push('address-passed-on');
   if (identified.refusals.length > 0) codes.push('identifier-refused');
   return {
     status: events.length > 0 || warnings.includes('moved') ? 'stored' : 'unchanged',
