@@ -14,6 +14,7 @@ import { customersTable } from '../output/person-text.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
+import { NOT_SUPPRESSED, warnOfReturn } from '../warn-of-return.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;
@@ -72,8 +73,9 @@ async function remove(
     );
   }
   const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
-  if (!options.yes) await confirmRemoval(session, `${what} of customer ${printable(customerId)}`);
-  const { receipt, ...result } = await session.withClient(async (client) => {
+  const { receipt, canReturn, ...result } = await session.withClient(async (client) => {
+    const canReturn = aggregate === undefined && (await warnOfReturn(session, client, customerId));
+    if (!options.yes) await confirmRemoval(session, `${what} of customer ${printable(customerId)}`);
     const removed = await client.remove(customerId, {
       ...session.callOptions,
       aggregate,
@@ -83,19 +85,30 @@ async function remove(
     // the person was erased.
     if (removed.removedStreams + removed.removedValues === 0 && looksLikeIdentifier(customerId)) {
       await session.notes.prose('To remove the person that has this identifier, add --person.');
-      return { ...removed, receipt: undefined };
+      return { ...removed, canReturn, receipt: undefined };
     }
     const receipt = options.receipt
       ? await awaitReceipt(session, client, [customerId], 'the removal is done')
       : undefined;
-    return { ...removed, receipt };
+    return { ...removed, canReturn, receipt };
   });
   const text = resultText(customerId, result);
   if (session.settings.json)
     await session.out.line(
-      JSON.stringify({ customerId, ...(aggregate && { aggregate }), ...result, receipt }),
+      JSON.stringify({
+        customerId,
+        ...(aggregate && { aggregate }),
+        ...result,
+        ...(canReturn && { canReturn }),
+        receipt,
+      }),
     );
-  else await session.out.line(receipt === undefined ? text : receiptText(session, [text], receipt));
+  else
+    await session.out.line(
+      receipt === undefined
+        ? text
+        : receiptText(session, canReturn ? [text, NOT_SUPPRESSED] : [text], receipt),
+    );
   if (receipt?.complete === false) return EXIT.unavailable;
   return result.removedStreams + result.removedValues > 0 ? EXIT.ok : EXIT.notFound;
 }
