@@ -21,6 +21,7 @@ import { RemovalRecord } from './removal-record.js';
 import { recordScope, storedWithdrawals } from './removal-scope.js';
 import { recordIdentifier, salesToSuppress, withCustomerEvents } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';
+import { keepVendorDeletions } from './vendor-deletions.js';
 import { customersOfNumber, identifierOf, numbersOf } from './vendor-number-lookup.js';
 
 const STEPS_AT_ONCE_MAX = 64;
@@ -83,6 +84,7 @@ export async function removePerson(
     for (const [at, customer] of listed.entries()) {
       if (!isKnown(customer)) continue;
       await recordScope(services, customer.customerId, { person, names: ownNames[at]!, atMs }, context);
+      await keepVendorDeletions(services, customer, context);
       // A phone number or a device may be shared with somebody who has not withdrawn.
       const personal = ownNames[at]!.filter(({ kind }) => kind !== PHONE && kind !== ANONYMOUS);
       if (withdrawals.length > 0)
