@@ -1,5 +1,7 @@
 /** What the console reads of write keys. It cannot import the API's schemas, whose module needs Node.js. */
 
+import type { DeletedRecord, RemainingRecords } from '../src/core/deletion-details.js';
+
 export interface Key {
   readonly name: string;
   readonly isBrowser: boolean;
@@ -18,4 +20,6 @@ export interface Deletion {
   readonly keyName: string;
   readonly personId: string;
   readonly identifier: string;
+  readonly deleted?: readonly DeletedRecord[];
+  readonly remaining?: RemainingRecords & { readonly lastSaleAt?: string };
 }

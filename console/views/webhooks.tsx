@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { deletedText, remainingText } from '../../src/core/deletion-details.js';
 import { inWords, numberText, printable, timeText } from '../format.js';
 import { ForOperators } from '../parts/for-operators.js';
 import { Card, Empty, Figures, Heading, Progress, Table, withCode } from '../parts/page.js';
@@ -64,6 +65,9 @@ function Deletions() {
             <a href={customerLink({ customerId: personId })}>{printable(personId)}</a>
           ),
           From: ({ keyName }) => keyName,
+          Deleted: ({ deleted }) => printable(deletedText(deleted)),
+          Remains: ({ remaining }) =>
+            remaining ? printable(remainingText(remaining, remaining.lastSaleAt)) : '',
           Received: ({ at }) => timeText(at),
         }}
       />

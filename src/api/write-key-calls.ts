@@ -26,6 +26,8 @@ const REJECTED_MESSAGE = plain(v1.ListRejectedMessagesResponse.Message, {
   reason: (reason) => reason as RejectionReason,
 });
 
+const DELETION = plain(v1.ListDeletionRequestsResponse.Request, { deleted: ABSENT_IF_EMPTY });
+
 export const WRITE_KEY_CALLS = {
   createWriteKey: call({
     kind: 'command',
@@ -59,7 +61,10 @@ export const WRITE_KEY_CALLS = {
   }),
   listDeletionRequests: call({
     kind: 'command',
-    codec: callCodec(EMPTY, onlyField('requests', plain(v1.ListDeletionRequestsResponse))),
+    codec: callCodec(
+      EMPTY,
+      onlyField('requests', plain(v1.ListDeletionRequestsResponse, { requests: each(DELETION) })),
+    ),
     ...FOR_OPERATORS,
     logAs: () => ['deletions', {}],
   }),

@@ -470,6 +470,8 @@ export interface UndoneRemoval {
   returnedIds: string[];
   /** False if the removal has not recorded the names and withdrawals that the backup lacks. */
   isRecorded: boolean;
+  /** A vendor has asked to delete the customer, and that request is open again. */
+  hasDeletionRequest: boolean;
 }
 
 /** Counts what became of a restored history. */

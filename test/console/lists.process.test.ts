@@ -70,6 +70,9 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
       });
     const page = await openConsole(browser, 'webhooks', { url: node.controlHttpUrl! });
     await textsOf(card(page, 'Requests to delete a customer').getByRole('link')).toEqual(['ken']);
+    await textsOf(card(page, 'Requests to delete a customer')).toEqual([
+      expect.stringMatching(/customer cus_Ken \(customer.deleted\).*order/),
+    ]);
     await textsOf(card(page, 'billing')).toEqual([
       expect.stringMatching(/Refused1.*does not match the body/i),
     ]);

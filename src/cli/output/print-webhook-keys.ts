@@ -1,3 +1,4 @@
+import { deletedText, remainingJson, remainingText } from '../../core/deletion-details.js';
 import { VENDORS, type VendorName } from '../../core/shop/vendors.js';
 import {
   type DeletionRequest,
@@ -55,15 +56,25 @@ export async function printDeletions(
   { settings, out, notes }: Session,
   requests: readonly DeletionRequest[],
 ): Promise<void> {
-  for (const { atMs, keyName, personId, identifier } of requests) {
+  for (const request of requests) {
+    const { atMs, keyName, personId, identifier, deleted } = request;
     const at = new Date(atMs).toISOString();
-    if (settings.json) await out.line(JSON.stringify({ at, keyName, personId, identifier }));
-    else await out.line(`${at} ${printable(keyName)}: ${printable(personId)}\n  ${printable(identifier)}`);
+    const remaining = request.remaining && remainingJson(request.remaining);
+    const lines = [
+      `${at} ${keyName}: ${personId}`,
+      identifier,
+      `deleted: ${deletedText(deleted)}`,
+      ...(remaining ? [`remains: ${remainingText(remaining, remaining.lastSaleAt)}`] : []),
+    ];
+    if (settings.json)
+      await out.line(JSON.stringify({ at, keyName, personId, identifier, deleted, remaining }));
+    else await out.line(lines.map(printable).join('\n  '));
   }
   if (settings.json) return;
   await notes.prose(
     requests.length === 0
       ? 'No request to delete a customer is open.'
-      : 'To remove a person: `ringfold remove --person ID`. To dismiss a request: `ringfold identifiers release deletion-request=VALUE`.',
+      : 'A vendor also deletes duplicates and anonymises old orders, so check what remains. ' +
+          'To remove a person: `ringfold remove --person ID`. To dismiss a request: `ringfold identifiers release deletion-request=VALUE`.',
   );
 }

@@ -13,6 +13,8 @@ export function undoneRemovalNotes(customerId: string, undone: UndoneRemoval): s
   const { removedIds, unnamedCustomers, returnedIds, isRecorded } = undone;
   const notes = [`The suppression of ${customerId} is lifted. Import what has changed since the backup.`];
   if (!isRecorded) notes.push('Identifiers and sales that the backup lacks stay suppressed.');
+  if (undone.hasDeletionRequest)
+    notes.push('Warning: a vendor has asked to delete this customer. See `ringfold write-key deletions`.');
   if (removedIds.length > 0)
     notes.push(`Linked customers are still removed. Restore each with --customer: ${removedIds.join(', ')}`);
   else if (unnamedCustomers > 0)

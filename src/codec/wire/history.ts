@@ -164,8 +164,9 @@ function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreRe
 }
 
 function undoneRemovalFromWire(message: ringfold.v1.IUndoneRemoval): UndoneRemoval {
-  const { removedIds, unnamedCustomers, returnedIds, isRecorded } = message as ringfold.v1.UndoneRemoval;
-  return { removedIds, unnamedCustomers, returnedIds, isRecorded };
+  const { removedIds, unnamedCustomers, returnedIds, isRecorded, hasDeletionRequest } =
+    message as ringfold.v1.UndoneRemoval;
+  return { removedIds, unnamedCustomers, returnedIds, isRecorded, hasDeletionRequest };
 }
 
 export const exportCodec = {

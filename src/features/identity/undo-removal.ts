@@ -9,7 +9,7 @@ import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { eventsToAdd, latestWithdrawals, removalsInForce, suppressionOf } from '../../core/suppression.js';
 import { STREAM_EXISTS, unchanged } from '../reserved-streams.js';
-import { claim, identity, restriction } from './aggregates.js';
+import { claim, identity, type KeptRequest, restriction } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { CUSTOMER_ID } from './identifiers.js';
 import type { NodePeople } from './node-people.js';
@@ -21,6 +21,8 @@ import type { IdentityServices } from './services.js';
 type RestrictionEvent = EventOf<typeof restriction> & { readonly revision: number };
 
 export class RemovalUndo {
+  /** After `run`: the vendors' deletion requests that the removal has closed or answered. */
+  readonly keptRequests: KeptRequest[] = [];
   readonly #people: NodePeople;
   readonly #services: IdentityServices;
   readonly #customerId: string;
@@ -67,6 +69,7 @@ export class RemovalUndo {
     return {
       ...(await this.#removedPartners(customer)),
       returnedIds: returned.map(({ customerId }) => customerId).filter((id) => !linkedIds.includes(id)),
+      hasDeletionRequest: this.keptRequests.length > 0,
       // A device has no names but its own, so only its sales are recorded.
       isRecorded: isRecorded || customer.kind === 'anonymous',
     };
@@ -144,6 +147,12 @@ export class RemovalUndo {
     const { streams, clock } = this.#services;
     await untilDecided('the suppression', this.#context, async () => {
       const stored = await this.#eventsAt(hiddenId);
+      for (const { type, data } of stored)
+        if (type === 'deletion-requested' && this.#removalsMs.has(data.removedAtMs)) {
+          this.keptRequests.push(data);
+          // The shop has anonymised this order meanwhile, so its earlier webhooks must stay out.
+          if (data.kind === 'order' && !this.#hiddenIdsOf(this.#customerId).includes(hiddenId)) return true;
+        }
       const atMs = clock.nowMs();
       const liftings = stored.flatMap(({ type, data }) =>
         type === 'suppressed' && this.#isToUndo(data) ? { removedAtMs: data.atMs, atMs } : [],

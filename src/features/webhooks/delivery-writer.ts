@@ -6,6 +6,7 @@ import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { withdrawalsOf } from '../../core/shop/profile/decide.js';
+import { accountTextOf } from '../../core/shop/remaining-records.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import {
@@ -19,7 +20,8 @@ import { uuidBytes } from '../../lib/uuid/uuid.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { type HolderSearch, searchPayers } from '../find-customers-by-index.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
-import { holdersOfOrder, suppressSale } from '../identity/sales-for-removal.js';
+import { holdersOfOrder, recordIdentifier, suppressSale } from '../identity/sales-for-removal.js';
+import { keepRequest } from '../identity/vendor-deletions.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import { keepsBillingNames } from '../reports/billing-names.js';
 import type { SalesParts } from '../reports/dependencies.js';
@@ -79,7 +81,8 @@ export class DeliveryWriter {
   }
 
   /** @throws a failure after which the vendor should send the webhook again */
-  async write(meaning: Meaning): Promise<DeliveryResult> {
+  async write(meaning: Meaning & { readonly topic?: string }): Promise<DeliveryResult> {
+    const { topic = '' } = meaning;
     switch (meaning.kind) {
       case 'ignored':
         return 'ignored';
@@ -89,11 +92,13 @@ export class DeliveryWriter {
       case 'rejected':
         return this.#rejectAsLost(new Rejection(REASONS[meaning.reason], meaning.message));
       case 'deletion':
-        return await this.#requestDeletion(meaning.number, meaning.customer).catch((thrown) =>
+        return await this.#requestDeletion(meaning.number, meaning.customer, topic).catch((thrown) =>
           this.#rejectAsLost(thrown),
         );
       case 'erased-buyer':
-        return await this.#requestBuyerDeletion(meaning.report).catch((thrown) => this.#rejectAsLost(thrown));
+        return await this.#requestBuyerDeletion(meaning.report, topic).catch((thrown) =>
+          this.#rejectAsLost(thrown),
+        );
       case 'writes':
         this.warnings.push(...meaning.warnings);
         return await this.#writeAll(
@@ -270,33 +275,44 @@ export class DeliveryWriter {
    * Lists a deletion request without linking customers. If no customer matches, it is listed under an id that begins
    * with `not-found/`.
    */
-  async #requestDeletion(number: string, customer: DeliveredCustomer): Promise<DeliveryResult> {
+  async #requestDeletion(
+    number: string,
+    customer: DeliveredCustomer,
+    topic: string,
+  ): Promise<DeliveryResult> {
     const { people, deletions, clock } = this.#parts;
     const missing = await claimImportedAccount(people, { ...customer, isPassive: true }, true, this.#context);
     if (missing !== undefined) throw missing;
     const names = namesOf(customer);
     this.names.push(...names);
+    const account = customer.account?.number;
+    const cause = { kind: 'customer', id: number, topic, name: account ? accountTextOf(account) : number };
     for (const name of names) {
       const customerId = await people.holderOf(name.kind === CUSTOMER_ID ? name.value : name, this.#context);
       if (customerId === undefined) continue;
-      await deletions.add(this.#keyName, customerId, this.#context);
+      await deletions.add(this.#keyName, customerId, this.#context, cause);
       return 'deletion-request';
     }
-    for (const name of names) if (await people.wasRemoved(name, this.#context)) return 'suppressed';
+    for (const name of names) {
+      if (!(await people.wasRemoved(name, this.#context))) continue;
+      await keepRequest(people.services, name, { ...cause, keyName: this.#keyName }, this.#context);
+      return 'suppressed';
+    }
     const customerId = `not-found/${this.#keyName}/${number || clock.nowMs()}`;
     // Attach only the strongest identifier. The vendor's number finds the customer if its webhooks come late, while an
     // address would also match a later account.
     const identifiers = customer.identifiers.toSorted(byStrength).slice(0, 1);
     await people.identify({ customerId, identifiers, isGuest: true, isPassive: true }, this.#context);
-    await deletions.add(this.#keyName, customerId, this.#context);
+    await deletions.add(this.#keyName, customerId, this.#context, cause);
     return 'deletion-request';
   }
 
   /** Requests the deletion of an order's buyer. An unknown order is suppressed, in case its webhooks come late. */
-  async #requestBuyerDeletion(report: Report): Promise<DeliveryResult> {
+  async #requestBuyerDeletion(report: Report, topic: string): Promise<DeliveryResult> {
     const { people, deletions } = this.#parts;
     const sale = reportedSaleOf(report);
     if (sale === undefined) return 'ignored';
+    const cause = { kind: 'order', id: String(Object(report.lines[0]!.data).orderId), topic, name: sale };
     const { customerIds: holderIds, lacksIndex } = await this.#buyersOf(sale);
     if (lacksIndex)
       throw new Rejection(
@@ -305,10 +321,16 @@ export class DeliveryWriter {
       );
     for (const customerId of holderIds) {
       this.names.push({ kind: CUSTOMER_ID, value: customerId });
-      await deletions.add(this.#keyName, customerId, this.#context);
+      await deletions.add(this.#keyName, customerId, this.#context, cause);
     }
     if (holderIds.length > 0) return 'deletion-request';
     await suppressSale(people.services, sale, this.#context);
+    await keepRequest(
+      people.services,
+      recordIdentifier(sale),
+      { ...cause, keyName: this.#keyName },
+      this.#context,
+    );
     return 'suppressed';
   }
 

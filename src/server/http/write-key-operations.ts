@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Calls } from '../../api/calls.js';
 import { newWriteKey } from '../../core/access/write-key-text.js';
+import { remainingJson } from '../../core/deletion-details.js';
 import type { WriteKey } from '../../core/write-keys.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
@@ -88,7 +89,13 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       answer: DeletionList,
       async run(_, { context }) {
         const requests = await calls.listDeletionRequests({}, context);
-        return { requests: requests.map(noticeJson) };
+        return {
+          requests: requests.map(({ deleted, remaining, ...request }) => ({
+            ...noticeJson(request),
+            ...(deleted && { deleted: [...deleted] }),
+            ...(remaining && { remaining: remainingJson(remaining) }),
+          })),
+        };
       },
     }),
   ];

@@ -65,6 +65,23 @@ const Warning = named(
   z.object({ ...Rejected.shape, reason: z.string().describe('Such as `order-unknown`.') }),
 );
 export const WarningList = named('MessageWarningList', z.object({ warnings: z.array(Warning) }));
+const DeletedRecord = named(
+  'DeletedRecord',
+  z.object({
+    kind: z.string().describe('`customer` or `order`.'),
+    id: z.string().describe("The vendor's number for it. Empty if unknown."),
+    topic: z.string().describe("The webhook's topic."),
+  }),
+);
+const RemainingRecords = named(
+  'RemainingRecords',
+  z.object({
+    orders: z.int(),
+    payments: z.int().describe('The charges of payment providers.'),
+    lastSaleAt: time.optional(),
+    accounts: z.array(z.string()).describe("The vendors' customer numbers, such as `stripe cus_42`."),
+  }),
+);
 const Deletion = named(
   'DeletionRequest',
   z.object({
@@ -72,6 +89,8 @@ const Deletion = named(
     keyName: name,
     personId: z.string(),
     identifier: z.string().describe('`KIND=VALUE`. Releasing this identifier dismisses the request.'),
+    deleted: z.array(DeletedRecord).optional().describe('What the vendor has deleted, if that is known.'),
+    remaining: RemainingRecords.optional().describe('What the person still has, from all sources.'),
   }),
 );
 export const DeletionList = named('DeletionRequestList', z.object({ requests: z.array(Deletion) }));
