@@ -469,7 +469,8 @@ class CustomerHistory(_Message):
     redactions: Sequence[Redaction]
     not_removed_after: int
     settles_sales: bool
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ...) -> None: ...
+    undoes_removals_since_ms: int
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ..., undoes_removals_since_ms: int | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
@@ -502,7 +503,16 @@ class RestoredHistory(_Message):
     repeated_values: int
     removed_values: int
     doubtful_sales: int
-    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ...) -> None: ...
+    undone_removal: UndoneRemoval
+    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ..., undone_removal: UndoneRemoval | None = ...) -> None: ...
+
+class UndoneRemoval(_Message):
+    removed_ids: Sequence[str]
+    unnamed_customers: int
+    returned_ids: Sequence[str]
+    is_recorded: bool
+    has_deletion_request: bool
+    def __init__(self, *, removed_ids: Sequence[str] | None = ..., unnamed_customers: int | None = ..., returned_ids: Sequence[str] | None = ..., is_recorded: bool | None = ..., has_deletion_request: bool | None = ...) -> None: ...
 
 class WriteRequest(_Message):
     class Stream(_Message):
@@ -762,7 +772,8 @@ class IdentifyRequest(_Message):
     is_imported: bool
     contact: str
     named_sale: str
-    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ..., is_imported: bool | None = ..., contact: str | None = ..., named_sale: str | None = ...) -> None: ...
+    as_of_ms: int
+    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ..., is_imported: bool | None = ..., contact: str | None = ..., named_sale: str | None = ..., as_of_ms: int | None = ...) -> None: ...
 
 class IdentifyResponse(_Message):
     STATUS_UNSPECIFIED: int
@@ -775,7 +786,8 @@ class IdentifyResponse(_Message):
     refusals: Sequence[Refusal]
     removed_at_ms: int
     has_identities: bool
-    def __init__(self, *, status: int | None = ..., customer_id: str | None = ..., linked: Sequence[str] | None = ..., refusals: Sequence[Refusal] | None = ..., removed_at_ms: int | None = ..., has_identities: bool | None = ...) -> None: ...
+    former_address: str
+    def __init__(self, *, status: int | None = ..., customer_id: str | None = ..., linked: Sequence[str] | None = ..., refusals: Sequence[Refusal] | None = ..., removed_at_ms: int | None = ..., has_identities: bool | None = ..., former_address: str | None = ...) -> None: ...
 
 class Refusal(_Message):
     kind: str
@@ -913,7 +925,8 @@ class RemovePersonRequest(_Message):
     customer_id: str
     expected_customer_ids: Sequence[str]
     expected_identifiers: int
-    def __init__(self, *, customer_id: str | None = ..., expected_customer_ids: Sequence[str] | None = ..., expected_identifiers: int | None = ...) -> None: ...
+    email: str
+    def __init__(self, *, customer_id: str | None = ..., expected_customer_ids: Sequence[str] | None = ..., expected_identifiers: int | None = ..., email: str | None = ...) -> None: ...
 
 class RemovePersonResponse(_Message):
     customer_ids: Sequence[str]
