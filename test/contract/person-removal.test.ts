@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { Calls } from '../../src/api/calls.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { removalPositionOf } from '../../src/core/stream/removal-guard.js';
@@ -341,4 +342,21 @@ describe('a removal that needs an index which is being built', () => {
     const later = new RingfoldError('UNAVAILABLE', BEING_BUILT.message, { details, retryAfterMs: 2000 });
     await expect(peopleWith(() => Promise.reject(later)).removePerson(ANA, context)).rejects.toBe(later);
   });
+});
+
+it('a restore lifts a suppression only if the customer has events again', async () => {
+  await identify({ customerId: 'ana', email: 'ana@example.com' });
+  await removePerson('ana');
+  const name = { customerId: 'ana', customerHash: customerHash('', 'ana'), customerDigest: new Uint8Array() };
+  const history = { ...name, events: [], removals: [], removedAppends: [], undoesRemovalsSinceMs: 0 };
+  const request = {
+    customerId: 'ana',
+    identifiers: [{ kind: 'email', value: 'ana@example.com' }],
+    occurredAtMs: 5000,
+  };
+  await node.store.restore(history, anyCall);
+  expect((await node.store.identify(request, anyCall)).status).toBe('suppressed');
+  await append('ana', orderOnDay(1, 'old', 100));
+  await node.store.restore(history, anyCall);
+  expect(await node.store.identify(request, anyCall)).toMatchObject({ status: 'found', removedAtMs: 0 });
 });

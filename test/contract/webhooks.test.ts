@@ -74,5 +74,7 @@ it('a deletion request survives its key and a restart', async () => {
   await node.store.revokeWriteKey({ name: 'shopify' }, anyCall);
   await node.close();
   node = await openNode({ database, model });
-  expect(await node.store.listDeletionRequests({}, anyCall)).toMatchObject([{ keyName: 'shopify' }]);
+  expect(await node.store.listDeletionRequests({}, anyCall)).toMatchObject([
+    { keyName: 'shopify', deleted: [{ kind: 'customer' }], remaining: { orders: 1 } },
+  ]);
 });

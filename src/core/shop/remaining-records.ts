@@ -1,13 +1,14 @@
 import type { RemainingRecords } from '../deletion-details.js';
+import type { Identifier } from '../people.js';
 import { isActive, isCharge, type LedgerEntry } from './sales/ledger-entry.js';
 import { placesOrder } from './sales/match-orders.js';
 import { mayBeSameOrder, saleNameOf } from './sales/suppression-names.js';
-import type { VendorNumber } from './vendor-customer-numbers.js';
+import { VENDOR_NAMES } from './vendors.js';
 
-/** @param deleted `name` is an order's name from `saleNameOf`, or an account's from `accountTextOf` */
+/** @param deleted `name` is an order's name from `saleNameOf`, or an account's from `accountsAmong` */
 export function remainingRecords(
   entries: readonly LedgerEntry[],
-  numbers: readonly Pick<VendorNumber, 'vendor' | 'number'>[],
+  identifiers: readonly Identifier[],
   deleted: readonly { readonly kind: string; readonly name: string }[],
 ): RemainingRecords {
   const deletedOrders = deleted.filter(({ kind, name }) => kind === 'order' && name !== '');
@@ -22,12 +23,13 @@ export function remainingRecords(
     orders: new Set(orders.map(({ key, id }) => key ?? id)).size,
     payments: payments.length,
     ...(lastSaleAtMs > 0 && { lastSaleAtMs }),
-    accounts: [...new Set(numbers.map(accountTextOf))].filter(
-      (text) => !deleted.some(({ name }) => name === text),
-    ),
+    accounts: accountsAmong(identifiers).filter((text) => !deleted.some(({ name }) => name === text)),
   };
 }
 
-export function accountTextOf({ vendor, number }: Pick<VendorNumber, 'vendor' | 'number'>): string {
-  return `${vendor} ${number}`;
+/** Returns the vendors' customer numbers, such as `stripe cus_42`. Their kinds begin with the vendor's name. */
+export function accountsAmong(identifiers: readonly Identifier[]): string[] {
+  return identifiers.flatMap(({ kind, value }) =>
+    VENDOR_NAMES.filter((name) => name === kind.split('-')[0]).map((name) => `${name} ${value}`),
+  );
 }

@@ -12,7 +12,6 @@ import { isKnown } from '../identity/person-graph.js';
 import { readPerson } from '../identity/person-reading.js';
 import { entriesHeldBy, withCustomerEvents } from '../identity/sales-for-removal.js';
 import { vendorDeletionsOf } from '../identity/vendor-deletions.js';
-import { vendorNumbersOf } from '../identity/vendor-number-lookup.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import { ANY, InnerContext, STREAM_EXISTS, unchanged } from '../reserved-streams.js';
 import { deletionList } from './deletion-list.js';
@@ -98,7 +97,11 @@ export class DeletionRequests {
     const entries = await Promise.all(
       holders.map(({ customerId }) => entriesHeldBy(services, customerId, context)),
     );
-    const remaining = remainingRecords(entries.flat(), customers.flatMap(vendorNumbersOf), deletions.flat());
+    const remaining = remainingRecords(
+      entries.flat(),
+      customers.flatMap(({ identifiers }) => identifiers),
+      deletions.flat(),
+    );
     return { ...request, deleted, remaining };
   }
 

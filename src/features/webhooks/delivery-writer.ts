@@ -6,7 +6,7 @@ import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { withdrawalsOf } from '../../core/shop/profile/decide.js';
-import { accountTextOf } from '../../core/shop/remaining-records.js';
+import { accountsAmong } from '../../core/shop/remaining-records.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import {
@@ -285,8 +285,7 @@ export class DeliveryWriter {
     if (missing !== undefined) throw missing;
     const names = namesOf(customer);
     this.names.push(...names);
-    const account = customer.account?.number;
-    const cause = { kind: 'customer', id: number, topic, name: account ? accountTextOf(account) : number };
+    const cause = { kind: 'customer', id: number, topic, name: accountsAmong(names)[0] ?? number };
     for (const name of names) {
       const customerId = await people.holderOf(name.kind === CUSTOMER_ID ? name.value : name, this.#context);
       if (customerId === undefined) continue;

@@ -67,6 +67,11 @@ it("WooCommerce's default erasure lists nobody, so the guide names the setting",
     'stored',
   ]);
   expect(await requestsOf(email)).toEqual([]);
+  await shop.send(wooOrder(31, ...ANONYMISED));
+  expect(await requestsOf(email)).toMatchObject([{ remaining: { accounts: ['woocommerce 88'] } }]);
+  await shop.send(['woocommerce', 'customer.deleted', { id: 88 }]);
+  // The buyer and the account are two linked customers, and each has a request.
+  expect((await requestsOf(email)).map(({ remaining }) => remaining?.accounts)).toEqual([[], []]);
   expect(await readFile('docs/guides/connect-a-shop.md', 'utf8')).toContain(
     'woocommerce_erasure_request_removes_order_data',
   );
