@@ -120,6 +120,10 @@ export const FEATURE_LEVELS = {
   definitionLeases: 10,
   /** Lost webhooks are listed in a reserved aggregate, which older software does not know. */
   storedLosses: 10,
+  /** The name on a sale is marked, and counts only while there is no other. Older software would fold it like any name. */
+  billingNames: 10,
+  /** An email address can be deleted. Older software would take the event's placeholder for an address. */
+  deletedEmails: 10,
   /** A removal records its scope, and `restore --customer` lifts its suppressions. Older software lacks these events. */
   liftings: 10,
   /** `$profile` keeps each source's answers about a consent. Older software would restate a yes that is only repeated. */

@@ -94,6 +94,7 @@ export function handlersOf({
     updates: people.services.updates,
     profiles: people.profiles.streams,
     model,
+    clock: people.services.clock,
     redactOne: store.redact.bind(store),
   };
   return {

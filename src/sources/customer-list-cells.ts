@@ -38,7 +38,10 @@ export function isList({ aggregate, events }: Mapping): boolean {
 export function listCellsOf(
   record: MappedRecord,
   mapping: Mapping,
-): Pick<ListRow, 'refusals' | 'refusedAtMs' | 'blanks' | 'truncated' | 'hasStreetColumn' | 'hasAllTags'> {
+): Pick<
+  ListRow,
+  'refusals' | 'refusedAtMs' | 'blanks' | 'lacksEmail' | 'truncated' | 'hasStreetColumn' | 'hasAllTags'
+> {
   const registration = mapping.events.find(({ type }) => type === 'registered');
   const isShort = record.endsBefore(record.columns.names.length - 1);
   const isMissing = (column: string) => record.lacksCell(column);
@@ -53,6 +56,7 @@ export function listCellsOf(
     blanks: (['phone', 'address'] as const).filter((part) =>
       isBlank(record, mapping, registration?.data[part]),
     ),
+    lacksEmail: !truncated.includes('email') && isBlank(record, mapping, registration?.data.email),
     truncated,
     hasStreetColumn: hasMainColumn(record, mapping, registration?.data.address),
     hasAllTags: registration !== undefined && tagColumns.some(isIn(record)) && !lacksTags,

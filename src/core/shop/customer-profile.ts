@@ -15,6 +15,15 @@ interface ProfileEvent extends FoldedEvent {
   };
 }
 
+/** An event with this address deletes the stored one. It is not null, because programs rely on an address there. */
+export const DELETED_EMAIL = 'none@deleted.invalid';
+
+/** Whether the customer had an email address, and has none now. A customer id or identifier must not stand in for it. */
+export function hasDeletedEmail(state: unknown): boolean {
+  const { profile, changedAtMs } = Object(state);
+  return profile?.email === undefined && changedAtMs?.email !== undefined;
+}
+
 /** Folds the events that change only the profile. */
 export function profileChanged(state: CustomerState, event: ProfileEvent): CustomerState {
   if (isBillingName(event)) return withBillingName(state, event.data.name!, event.occurredAtMs);
@@ -71,7 +80,7 @@ function profileAfter(
   const profile: Record<string, unknown> = {};
   const times: Record<string, unknown> = {};
   for (const part of CONTACT_FIELDS) {
-    const given = event.data[part];
+    const given = part === 'email' && event.data.email === DELETED_EMAIL ? null : event.data[part];
     const knownAtMs = changedAtMs[part] ?? (known[part] === undefined ? null : knownRegisteredAtMs);
     const isBilled = part === 'name' && changedAtMs.billingName !== undefined;
     const isNew = given !== undefined && (isBilled || !isOutdated(event, knownAtMs));

@@ -9,6 +9,7 @@ import { hasStandIn } from '../../core/provisional-link-evidence.js';
 import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
+import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
@@ -124,7 +125,8 @@ export class OwnAddresses {
     const decide = (state: Partial<CustomerState> | undefined): Change => {
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
       const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
-      if ((state === undefined && firstWrite === undefined) || !lacksAddress) return NO_CHANGE;
+      if ((state === undefined && firstWrite === undefined) || !lacksAddress || hasDeletedEmail(state))
+        return NO_CHANGE;
       return { ...firstWrite, streams: [{ aggregateType: CUSTOMER, events }] };
     };
     try {

@@ -77,11 +77,17 @@ export class ProfileStreams {
 
   /** Whether an address with empty parts can be stored. A custom model may require every part. */
   get keepsPartialAddresses(): boolean {
+    return this.#isBuiltInAt(FEATURE_LEVELS.partialAddresses);
+  }
+
+  get deletesEmails(): boolean {
+    return this.#isBuiltInAt(FEATURE_LEVELS.deletedEmails);
+  }
+
+  #isBuiltInAt(featureLevel: number): boolean {
     const { model, catalog } = this.#parts;
     const customer = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
-    return (
-      catalog.featureLevel >= FEATURE_LEVELS.partialAddresses && !!customer && hasBuiltInFields(customer)
-    );
+    return catalog.featureLevel >= featureLevel && !!customer && hasBuiltInFields(customer);
   }
 
   /**

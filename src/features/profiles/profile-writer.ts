@@ -19,6 +19,7 @@ import {
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
 import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
+import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
 import { addressChangeOf } from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
@@ -30,6 +31,7 @@ import {
   withEmptyParts,
 } from '../../core/shop/profile/partial-address.js';
 import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-versions.js';
+import { type FieldNotice, hasNewValue, withoutRedacted } from '../../core/shop/profile/redacted-fields.js';
 import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
@@ -38,6 +40,7 @@ import { identity } from '../identity/aggregates.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
+import { withoutRedactedListTags } from './redacted-list-tags.js';
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;
@@ -63,6 +66,9 @@ export interface ProfileOutcome extends WriterDecision {
   readonly wasRemoved: boolean;
   /** Whether an intake stage of the model has dropped some of the events. */
   readonly isFiltered: boolean;
+  /** The person's other customers, if any of them has a profile. */
+  readonly linkedIds?: readonly string[];
+  readonly notices?: readonly FieldNotice[];
   readonly doubts?: readonly ConsentDoubt[];
 }
 
@@ -141,9 +147,9 @@ export class ProfileWriter {
       await this.#parts.settleLinks(customerId, context);
     const isAddressReused =
       !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
-    if (!inputs?.keepsAnswers) return { ...outcome, isAddressReused };
     const linked = person.filter((other) => other.customerId !== customerId);
-    return { ...outcome, isAddressReused, doubts: consentDoubts(inputs.own, linked, inputs.statement) };
+    const doubts = inputs?.keepsAnswers ? consentDoubts(inputs.own, linked, inputs.statement) : [];
+    return { ...outcome, isAddressReused, doubts, linkedIds: linked.map((other) => other.customerId) };
   }
 
   /**
@@ -158,7 +164,7 @@ export class ProfileWriter {
     const own = { customerId: request.customerId, state, times: {}, keepsTimes: this.streams.keepsTimes };
     const decision = this.#decide(
       request,
-      await this.#readInputs(request, { own, isAlone: false }, context, context),
+      await this.#readInputs(request, { own, isAlone: false, isPlanned: true }, context, context),
     );
     return { decision, streams: this.streams.streamsOf(own, decision, request.metadata) };
   }
@@ -248,7 +254,7 @@ export class ProfileWriter {
    */
   async #readInputs(
     { customerId, likelyReads, statement, isAccount, isImported, isDryRun, message }: ProfileRequest,
-    { own, isAlone }: { own: ReadProfile; isAlone: boolean },
+    { own, isAlone, isPlanned }: { own: ReadProfile; isAlone: boolean; isPlanned?: boolean },
     reading: CallContext,
     context: CallContext,
   ): Promise<DecisionInputs> {
@@ -281,6 +287,7 @@ export class ProfileWriter {
       { own, linked: mayBeKnown ? linked : [] },
       streams.keepsPartialAddresses,
     );
+    const mayUndoRedaction = own.keepsTimes && !isPlanned && hasNewValue(own, { ...statement, profile });
     const isTraced = own.keepsTimes && statement.version && needsEvents(own, profile);
     const { tags } = statement;
     let tagged: TaggedProfile[] | undefined;
@@ -294,7 +301,7 @@ export class ProfileWriter {
     } else if (tags !== undefined && tags.names.length > 0) unsupported.push('tags');
     return {
       own: isTraced ? { ...own, events: await streams.eventsOf(customerId, PROFILE_TYPES, reading) } : own,
-      linked,
+      linked: mayUndoRedaction ? await readOthers() : linked,
       keepsAnswers,
       statement: { ...statement, profile, registeredAtMs },
       unsupported,
@@ -303,9 +310,14 @@ export class ProfileWriter {
   }
 
   #decide(
-    { customerId, message }: ProfileRequest,
-    { own, linked, keepsAnswers, statement, unsupported, tagged }: DecisionInputs,
-  ): WriterDecision {
+    { customerId, message, metadata }: ProfileRequest,
+    { own, linked, keepsAnswers, statement: whole, unsupported, tagged }: DecisionInputs,
+  ): WriterDecision & Pick<ProfileOutcome, 'notices'> {
+    const redacted = withoutRedacted(own, linked, whole);
+    const { statement, ...email } = decideEmailDeletion(own, linked, redacted.statement, {
+      source: Object(metadata).source,
+      canDelete: own.keepsTimes && this.streams.deletesEmails,
+    });
     const consents = keepsAnswers ? decideConsents(own, linked, statement) : undefined;
     const decision = decideProfile(own, consents ? { ...statement, consents: [] } : statement, {
       canStore: (type) => this.streams.canStore(type),
@@ -314,14 +326,21 @@ export class ProfileWriter {
       keepsHistory: message !== undefined,
       linked,
     });
-    const tags = tagged && decideTags(tagged, statement.tags!, statement.asOfMs);
+    const tags =
+      tagged && decideTags(tagged, withoutRedactedListTags(tagged, statement.tags!), statement.asOfMs);
     const address = own.keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
     return {
       ...decision,
       changesAddress: address?.isNews,
-      events: [...decision.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
-      times: { ...decision.times, ...consents?.times, ...tags?.times, ...address?.times },
-      outdated: [...decision.outdated, ...(consents?.outdated ?? []), ...(tags?.outdated ?? [])],
+      events: [...decision.events, ...email.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
+      times: { ...decision.times, ...email.times, ...consents?.times, ...tags?.times, ...address?.times },
+      notices: [...redacted.notices, ...email.notices],
+      outdated: [
+        ...decision.outdated,
+        ...redacted.outdated,
+        ...(consents?.outdated ?? []),
+        ...(tags?.outdated ?? []),
+      ],
       unsupported: [...decision.unsupported, ...unsupported],
     };
   }

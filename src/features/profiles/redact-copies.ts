@@ -13,13 +13,24 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
-import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
+import { BILLED_ON_FIELD, isBillingName, RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { timesOf } from '../../core/shop/profile/change.js';
-import { type Fact, type Field, isSameValue, pathOf, storedFact } from '../../core/shop/profile/facts.js';
+import {
+  type Fact,
+  type Field,
+  isSameValue,
+  pathOf,
+  type StatedTimes,
+  storedFact,
+} from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
+import { type Redactable, redactionTimes } from '../../core/shop/profile/redacted-fields.js';
+import { TAG_EVENTS } from '../../core/shop/profile/tags.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { spliceJson } from '../../lib/json/splice-json.js';
+import type { Clock } from '../../ports/clock.js';
+import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Updates } from '../optimistic-updates.js';
 import { ANY, InnerContext, LINEARIZABLE, type ReservedStreams, STREAM_EXISTS } from '../reserved-streams.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
@@ -30,6 +41,7 @@ interface RedactionParts {
   readonly updates: Updates;
   readonly profiles: ProfileStreams;
   readonly model: Model;
+  readonly clock: Clock;
   /** Redacts one event on this node. It succeeds only if the node owns the customer. */
   redactOne(request: RedactRequest, context: CallContext): Promise<RedactResult>;
 }
@@ -58,17 +70,25 @@ export async function redactWithCopies(
   if (utf8Text(request.replacement) === JSON.stringify(RETRACTED_NAME))
     return await parts.redactOne(request, caller);
   const context = new InnerContext(caller);
-  const erased = await erasedBy(parts, request, context);
+  const redacted = await erasedBy(parts, request, context);
+  const erased = redacted.filter((one) => one.kind !== 'tags');
+  // A contact that leaves a profile was somebody else's address, so the customer's own may still come.
+  const isErasure = utf8Text(request.replacement) !== JSON.stringify(RETRACTED_ADDRESS);
+  const times = redactionTimes(isErasure ? redacted : [], parts.clock.nowMs());
+  if (redacted.length > erased.length) await recordTimes(parts, request.customerId, times, context);
   const copies = erased.length === 0 ? [] : await copiesOf(parts, request, erased, context);
   // If the redaction affects no profile value in `customer`, redact only the named event.
   if (erased.length === 0 || [request, ...copies].every(({ aggregateType }) => aggregateType !== CUSTOMER))
     return await parts.redactOne(request, caller);
-  if (copies.length > COPIES_MAX) throw tooManyCopies(copies.length);
+  // Removing `activity` would not help with billing names, of which each order has one.
+  if (copies.length > COPIES_MAX && !copies.some(({ path }) => path[0] === 'metadata'))
+    throw tooManyCopies(copies.length);
   const current = (await parts.profiles.readAll([request.customerId], context)).flatMap((read) =>
     erased.flatMap((one) =>
       [storedFact(read, one)].filter(({ isStated, value }) => isStated && isSameValue(value, one.value)),
     ),
   );
+  if (isErasure) await recordTimes(parts, request.customerId, times, context);
   await outdateStatements(parts, request.customerId, current, context);
   for (const copy of copies) await parts.redactOne(copy, caller);
   const result = await parts.redactOne(request, caller);
@@ -92,13 +112,8 @@ async function redactLateCopies(
   const keyOf = ({ aggregateType, revision, path }: RedactRequest) =>
     JSON.stringify([aggregateType, revision, path]);
   const done = new Set(redacted.map(keyOf));
-  const fence = {
-    events: [{ type: 'stated', data: {} }],
-    expected: ANY,
-    guards: [{ aggregateType: CUSTOMER, expected: STREAM_EXISTS }],
-  } as const;
   await untilDecided('the profile', context, async () => {
-    await parts.streams.append(request.customerId, statedTimes, fence, context);
+    await recordTimes(parts, request.customerId, {}, context);
     const late = (await copiesOf(parts, request, erased, context)).filter((copy) => !done.has(keyOf(copy)));
     for (const copy of late) {
       await parts.redactOne(copy, context);
@@ -106,6 +121,20 @@ async function redactLateCopies(
     }
     return late.length === 0 || undefined;
   });
+}
+
+async function recordTimes(
+  { streams }: RedactionParts,
+  customerId: string,
+  times: StatedTimes,
+  context: CallContext,
+): Promise<void> {
+  const change = {
+    events: [{ type: 'stated', data: Object(times) }],
+    expected: ANY,
+    guards: [{ aggregateType: CUSTOMER, expected: STREAM_EXISTS }],
+  } as const;
+  await streams.append(customerId, statedTimes, change, context);
 }
 
 function tooManyCopies(count: number): RingfoldError {
@@ -116,14 +145,14 @@ function tooManyCopies(count: number): RingfoldError {
 }
 
 /**
- * Returns the profile values that the request replaces. Returns none for an invalid request, which `redactOne` then
+ * Returns the profile values or the tag that the request replaces. Returns none for an invalid request, which `redactOne` then
  * refuses.
  */
 async function erasedBy(
   parts: RedactionParts,
   request: RedactRequest,
   context: CallContext,
-): Promise<ValueInEvent[]> {
+): Promise<(ValueInEvent | Extract<Redactable, { kind: 'tags' }>)[]> {
   const { aggregateType, revision, replacement } = request;
   const [part, ...path] = eventPath(request.path);
   const mayHaveValues =
@@ -141,6 +170,9 @@ async function erasedBy(
       return [];
     }
     const before = parseJsonBytes(event.data);
+    const { tag } = Object(before);
+    if (aggregateType === CUSTOMER && TAG_EVENTS.includes(event.type))
+      return tag === Object(data).tag ? [] : [{ kind: 'tags', name: String(tag) }];
     const isRestated = metadataOf(event).restated === true;
     return valuesIn(event)
       .map((one) => ({ ...one, isRestated }))
@@ -165,7 +197,7 @@ async function copiesOf(
   for (const aggregateType of hasTraits ? [CUSTOMER, ACTIVITY] : [CUSTOMER])
     for await (const event of eventsOf(parts, { customerId, aggregateType }, context)) {
       const { revision } = event;
-      if (aggregateType === request.aggregateType && revision === request.revision) continue;
+      const isRequested = aggregateType === request.aggregateType && revision === request.revision;
       for (const copy of valuesIn(event)) {
         const original = byPath.get(pathOf(copy));
         if (
@@ -174,7 +206,17 @@ async function copiesOf(
           !(original.isRestated || isCopy(event))
         )
           continue;
-        copies.push({ customerId, aggregateType, revision, ...replacementOf(copy, original, request) });
+        // This shows the writers of sales that the name was redacted, whatever replaces it.
+        if (isBilled(event))
+          copies.push({
+            customerId,
+            aggregateType,
+            revision,
+            path: ['metadata', BILLED_ON_FIELD],
+            replacement: NO_BYTES,
+          });
+        if (!isRequested)
+          copies.push({ customerId, aggregateType, revision, ...replacementOf(copy, original, request) });
       }
     }
   return copies;
@@ -182,7 +224,11 @@ async function copiesOf(
 
 function isCopy(event: RecordedEvent): boolean {
   const { source, restated } = metadataOf(event);
-  return restated === true || source === TRACKING_SOURCE;
+  return restated === true || source === TRACKING_SOURCE || isBilled(event);
+}
+
+function isBilled(event: RecordedEvent): boolean {
+  return isBillingName({ type: event.type, metadata: metadataOf(event) });
 }
 
 /**
@@ -217,8 +263,8 @@ const CONTACT_REPLACEMENTS: Record<string, string> = {
 };
 
 /**
- * Dates the redacted fields a millisecond later, so that a repeat of their statement is outdated and cannot restore
- * them.
+ * Dates the redacted fields a millisecond later, so that a repeat of their statement is outdated, even if it is dated
+ * ahead of this node's clock or reaches a node of an earlier release.
  */
 async function outdateStatements(
   { profiles, updates }: RedactionParts,

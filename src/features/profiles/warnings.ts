@@ -1,6 +1,8 @@
+import { DELETED_EMAIL } from '../../core/shop/customer-profile.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
+import type { FieldNotice } from '../../core/shop/profile/redacted-fields.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
@@ -14,6 +16,12 @@ const CAUSES = {
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
   outdated: 'These fields keep their values, because a later statement has set them',
+  'before-redaction':
+    'These fields are left out, because they were redacted after the time of this record. If a value is new, send it with a later time',
+  'after-redaction':
+    'These fields were redacted, and this record has set them again. If it has the redacted value, delete that at its source, and redact it again',
+  'email-deleted': "The source's account no longer has an email address, so this field is deleted",
+  'email-kept': `An empty email address may mean "unknown" here. To delete the stored one, append email-changed with ${DELETED_EMAIL}, after any pending \`ringfold upgrade\`. This field keeps its value`,
   'withdrawal-stands':
     'These consents stay withdrawn, because the yes has no date of its own, and its source has not said no since the withdrawal. If the customer has agreed again, report that with `at`',
   'withdrawal-overridden':
@@ -62,7 +70,7 @@ function sentenceOf(cause: string, paths: readonly string[]): string {
   return `${cause}: ${named.join(', ')}${rest}.`;
 }
 
-export function consentWarnings(doubts: readonly ConsentDoubt[]): FieldWarning[] {
+export function noticeWarnings(doubts: readonly (ConsentDoubt | FieldNotice)[]): FieldWarning[] {
   return [...groupBy(doubts, ({ code }) => code)].flatMap(([code, same]) =>
     fieldWarning(
       code,

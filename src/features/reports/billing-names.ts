@@ -12,7 +12,7 @@ import type { SalesParts } from './dependencies.js';
 /** Whether every node's fold knows billing names. If not, the name on a sale is stated like any other. */
 export function keepsBillingNames({ model, catalog }: SalesParts): boolean {
   const aggregate = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
-  return catalog.featureLevel >= FEATURE_LEVELS.saleMarks && !!aggregate && hasBuiltInFields(aggregate);
+  return catalog.featureLevel >= FEATURE_LEVELS.billingNames && !!aggregate && hasBuiltInFields(aggregate);
 }
 
 /** Redacts the names that `namesToRetract` finds. */

@@ -98,7 +98,12 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
   };
   // Only an order, a payment or a registration brings a removed person back. A source that touches an old record must not.
   if (profile) {
-    const stated = statementOf(profile, data.asOf, nowMs);
+    // Programs send null for an address that they do not know, so only an import's null deletes it.
+    const emptyEmail = data.import ? 'none' : 'unknown';
+    const stated: ProfileStatement = {
+      ...statementOf(profile, data.asOf, nowMs),
+      ...(Object(json).profile.email === null && { emptyEmail }),
+    };
     const statement = data.import
       ? withListedConsents(stated, data.import)
       : { ...stated, consentSource: { name: source, shop: data.shop?.toString() } };

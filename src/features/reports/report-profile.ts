@@ -12,7 +12,7 @@ import {
 import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
-import { consentWarnings, fieldWarning, unstoredWarnings } from '../profiles/warnings.js';
+import { fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
@@ -129,10 +129,12 @@ async function withdrawAtAddress(
 }
 
 async function store(
-  { people }: SalesParts,
-  { source, statement, customer, isNamed }: Addressed,
+  parts: SalesParts,
+  addressed: Addressed,
   context: CallContext,
 ): Promise<NodeReportResult> {
+  const { people } = parts;
+  const { source, statement, customer, isNamed } = addressed;
   const result = await forCustomer(people, customer, context, async (recipient, identified) => {
     const { customerId, removedAtMs } = identified;
     const identifiers = furtherIdentifiers(statement, customer);
@@ -165,9 +167,32 @@ async function store(
     )
       codes.push('former-address');
     if (identified.refusals.length + further.refusals.length > 0) codes.push('identifier-refused');
-    return profileResult(customerId, outcome, codes);
+    const own = profileResult(customerId, outcome, codes);
+    const other = await deleteAccountsEmail(parts, addressed, outcome.linkedIds ?? [], context);
+    if (other === undefined) return own;
+    const status = other.status === 'stored' ? other.status : own.status;
+    return { ...own, status, warnings: [...own.warnings, ...other.warnings] };
   });
   return result === 'suppressed' ? SUPPRESSED : result;
+}
+
+/**
+ * A vendor's record without an email address is stored under its customer number. The address that the account had
+ * before is at the linked customer who holds that number as an identifier.
+ */
+async function deleteAccountsEmail(
+  parts: SalesParts,
+  { source, statement: { emptyEmail, asOfMs }, customer }: Addressed,
+  linkedIds: readonly string[],
+  context: CallContext,
+): Promise<NodeReportResult | undefined> {
+  const account = customer.identifiers.find(({ kind }) => kind !== 'email' && kind !== 'phone');
+  if (emptyEmail !== 'none' || account === undefined || linkedIds.length === 0) return undefined;
+  const customerId = await parts.people.holderOf(account, context);
+  if (customerId === undefined || !linkedIds.includes(customerId)) return undefined;
+  const statement = { profile: {}, consents: [], emptyEmail, asOfMs, isDated: true };
+  const holder = { ...customer, customerId, identifiers: [], isPassive: true };
+  return await store(parts, { source, statement, customer: holder, isNamed: false }, context);
 }
 
 function withWarnings(result: NodeReportResult, codes: readonly SaleWarning[]): NodeReportResult {
@@ -211,7 +236,7 @@ export function profileResult(
     events: outcome.events.map(({ type, data }) => ({ type, data })),
     warnings: [
       ...fieldWarning('outdated', outcome.outdated),
-      ...consentWarnings(outcome.doubts ?? []),
+      ...noticeWarnings([...(outcome.doubts ?? []), ...(outcome.notices ?? [])]),
       ...unstoredWarnings(outcome),
     ],
   };

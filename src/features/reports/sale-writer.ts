@@ -213,8 +213,9 @@ class SaleWrite {
     // A tracked message is marked afterwards, because its retry must make the same append.
     const mark = !this.#isTracked && (missing || plan.moves.length > 0) ? this.#createMark() : undefined;
     const billingName = isForNamedBuyer(plan) ? this.#request.billingName : undefined;
-    const name = billingName && billingNameEvent(holder, report, billingName, 'stored');
     const isNameLate = billingName !== undefined && mayJudgeCustomer(this.#parts.model);
+    const name =
+      billingName && billingNameEvent(holder, report, billingName, isNameLate ? 'skipped' : 'stored');
     const options = { appendId, mark, name: isNameLate ? undefined : name };
     const stored = await this.#streams.store(holder, plan.report, guards, options);
     if (stored === undefined) return undefined;

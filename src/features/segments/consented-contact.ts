@@ -4,6 +4,7 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import type { CustomerKind, Identifier, Link } from '../../core/people.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-link-evidence.js';
+import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-evidence.js';
@@ -194,6 +195,7 @@ function addressOf(
     return undefined;
   const keyOf = (text: string) => (channel === 'email' ? text.toLowerCase() : text.replace(/[ ()./-]/g, ''));
   const isPersons = (text: string) => personsAddress !== undefined && keyOf(text) === keyOf(personsAddress);
+  if (channel === 'email' && hasDeletedEmail(giver.state)) return undefined;
   const own = contactIn(giver.state);
   const presented = presentedBy(giver, linked, channel);
   // Fall back on the customer's only identifier just for email, because a phone number may have been deleted. The

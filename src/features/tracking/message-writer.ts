@@ -7,7 +7,7 @@ import { removalPositionOf } from '../../core/stream/removal-guard.js';
 import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import { leftOutWarning, unstoredWarnings } from '../profiles/warnings.js';
+import { leftOutWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import { ANY, STREAM_EXISTS } from '../reserved-streams.js';
 import { linkAlias } from './alias.js';
 import type { Message } from './message.js';
@@ -117,7 +117,11 @@ export class MessageWriter {
       throw asRejection(thrown, 'refused-by-model');
     });
     if (outcome.isRepeat) return { written: 'repeated', warnings: [] };
-    const warnings = [...leftOutWarning(traits), ...unstoredWarnings(outcome)];
+    const warnings = [
+      ...leftOutWarning(traits),
+      ...unstoredWarnings(outcome),
+      ...noticeWarnings(outcome.notices ?? []),
+    ];
     const reuse = outcome.isAddressReused ? [ledgerWarning('address-reused')] : [];
     return { written: 'stored', warnings: [...warnings.map(profileWarning), ...reuse] };
   }

@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { customer } from '../../../src/core/shop/customer.js';
 import { collect } from '../../support/collect.js';
 import {
   ConnectedShop,
@@ -147,4 +148,19 @@ describe('a billing name', () => {
     expect(types).toContain('order-placed');
     expect(types.filter((type) => type === 'name-changed')).toHaveLength(1);
   });
+});
+
+it('stores a sale although a rule refuses its billing name, and moves an allowed name', async () => {
+  const ruled = customer.extend({
+    stateVersion: 1,
+    initial: {},
+    events: { 'name-changed': { allow: (_, { data }) => data.name !== 'Ann Diaz' || 'refused' } },
+  });
+  const strict = await ConnectedShop.start({ aggregates: [ruled] });
+  onTestFinished(() => strict.shop.close());
+  const { ann, zeno, name, own, mistyped, corrected } = mistake();
+  expect(await strict.send(own, mistyped, corrected)).toEqual(['rejected', 'stored', 'stored']);
+  const { profile, orders } = (await strict.person({ email: ann }))!.state!;
+  expect([profile, orders.placed]).toEqual([{ email: ann }, 1]);
+  expect((await strict.person({ email: zeno }))!.state!.profile.name).toBe(`${name} Diaz`);
 });

@@ -1,5 +1,6 @@
 /** Turns the changed fields of a profile into events, and into times for `$profile`. */
 import { groupBy } from '../../../lib/collections/group-by.js';
+import { DELETED_EMAIL } from '../customer-profile.js';
 import { type Fact, type StatedTimes, type StoredFact, timeKeyOf } from './facts.js';
 
 export interface ProfileEvent {
@@ -39,7 +40,9 @@ export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
   const ofKind = (kind: Fact['kind']) => facts.filter((fact) => fact.kind === kind);
   const traits = [...groupBy(ofKind('traits'), ({ eventAtMs }) => eventAtMs).values()];
   return [
-    ...ofKind('contact').map((fact) => eventOf(fact, valuesOf([fact]))),
+    ...ofKind('contact').map((fact) =>
+      eventOf(fact, { [fact.name]: fact.value ?? (fact.name === 'email' ? DELETED_EMAIL : null) }),
+    ),
     ...traits.map((same) => eventOf(same[0]!, { traits: valuesOf(same) })),
     ...ofKind('consents').map((fact) =>
       eventOf(fact, { purpose: fact.name, ...(fact.evidence && { source: fact.evidence }) }),

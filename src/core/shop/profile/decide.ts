@@ -56,6 +56,8 @@ export interface ProfileStatement {
   readonly consents: readonly StatedConsent[];
   /** Undefined if the source of the consents is unknown. */
   readonly consentSource?: ConsentSource | undefined;
+  /** What an empty email address means: the source's account has none, or the sender may just not know it. */
+  readonly emptyEmail?: 'none' | 'unknown' | undefined;
   readonly asOfMs: number;
   /** If false, `asOfMs` is the time of arrival, and the statement overrides whatever is stored. */
   readonly isDated: boolean;
@@ -115,7 +117,14 @@ export function withdrawalsOf(statement: ProfileStatement): ProfileStatement | u
   const consents = statement.consents.filter(({ isGiven }) => !isGiven);
   return consents.length === 0
     ? undefined
-    : { ...statement, profile: {}, consents, registeredAtMs: undefined, tags: undefined };
+    : {
+        ...statement,
+        profile: {},
+        emptyEmail: undefined,
+        consents,
+        registeredAtMs: undefined,
+        tags: undefined,
+      };
 }
 
 export function decideProfile(

@@ -9,6 +9,7 @@ import { type ProfileChange, type ProfileEvent, RESTATED } from './change.js';
 import { hashedKey, isRedacted, type StatedTimes, type StoredProfile } from './facts.js';
 import { LIST_FIELD } from './lists/list-row.js';
 import { storedNumber } from './lists/shopify-ids.js';
+import { redactedAtMs } from './redacted-fields.js';
 
 export const TAG_EVENTS = ['tagged', 'untagged'];
 
@@ -40,7 +41,9 @@ export interface StatedTags {
 
 export interface TaggedProfile extends StoredProfile {
   /** The customer's events. Only `tagged` and `untagged` are needed. */
-  readonly events: readonly Pick<FoldedEvent, 'type' | 'data' | 'metadata' | 'occurredAtMs'>[];
+  readonly events: readonly (Pick<FoldedEvent, 'type' | 'data' | 'metadata' | 'occurredAtMs'> & {
+    readonly appendId?: Uint8Array | string;
+  })[];
 }
 
 /** A customer as one list knows them. Without a customer number, the profile at index `profileAt` identifies them. */
@@ -112,7 +115,10 @@ export function decideTags(
         !before.statusIn(listing, tag).isSet;
     const hasEvent = after.settersOf(tag).some((one) => isSameListing(one.listing, listing));
     const metadata = { ...stated.metadata, [STATED_AT_FIELD]: asOfMs };
-    if (!isNew || hasEvent || !after.statusIn(listing, tag).isSet)
+    // Like a program's removal, a redaction holds until the tag is added again.
+    const staysRedacted =
+      redactedAtMs(profiles, { kind: 'tags', name: tag }) >= (stated.kind === 'added' ? asOfMs : 0);
+    if (!isNew || staysRedacted || hasEvent || !after.statusIn(listing, tag).isSet)
       return after.repairsOf(tag, 0, { listing, metadata });
     const isListed = stated.kind !== 'added' && last?.isSet !== false;
     const atMs = isListed ? (stated.sinceMs ?? UNDATED_AT_MS) : asOfMs;

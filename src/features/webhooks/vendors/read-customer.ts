@@ -39,10 +39,11 @@ export function readCustomer(
     const customer = { ...record.customer(customerId, keyed), ...(!isStale && { asOfMs }) };
     const contact = contactOf(registration, row);
     const { previous, object } = content;
+    const emptyEmail = row.lacksEmail && (previous === undefined || previous.email) ? 'none' : undefined;
     if (previous === undefined) {
       // A shop sends the whole address, so a part that it lacks is empty.
       if (contact.address) contact.address = withEmptyParts(contact.address);
-      const write = profileWrite(record, customer, contact, statement);
+      const write = profileWrite(record, customer, contact, { ...statement, emptyEmail });
       // Leave the tags alone unless the payload lists them all. Newer versions of Shopify's API omit `tags`.
       if (!row.hasAllTags || object.tags == null) return [write];
       // Write the tags separately, so that a rule that refuses a tag does not keep the contact data out.
@@ -57,7 +58,7 @@ export function readCustomer(
     const version = { source: record.source.vendor, account: textIn(object.id), atMs: statement.asOfMs };
     const oldAsOfMs = Math.min(registration.occurredAtMs ?? asOfMs, asOfMs);
     const repeat = profileWrite(record, customer, old, { ...statement, asOfMs: oldAsOfMs, version });
-    if (Object.keys(fresh).length === 0) return [repeat];
+    if (Object.keys(fresh).length === 0 && !emptyEmail) return [repeat];
     // Date the change a millisecond later, so that it wins over records of the same second that only repeat the field.
     const change = { ...version, atMs: asOfMs + 1, previous: previousContactOf(record, object, previous) };
     // If the previous address had the missing parts, they were emptied.
@@ -65,7 +66,12 @@ export function readCustomer(
       fresh.address = withEmptyParts(fresh.address);
     return [
       repeat,
-      profileWrite(record, customer, fresh, { ...statement, asOfMs: change.atMs, version: change }),
+      profileWrite(record, customer, fresh, {
+        ...statement,
+        emptyEmail,
+        asOfMs: change.atMs,
+        version: change,
+      }),
     ];
   });
 }

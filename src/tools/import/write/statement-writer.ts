@@ -31,7 +31,13 @@ const CUSTOMERS_AT_ONCE_MAX = 32;
 /** The node's warnings that an import counts field by field. */
 const COUNTED_WARNINGS = ['outdated', 'too-many-traits'];
 /** The node's warnings about rows that are stored in full. */
-const CONSENT_WARNINGS = ['withdrawal-overridden', 'consent-stands', 'consent-overridden'];
+const DOUBT_WARNINGS = [
+  'after-redaction',
+  'email-deleted',
+  'withdrawal-overridden',
+  'consent-stands',
+  'consent-overridden',
+];
 
 /** Sends the statements of list rows to the node, and counts what became of them. */
 export class StatementWriter {
@@ -122,7 +128,7 @@ export class StatementWriter {
     for (const { code, message } of warnings) {
       if (code === 'withdrawal-stands')
         this.#result.skip(listRemark(code), { ...append, events: [{ type: 'consent-given', data: {} }] });
-      else if (CONSENT_WARNINGS.includes(code))
+      else if (DOUBT_WARNINGS.includes(code))
         this.#result.remarks.add(
           { code, text: (count) => `Check ${counted(count, 'row')}. ${message}` },
           append,

@@ -53,13 +53,31 @@ export function compareDatedRow(
     ...(registration && contactOf(registration, row)),
     traits: traitsIn(events.find(isAboutTraits)),
   };
-  const statement = { profile, consents, asOfMs, isDated: true, tags: stated?.tags };
+  const emptyEmail = statesNoEmail(compared) ? 'none' : undefined;
+  const statement: ProfileStatement = {
+    profile,
+    emptyEmail,
+    consents,
+    asOfMs,
+    isDated: true,
+    tags: stated?.tags,
+  };
   return {
     ...difference,
     tagChanges: stated?.changes ?? [],
     statement:
       onChange === 'skip' ? withoutChanges(statement, profileStateOf(history.events), difference) : statement,
   };
+}
+
+/** Only a vendor's account can lose its address. A row may match by phone, so it never deletes what only others have stated. */
+function statesNoEmail({ row, history, onChange }: ComparedRow): boolean {
+  const { source, customerNumber } = row.metadata;
+  if (!row.lacksEmail || customerNumber === undefined || onChange === 'skip') return false;
+  const stored = history.events.filter(
+    (event) => isAboutProfile(event) && fieldOf(event, 'email') !== undefined,
+  );
+  return stored.length === 0 || stored.some(({ metadata }) => metadata.source === source);
 }
 
 /** Removes the contact data from a registration. The statement carries that data instead, with the list's date. */

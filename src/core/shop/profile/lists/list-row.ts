@@ -43,6 +43,8 @@ export interface ListRow {
   readonly refusedAtMs: ReadonlyMap<string, number>;
   /** Parts of the profile whose columns exist but are empty. */
   readonly blanks: readonly ('phone' | 'address')[];
+  /** Whether the column of the email address exists but is empty. */
+  readonly lacksEmail?: boolean;
   /** The profile fields whose cells are missing because the row is too short. They change no stored value. */
   readonly truncated: readonly string[];
   /** Whether the file has a column for the street. Without one, it cannot say that the street is gone. */

@@ -19,7 +19,7 @@ const SOURCE = 'import';
 
 export function reportOf(
   customerId: string,
-  { profile, consents, asOfMs, tags }: ProfileStatement,
+  { profile, emptyEmail, consents, asOfMs, tags }: ProfileStatement,
   options: ImportedProfileReport['import'],
 ): ImportedProfileReport {
   const answers = consents.map(({ purpose, isGiven, atMs = asOfMs, evidence }) => [
@@ -31,7 +31,7 @@ export function reportOf(
     source: SOURCE,
     customerId,
     asOf: new Date(asOfMs),
-    profile: { ...profile, consents: Object.fromEntries(answers) },
+    profile: { ...profile, ...(emptyEmail && { email: null }), consents: Object.fromEntries(answers) },
     import: {
       ...options,
       ...(bases.length > 0 && { consents: Object.fromEntries(bases) }),

@@ -90,7 +90,7 @@ export class SalesComparison implements Comparison {
     const unstorable = await unstorableItems(batch.filter(isSale), this.#probe);
     for (const [order, remark] of unstorable) this.#remarks.add(remark, order);
     if (batch.some(({ billedOn }) => billedOn !== undefined))
-      this.#marksNames = (await this.#store.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.saleMarks;
+      this.#marksNames = (await this.#store.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.billingNames;
     const lines = batch
       .map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line))
       .map((line) => (this.#marksNames ? withSaleId(line) : line));
