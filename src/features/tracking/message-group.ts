@@ -3,6 +3,7 @@ import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient } from '../../core/guarded-write.js';
 import { isModelFault } from '../../core/model/model-fault.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import type { WriteKey } from '../../core/write-keys.js';
 import { hexText } from '../../lib/binary/bytes.js';
@@ -64,6 +65,8 @@ interface Item {
   /** The recipient comes from `SenderCache`. */
   isPresumed: boolean;
   isAddressRefused?: boolean;
+  /** An earlier message of the request has changed its customer's email address, so it was identified again. */
+  followsChange?: boolean;
 }
 
 /**
@@ -307,10 +310,17 @@ export class MessageGroup {
   /** Writes one customer's messages in their order. Plain activity usually makes no later message wait. */
   async #write(round: GuardedRound, items: readonly Item[]): Promise<void> {
     const writes: Promise<void>[] = [];
+    let statedEmail: string | undefined;
     for (const [at, item] of items.entries()) {
       // A presumed recipient may have no activity yet. Its messages then wait for the next round, and so must this one.
       if (!item.isPresumed && items[at - 1]?.isPresumed) await all(writes.splice(0));
       if (!this.#isOpen(item) || this.#overtaken.holdsBack(item.tracked)) continue;
+      if (statedEmail && !item.followsChange && isNamedByOtherAddress(item.tracked, statedEmail)) {
+        item.followsChange = true;
+        this.#overtaken.add(item.tracked);
+        continue;
+      }
+      statedEmail = item.tracked.traits?.profile.email ?? statedEmail;
       const write = this.#writeOne(round, item, item.recipient!);
       if (isActivity(item.tracked)) writes.push(write);
       else await write;
@@ -362,6 +372,13 @@ function inTwoPhases(items: readonly Item[], isLater: (item: Item) => boolean): 
 /** Like `Promise.all`, but creates no further promise for a single step, which is the usual case. */
 function all(steps: readonly Promise<void>[]): Promise<unknown> {
   return steps.length === 1 ? steps[0]! : Promise.all(steps);
+}
+
+function isNamedByOtherAddress({ message, identifiers }: TrackedMessage, email: string): boolean {
+  return (
+    !hasUser(message) &&
+    identifiers.some(({ kind, value }) => kind === EMAIL && normalEmail(value) !== normalEmail(email))
+  );
 }
 
 function hasGuestAndUser(items: readonly Item[]): boolean {

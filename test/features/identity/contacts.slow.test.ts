@@ -247,7 +247,8 @@ describe('two customers of Stripe with one bookkeeper', () => {
   it('are parted by a plain append too, before a removal', async () => {
     const { bea, books, ids, hooks } = bookkeeping();
     await store.send(hooks[2]);
-    const customerId = (await store.idOf(ids[0]))!;
+    // The person's id may be the guest's, because both can begin in the same millisecond.
+    const { customerId } = await store.shop.client.identify(ids[0], { dryRun: true });
     await store.shop.client.append(customerId, [{ type: 'email-changed', data: { email: bea } }]);
     expect((await store.person(customerId))?.customers).toHaveLength(1);
     expect((await store.erase(books)).customerIds).not.toContain(customerId);

@@ -52,6 +52,7 @@ function shopOrder(email: string, at: string, hasAccount = false) {
     id: count,
     created_at: at,
     processed_at: at,
+    billing_address: { name: at < CHANGE ? 'Ida' : 'Noel' },
     updated_at: at,
   });
 }
@@ -172,6 +173,44 @@ describe('a former address', () => {
       batch: [trackedOrder(office, BEFORE), trackedOrder(office, AFTER)],
     });
     expect([await orderCountOf(ida), await orderCountOf({ email: office })]).toEqual([1, 1]);
+  });
+
+  it('passes on within the batch that brings the change, or the batch warns', async () => {
+    const [one, other] = [names(), names()];
+    const identify = (userId: string, email: string, timestamp: string) => ({
+      type: 'identify',
+      userId,
+      messageId: `m-${++count}`,
+      traits: { email },
+      timestamp,
+    });
+    await state(one.ida, one.office, FIRST);
+    await connected.shop.post('batch', {
+      batch: [identify(one.ida, one.home, CHANGE), trackedOrder(one.office, AFTER)],
+    });
+    expect([await orderCountOf(one.ida), await orderCountOf({ email: one.office })]).toEqual([0, 1]);
+    await state(other.ida, other.office, FIRST);
+    await connected.shop.post('batch', {
+      batch: [trackedOrder(other.office, AFTER), identify(other.ida, other.home, CHANGE)],
+    });
+    expect(await connected.shop.admin.writeKeys.warnings('shop')).toContainEqual(
+      expect.objectContaining({ reason: 'address-reused' }),
+    );
+  });
+
+  it("is not reused just because an old order's update has the account's new address", async () => {
+    const { office, home } = names();
+    const id = ++count;
+    const account = (email: string, at: string) =>
+      shopifyCustomer(id, email, 'subscribed', { created_at: FIRST, updated_at: at });
+    const times = { created_at: BEFORE, processed_at: BEFORE, updated_at: LAST };
+    await connected.send(
+      account(office, FIRST),
+      account(office, CHANGE),
+      account(home, AFTER),
+      shopifyOrder(id, office, { id, email: home }, times),
+    );
+    expect(await connected.review({ email: home })).toEqual([]);
   });
 
   it('warns when its former holder orders with it as a guest, and a link settles that', async () => {

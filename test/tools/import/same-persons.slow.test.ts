@@ -184,16 +184,16 @@ describe.each([[[]], [['--identify']]])('an import with the options %j', (words)
     expect(await files.import(lines, ...words)).toMatchObject({ exitCode: 1, events: 0 });
   });
 
-  async function logIn(trial: (text: string) => string, mailbox: string): Promise<void> {
+  async function logIn(trial: (text: string) => string, mailbox: string, occurredAt?: string): Promise<void> {
     const [customerId, email] = [trial('u-~'), trial(address(mailbox))];
-    await files.client.identify({ customerId, email });
-    await files.client.append(customerId, { type: 'email-changed', data: { email } });
+    await files.client.identify({ customerId, email }, { occurredAt });
+    await files.client.append(customerId, { type: 'email-changed', data: { email }, occurredAt });
   }
   type Step = (trial: (text: string) => string) => Promise<unknown>;
   const login =
-    (mailbox: string): Step =>
+    (mailbox: string, occurredAt?: string): Step =>
     (trial) =>
-      logIn(trial, mailbox);
+      logIn(trial, mailbox, occurredAt);
   const listed =
     (number: string, mailbox: string, ...more: string[]): Step =>
     (trial) =>
@@ -221,7 +221,10 @@ describe.each([[[]], [['--identify']]])('an import with the options %j', (words)
     ],
     ['a list has her former address', [login('old'), login('new'), listed('', 'old')]],
     ['she logs in with the newer address of two lists', [...dated, login('new')]],
-    ['she logs in with the former address of two lists', [...dated, login('old')]],
+    [
+      'she logs in with the former address between two lists',
+      [...dated, login('old', '2024-01-15T00:00:00Z')],
+    ],
     ['a third list has only her newer address', [...dated, listed('', 'new', '--source', 'letters')]],
   ])('finds one person in every order if %s', async (_, steps) => {
     for (const turns of permutations([...steps.keys()])) {

@@ -59,6 +59,8 @@ export interface ProfileStatement {
   /** What an empty email address means: the source's account has none, or the sender may just not know it. */
   readonly emptyEmail?: 'none' | 'unknown' | undefined;
   readonly asOfMs: number;
+  /** When the source had this email address, if that is after `asOfMs`: an old order shows its account's present one. */
+  readonly emailAsOfMs?: number | undefined;
   /** If false, `asOfMs` is the time of arrival, and the statement overrides whatever is stored. */
   readonly isDated: boolean;
   /** Registers a customer who was never registered or closed, or corrects a later registration. */

@@ -14,9 +14,11 @@ export function earlierAddressKey(address: string): string {
 /** Returns the time to keep for a late statement, and whether the statement says anything new about a change of address. */
 export function addressChangeOf(
   stored: StoredProfile,
-  { profile: { email }, asOfMs }: ProfileStatement,
+  statement: ProfileStatement,
   { events, outdated }: ProfileDecision,
 ): { times: StatedTimes; isNews: boolean } {
+  const { email } = statement.profile;
+  const asOfMs = statement.emailAsOfMs ?? statement.asOfMs;
   if (!email || stored.state === undefined) return { times: {}, isNews: false };
   const known = storedFact(stored, EMAIL_FIELD);
   const address = normalEmail(email);
@@ -24,7 +26,7 @@ export function addressChangeOf(
   const isOther = typeof known.value === 'string' && normalEmail(known.value) !== address;
   const predatesChange =
     (stored.state?.registeredAtMs ?? asOfMs) < asOfMs && asOfMs < (known.eventAtMs ?? asOfMs);
-  const isLate = isOther ? outdated.includes(EMAIL_FIELD.name) : predatesChange;
+  const isLate = isOther ? outdated.includes(EMAIL_FIELD.name) && asOfMs <= known.statedAtMs : predatesChange;
   if (isLate && asOfMs > UNDATED_AT_MS && asOfMs < (stored.times[key]?.[1] ?? Number.POSITIVE_INFINITY))
     return { times: { [key]: [null, asOfMs] }, isNews: true };
   return { times: {}, isNews: isOther && events.some(({ data }) => EMAIL_FIELD.name in Object(data)) };

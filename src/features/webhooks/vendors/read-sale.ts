@@ -7,6 +7,7 @@ import { shortSha256 } from '../../../lib/binary/sha256.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import { areTooMany } from '../../../sources/item-limits.js';
 import { type KeyedEvent, keyPart, undeniedTypesOf } from '../../../sources/keyed-event.js';
+import { accountOf } from '../../../sources/person.js';
 import { stripeMoneyIn } from '../../../sources/ready/stripe-payments.js';
 import type { Remark } from '../../../sources/remark.js';
 import { type DeliveredRecord, plainEvent } from './delivered-record.js';
@@ -35,7 +36,11 @@ export function readSale(record: DeliveredRecord, asOfMs: number): Meaning {
     // Date the buyer's details at the order, so that a later refund does not bring old ones back. An account's own
     // address gets one more millisecond, to outrank a contact that earlier releases stored with the order's time.
     const statedAtMs = Math.min(customer.occurredAtMs!, asOfMs) + (person.ownEmail ? 1 : 0);
-    return [sale, profileWrite(record, customer, stated, { consents: [], asOfMs: statedAtMs })];
+    const times = {
+      asOfMs: statedAtMs,
+      ...(accountOf(person) && asOfMs > statedAtMs && { emailAsOfMs: asOfMs }),
+    };
+    return [sale, profileWrite(record, customer, stated, { consents: [], ...times })];
   };
   return record.map(writesOf, (events) => ({
     kind: 'erased-buyer',

@@ -18,7 +18,7 @@ import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { ADDRESS_PASSED_ON, LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
-import type { KnownCustomer } from './known-customer.js';
+import { hasName, type KnownCustomer } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';
 import { idOf, isAfter, isGuestId, type Resolution, timeOf } from './person-record.js';
 import { type Clearance, precedesRemoval } from './suppressions.js';
@@ -154,6 +154,9 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     for (const customer of customersIn(evidence))
       if (!person.isIdChosen && customer.numbers.includes(customer.customerId))
         this.#guestIds.set(customer.customerId, true);
+    // The node has chosen a former address's owner by date. A list dates a change too late, so a name can overrule that.
+    const mayOwnAddress = (one: KnownCustomer) =>
+      !hasFormerAddress || (!isProvisional && hasName(one, person));
     const beginsAnew = own === 'removed' && (removedAtMs > 0 || this.#parts.onRemoved === 'restore');
     return {
       own: beginsAnew || (isProvisional && own !== 'removed') ? undefined : own,
@@ -161,7 +164,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       byNumber: byNumber && isOlder(byNumber) ? byNumber : undefined,
       duplicates: duplicates.filter(isOlder),
       byEmail: byEmail.filter(
-        (one) => !hasFormerAddress && isOlder(one) && !this.#parts.identifiers.hasOtherAccount(one, person),
+        (one) => mayOwnAddress(one) && isOlder(one) && !this.#parts.identifiers.hasOtherAccount(one, person),
       ),
       byPhone: byPhone
         .concat(phoneHolder !== undefined && own === undefined ? phoneHolder : [])
