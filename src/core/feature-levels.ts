@@ -130,6 +130,10 @@ export const FEATURE_LEVELS = {
   consentSources: 10,
   /** A browser's key can drop crawlers. Older software would store their messages. */
   crawlerFilters: 10,
+  /** A removal can depend on the revisions of all its customer's streams, so that visitors can expire. */
+  visitorExpiry: 10,
+  /** A condition can ask whether a person is known. */
+  knownPersons: 10,
   /** A former email address passes to its next user. Older software does not know the events that record that. */
   addressHandovers: 10,
 } as const;

@@ -57,6 +57,8 @@ export type Condition =
   | { readonly any: readonly Condition[] }
   | { readonly not: Condition }
   | { readonly consent: string }
+  /** A person is known unless all its customers are anonymous devices. */
+  | { readonly known: boolean }
   | StateCondition
   | EventCondition
   | NetSalesCondition;
@@ -64,7 +66,7 @@ export type Condition =
 export const SEGMENT_STATUSES = ['building', 'live', 'failed'] as const;
 export type SegmentStatus = (typeof SEGMENT_STATUSES)[number];
 
-export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did', 'netSales'] as const;
+export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did', 'netSales', 'known'] as const;
 
 /** One condition, and what it has found. */
 export interface Reason {

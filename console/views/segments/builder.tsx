@@ -47,6 +47,7 @@ function firstLeaf(choices: Choices): Leaf {
 function newLeaf([kind, aggregate, name]: Subject, choices: Choices): Leaf {
   const currency = choices.currencies[0]!;
   if (kind === 'consent') return { kind, isNegated: false, purpose: choices.purposes?.[0] ?? '' };
+  if (kind === 'known') return { kind, isNegated: false };
   if (kind === 'netSales') return { kind, currency, tests: [newTest({ kind: 'money' })] };
   if (kind === 'did')
     return { kind, isNegated: false, aggregate, type: name, filters: [], tests: [], currency };
@@ -118,7 +119,7 @@ export function Group({ draft, choices, onChange, depth = 1 }: DraftProps<GroupD
 }
 
 function subjectOf(draft: Leaf, choices: Choices): Subject {
-  if (draft.kind === 'consent' || draft.kind === 'netSales') return [draft.kind, '', ''];
+  if (!('aggregate' in draft)) return [draft.kind, '', ''];
   const known = choicesFor(choices, draft.aggregate);
   if (draft.kind === 'did') return ['did', draft.aggregate, known?.events.has(draft.type) ? draft.type : ''];
   return ['state', draft.aggregate, known?.values.some(({ path }) => path === draft.path) ? draft.path : ''];
@@ -151,6 +152,7 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
       >
         {(choices.hasNetSales || draft.kind === 'netSales') && option(['netSales', '', ''], NET_SALES)}
         {(choices.purposes || draft.kind === 'consent') && option(['consent', '', ''], 'Current consent')}
+        {option(['known', '', ''], 'Identity')}
         {choices.aggregates.map(({ name, values, events, isTracked }) => (
           <>
             <optgroup label={`Values of ${name}`}>
@@ -170,6 +172,17 @@ function Sentence({ draft, choices, onChange }: DraftProps<Leaf>) {
         ))}
       </select>
       {draft.kind === 'consent' && <ConsentCondition {...{ draft, choices, onChange }} />}
+      {draft.kind === 'known' && (
+        <Select
+          label="Known or not"
+          options={[
+            ['known', 'is known'],
+            ['anonymous', 'is anonymous'],
+          ]}
+          value={draft.isNegated ? 'anonymous' : 'known'}
+          onChange={(chosen) => onChange({ ...draft, isNegated: chosen === 'anonymous' })}
+        />
+      )}
       {draft.kind === 'netSales' && <SalesCondition draft={draft} choices={choices} onChange={onChange} />}
       {draft.kind === 'state' && (
         <>

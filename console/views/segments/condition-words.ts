@@ -58,6 +58,8 @@ export function draftWords(draft: Draft, choices: Choices): string {
     }
     case 'consent':
       return printable(`${draft.isNegated ? 'Has no' : 'Has given'} consent to ${draft.purpose}`);
+    case 'known':
+      return draft.isNegated ? 'Is anonymous' : 'Is known';
     case 'did':
       return printable(eventWords(draft, choices));
     case 'netSales':

@@ -49,6 +49,11 @@ export interface ConsentDraft {
   readonly purpose: string;
 }
 
+export interface KnownDraft {
+  readonly kind: 'known';
+  readonly isNegated: boolean;
+}
+
 export interface Filter {
   readonly path: string;
   readonly test: Test;
@@ -77,7 +82,7 @@ export interface SalesDraft {
   readonly tests: readonly Test[];
 }
 
-export type Draft = GroupDraft | StateDraft | ConsentDraft | EventDraft | SalesDraft;
+export type Draft = GroupDraft | StateDraft | ConsentDraft | KnownDraft | EventDraft | SalesDraft;
 
 const AMOUNT = /amountMinor$/;
 
@@ -89,6 +94,8 @@ export function conditionOf(draft: Draft): Condition {
       return negated(draft.tests[0]?.operator === 'lacks', stateCondition(draft));
     case 'consent':
       return negated(draft.isNegated, { consent: filled(draft.purpose) });
+    case 'known':
+      return { known: !draft.isNegated };
     case 'did':
       return negated(draft.isNegated, eventCondition(draft));
     case 'netSales':
@@ -194,6 +201,7 @@ export function draftOf(condition: Condition, choices: Choices): Draft {
   if ('state' in condition) return stateDraft(condition, choices);
   if ('did' in condition) return eventDraft(condition, choices);
   if ('netSales' in condition) return salesDraft(condition);
+  if ('known' in condition) return { kind: 'known', isNegated: !condition.known };
   if ('consent' in condition)
     return { kind: 'consent', isNegated: false, purpose: String(condition.consent) };
   const kind = 'all' in condition ? 'all' : 'any';

@@ -205,6 +205,7 @@ function Findings({
 }
 
 function findingText(value: unknown, draft: Exclude<Draft, { parts: unknown }>): string {
+  if (draft.kind === 'known') return value ? 'Known' : 'Anonymous';
   if (value === undefined) return draft.kind === 'consent' ? 'Never given' : 'Not set';
   if (draft.kind === 'consent') return valueAt(value, 'withdrawnAtMs') === undefined ? 'Given' : 'Withdrawn';
   if (draft.kind === 'did' && draft.sum === undefined) return counted(Number(value), 'time');

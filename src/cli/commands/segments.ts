@@ -204,7 +204,9 @@ async function why(session: Session, _: object, name: string, customerId: string
 
 function reasonLines({ kind, text, holds, value, events, parts }: SegmentReason, indent: string): string[] {
   const found =
-    parts.length > 0 || kind === 'consent' ? '' : ` (found: ${JSON.stringify(value) ?? 'nothing'})`;
+    parts.length > 0 || kind === 'consent' || kind === 'known'
+      ? ''
+      : ` (found: ${JSON.stringify(value) ?? 'nothing'})`;
   return [
     `${holds ? 'yes' : 'no '}  ${indent}${text}${found}`,
     ...events.map(

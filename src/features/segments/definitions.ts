@@ -270,7 +270,7 @@ function checkName(name: string): void {
   throw new RingfoldError('INVALID_ARGUMENT', message);
 }
 
-const NO_FACTS: Facts = {
+const NO_FACTS: Omit<Facts, 'isKnown'> = {
   nowMs: 0,
   states: async ({ initial }) => [initial],
   async *events() {},
@@ -281,11 +281,12 @@ async function relevanceOf(
   predicates: readonly Predicate[],
   model: Model,
 ): Promise<Definitions['isRelevant']> {
-  for (const predicate of predicates) {
-    const { holds, untilMs } = await evaluate(predicate, NO_FACTS);
-    // This segment can match a person without data, now or later. So any first event can create a member.
-    if (holds || Number.isFinite(untilMs)) return () => true;
-  }
+  for (const predicate of predicates)
+    for (const isKnown of [false, true]) {
+      const { holds, untilMs } = await evaluate(predicate, { ...NO_FACTS, isKnown });
+      // This segment can match a person without data, now or later. So any first event can create a member.
+      if (holds || Number.isFinite(untilMs)) return () => true;
+    }
   const leaves = predicates.flatMap(leavesOf);
   const wholeTypes = new Set(leaves.flatMap((leaf) => (isAdditive(leaf) ? [] : leaf.aggregate.type)));
   const additive = groupBy(leaves.filter(isAdditive), ({ aggregate, type }) => `${aggregate.type} ${type}`);

@@ -12,6 +12,7 @@ import { SEGMENT_LIMITS } from './limits.js';
 import type {
   EventPredicate,
   GroupPredicate,
+  KnownPredicate,
   Predicate,
   SalesPredicate,
   StatePredicate,
@@ -23,6 +24,8 @@ export type { FactEvent };
 /** What is known of a person at one moment. */
 export interface Facts {
   readonly nowMs: number;
+  /** False if all customers of the person are anonymous. */
+  readonly isKnown: boolean;
   /** One state, or one for each customer if the aggregate is not merged. Without events, it is the initial state. */
   states(aggregate: Aggregate): Promise<readonly unknown[]>;
   /** Batches that have at least the events that were recorded after `afterMs`. The newest tend to come first. */
@@ -43,7 +46,7 @@ export interface Facts {
   eventsBehind?(aggregate: Aggregate, path: ValuePath): Promise<readonly EventReference[]>;
 }
 
-export type Leaf = Exclude<Predicate, GroupPredicate>;
+export type Leaf = Exclude<Predicate, GroupPredicate | KnownPredicate>;
 
 export interface FactOrder {
   readonly currency: string | undefined;
@@ -63,6 +66,7 @@ const NONE: readonly never[] = [];
 /** @throws what the facts throw */
 export function evaluate(predicate: Predicate, facts: Facts): Promise<Verdict> {
   if ('parts' in predicate) return evaluateGroup(predicate, facts);
+  if (predicate.kind === 'known') return evaluateKnown(predicate, facts);
   return (
     facts.remembered?.(predicate, () => evaluateLeaf(predicate, facts)) ?? evaluateLeaf(predicate, facts)
   );
@@ -71,6 +75,19 @@ export function evaluate(predicate: Predicate, facts: Facts): Promise<Verdict> {
 function evaluateLeaf(predicate: Leaf, facts: Facts): Promise<Verdict> {
   if (predicate.kind === 'netSales') return evaluateSales(predicate, facts);
   return predicate.kind === 'did' ? evaluateEvents(predicate, facts) : evaluateState(predicate, facts);
+}
+
+async function evaluateKnown({ kind, text, isKnown }: KnownPredicate, facts: Facts): Promise<Verdict> {
+  const value = facts.isKnown;
+  return {
+    kind,
+    text,
+    holds: value === isKnown,
+    untilMs: Number.POSITIVE_INFINITY,
+    value,
+    events: NONE,
+    parts: NONE,
+  };
 }
 
 async function evaluateGroup(

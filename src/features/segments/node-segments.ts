@@ -34,7 +34,7 @@ import { DefinitionsLease } from './definitions-lease.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { isDataFailure, type PersonFacts } from './person-facts.js';
-import { nearest, type Predicate, parsePredicate } from './predicate.js';
+import { asksIfKnown, nearest, type Predicate, parsePredicate } from './predicate.js';
 import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
 import type { ReconcileParts } from './reconcile-memberships.js';
 import { readsAggregatesOf, refusalOf } from './rights.js';
@@ -272,6 +272,8 @@ export class NodeSegments {
     );
     if (newForm !== undefined && this.parts.catalog.featureLevel < FEATURE_LEVELS.meanings)
       await this.parts.catalog.requireLevel(FEATURE_LEVELS.meanings, newForm);
+    if (asksIfKnown(predicate) && this.parts.catalog.featureLevel < FEATURE_LEVELS.knownPersons)
+      await this.parts.catalog.requireLevel(FEATURE_LEVELS.knownPersons, 'ask for known persons');
     // Parse again with the current feature level, because the node may only just have learnt of an upgrade.
     return parsePredicate(request.condition, this.parts.services.model, this.parts.catalog.featureLevel);
   }

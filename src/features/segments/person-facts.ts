@@ -12,7 +12,7 @@ import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
-import { groupsOf, linksOf } from '../identity/person-graph.js';
+import { groupsOf, isKnown, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
 import { firstStreamOf, LinkedCustomers, type StoredPerson } from '../identity/person-reading.js';
 import type { IdentityServices } from '../identity/services.js';
@@ -101,6 +101,10 @@ export class PersonFacts implements Facts {
     this.budget = past?.budget ?? new ReadBudget(sources.services.clock, reading);
   }
 
+  get isKnown(): boolean {
+    return this.customers.some(isKnown);
+  }
+
   at(timeMs: number): PersonFacts {
     const { sources, reading, budget } = this;
     return this.once(
@@ -175,6 +179,7 @@ export class PersonFacts implements Facts {
   explained(): Facts {
     return {
       nowMs: this.nowMs,
+      isKnown: this.isKnown,
       states: (aggregate) => this.states(aggregate),
       events: (aggregate, afterMs) => this.events(aggregate, afterMs),
       orders: () => this.orders(),
@@ -280,9 +285,9 @@ export class PersonFacts implements Facts {
     const head = await this.reading.head(customerId, aggregateType);
     if (head === undefined || head.lastRecordedAtMs <= afterMs) return;
     const latest = await this.latestEvents(customerId, aggregateType);
-    const isKnown = ({ recordedAtMs }: RecordedEvent) =>
+    const isRecorded = ({ recordedAtMs }: RecordedEvent) =>
       this.asOf === undefined || recordedAtMs <= this.nowMs;
-    yield latest.filter(isKnown);
+    yield latest.filter(isRecorded);
     if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!, afterMs)) return;
     for await (const events of this.read(
       customerId,
@@ -291,7 +296,7 @@ export class PersonFacts implements Facts {
       latest.at(-1)!.revision - 1,
     )) {
       await this.budget.spend(events.length);
-      yield events.filter(isKnown);
+      yield events.filter(isRecorded);
       if (events.length === 0 || isEnd(events.at(-1)!, afterMs)) return;
     }
   }

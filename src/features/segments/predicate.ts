@@ -58,8 +58,14 @@ export interface SalesPredicate extends PredicateBase {
   readonly matcher: Matcher;
 }
 
+/** It reads no aggregate, only the kinds of the person's customers. */
+export interface KnownPredicate extends PredicateBase {
+  readonly kind: 'known';
+  readonly isKnown: boolean;
+}
+
 export type LeafPredicate = StatePredicate | EventPredicate | SalesPredicate;
-export type Predicate = GroupPredicate | LeafPredicate;
+export type Predicate = GroupPredicate | KnownPredicate | LeafPredicate;
 
 const OPERATOR_NAMES = Object.keys(OPERATORS);
 const FIELDS: Record<Predicate['kind'], readonly string[]> = {
@@ -67,6 +73,7 @@ const FIELDS: Record<Predicate['kind'], readonly string[]> = {
   any: [],
   not: [],
   consent: [],
+  known: [],
   state: ['aggregate', ...OPERATOR_NAMES],
   did: ['aggregate', 'within', 'where', 'sum', ...OPERATOR_NAMES],
   netSales: ['within', ...OPERATOR_NAMES],
@@ -97,7 +104,11 @@ export function parsePredicate(json: string, model: Model, featureLevel = FEATUR
 
 /** The predicates that read a state or events. */
 export function leavesOf(predicate: Predicate): LeafPredicate[] {
-  return 'parts' in predicate ? predicate.parts.flatMap(leavesOf) : [predicate];
+  return allOf(predicate).filter((one) => 'aggregate' in one);
+}
+
+export function asksIfKnown(predicate: Predicate): boolean {
+  return allOf(predicate).some(({ kind }) => kind === 'known');
 }
 
 function allOf(predicate: Predicate): Predicate[] {
@@ -141,6 +152,7 @@ function predicateOf(condition: unknown, position: Position): Predicate {
   }
   checkFields(condition, [kind, ...FIELDS[kind]], place);
   if (kind === 'consent') return consentPredicate(textOf(condition, kind, place), position);
+  if (kind === 'known') return knownPredicate(condition.known, place);
   if (kind === 'state') return statePredicate(condition, position);
   if (kind === 'netSales') return salesPredicate(condition, position);
   if (kind === 'did') return eventPredicate(condition, position);
@@ -161,6 +173,11 @@ function partsOf(kind: GroupPredicate['kind'], parts: unknown, position: Positio
   if (!Array.isArray(parts) || parts.length === 0)
     throw invalidCondition(place, `'${kind}' needs a list of conditions`);
   return parts.map((part, index) => inner(part, `${kind}[${index}]`));
+}
+
+function knownPredicate(isKnown: unknown, place: string): KnownPredicate {
+  if (typeof isKnown !== 'boolean') throw invalidCondition(place, "'known' must be true or false");
+  return { kind: 'known', place, text: isKnown ? 'is known' : 'is anonymous', isKnown };
 }
 
 function consentPredicate(purpose: string, position: Position): StatePredicate {

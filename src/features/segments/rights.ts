@@ -7,7 +7,7 @@ import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js'
 import { pathText } from '../../core/model/path-text.js';
 import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
-import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
+import { asksIfKnown, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 const AMOUNT_PATHS = [['total'], ['amount']];
 
@@ -21,6 +21,7 @@ export function refusalOf(
 ): RingfoldError | undefined {
   if (viewer === undefined || viewer.seesAllOf(ALL)) return undefined;
   if (predicate instanceof RingfoldError) return viewer.lacks("--read '*' --unmasked");
+  if (asksIfKnown(predicate) && !viewer.has('read', CUSTOMER)) return viewer.lacks(`--read ${CUSTOMER}`);
   for (const leaf of leavesOf(predicate)) {
     const { type } = leaf.aggregate;
     if (!viewer.has('read', type)) return viewer.lacks(`--read ${type}`);

@@ -69,7 +69,7 @@ const EventReference = named(
   }),
 );
 export const SegmentReason = z.object({
-  kind: z.enum(['all', 'any', 'not', 'state', 'consent', 'did', 'netSales']),
+  kind: z.enum(['all', 'any', 'not', 'state', 'consent', 'did', 'netSales', 'known']),
   text: z.string().describe('The condition in words.'),
   holds: z.boolean(),
   value: AnyJson.optional().describe("The state's value, or the count or sum of the events."),

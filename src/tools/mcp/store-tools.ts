@@ -39,7 +39,7 @@ export const model = tool({
 const CONDITIONS = `Count the persons who meet this condition, without saving it. Amounts are in minor units. Examples:
 {"state":"profile.traits.plan","eq":"pro"}, {"netSales":"EUR","gte":10000}, {"consent":"newsletter"},
 {"did":"order-placed","within":"30d","where":{"items.sku":"A-7"},"gte":2}, {"did":"page","aggregate":"activity"},
-{"all":[…]}, {"any":[…]}, {"not":…}. Comparisons: eq, ne, in, gt, gte, lt, lte, contains, exists.`;
+{"known":true}, {"all":[…]}, {"any":[…]}, {"not":…}. Comparisons: eq, ne, in, gt, gte, lt, lte, contains, exists.`;
 
 export const segments = tool({
   description:

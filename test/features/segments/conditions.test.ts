@@ -134,6 +134,7 @@ function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): 
   return {
     nowMs: NOW_MS,
     states: async () => [state],
+    isKnown: true,
     orders: async () => [],
     async *events() {
       yield recorded;

@@ -20,6 +20,7 @@ export function factsAt(
   return {
     nowMs,
     states: async () => [state],
+    isKnown: true,
     orders: async () => [],
     async *events() {
       for (const event of events) yield [event];
