@@ -42,6 +42,8 @@ export function encodeLogEntry(entry: LogEntry): Uint8Array {
 function contentToMessage(entry: Exclude<LogEntry, AppendEntry>): ringfold.internal.ICustomerCommand {
   switch (entry.kind) {
     case 'remove':
+      if (entry.expectedStreams !== undefined)
+        return { removeUnchanged: { expectedStreams: [...entry.expectedStreams] } };
       return entry.isOfCustomer
         ? { removeCustomer: removeToMessage(entry) }
         : { remove: removeToMessage(entry) };
@@ -102,7 +104,7 @@ function entryFromMessage(message: ringfold.internal.CustomerCommand): LogEntry 
   }
   if (message.restoration != null)
     return { space, customerId, stampedAtMs, actor, ...restorationFromMessage(message.restoration) };
-  const remove = message.removeCustomer ?? message.remove;
+  const remove = message.removeUnchanged ?? message.removeCustomer ?? message.remove;
   if (remove != null) {
     const { aggregateType, expectedRevision } = remove;
     return {
@@ -113,7 +115,13 @@ function entryFromMessage(message: ringfold.internal.CustomerCommand): LogEntry 
       kind: 'remove',
       aggregateType: aggregateType ?? undefined,
       expectedRevision: expectedRevision ?? undefined,
-      isOfCustomer: message.removeCustomer != null,
+      isOfCustomer: message.remove == null,
+      ...(message.removeUnchanged != null && {
+        expectedStreams: (remove.expectedStreams ?? []).map((stream) => ({
+          aggregateType: stream.aggregateType ?? '',
+          lastRevision: stream.lastRevision ?? 0,
+        })),
+      }),
     };
   }
   throw new RingfoldError(

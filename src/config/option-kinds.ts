@@ -198,6 +198,12 @@ export function duration(min: string, max: string, byDefault: string, meaning: s
   return option(schema, { placeholder: 'duration', range, default: byDefault, meaning });
 }
 
+/** The duration of something that is off by default. */
+export function durationOrOff(min: string, max: string, meaning: string) {
+  const { schema, range, ...shown } = duration(min, max, 'off', meaning);
+  return option(z.literal('off').or(schema), { ...shown, range: `off, or ${range}` });
+}
+
 export function choice<const Choice extends string>(
   choices: readonly Choice[],
   byDefault: NoInfer<Choice>,

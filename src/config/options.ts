@@ -12,6 +12,7 @@ import {
   cacheSize,
   choice,
   duration,
+  durationOrOff,
   hostNameList,
   integer,
   list,
@@ -239,6 +240,11 @@ export const OPTIONS = {
     '1d',
     '60s',
     'Time within which removed data is erased from the files on disk. With --postgres, its rows are deleted, but the database keeps copies for longer.',
+  ),
+  expireVisitorsMs: durationOrOff(
+    '1s',
+    '3650d',
+    'Quiet time, such as 90d, after which a device is erased if it was never linked and has only activity. Give every node the same value.',
   ),
   deriveIntervalMs: duration(
     '10ms',

@@ -83,6 +83,7 @@ import { SegmentService } from './segments/segment-service.js';
 import { SlowRequests } from './slow-requests.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { UnfinishedSalesJob } from './unfinished-sales-job.js';
+import { VisitorExpiryJob } from './visitor-expiry-job.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
 /** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
@@ -98,6 +99,8 @@ export interface NodeSettings {
   scanConcurrency: number;
   deriveIntervalMs: number;
   eraseWithinMs: number;
+  /** The quiet time after which a visitor is removed. Default: off. */
+  expireVisitorsMs?: number | 'off';
   /** The time between rounds of retention. Only tests set it. */
   truncationIntervalMs?: number;
   /** The most events in a step of a feed. The simulator sets it, because its events would never fill a step. */
@@ -306,6 +309,10 @@ export class RingfoldNode {
     const { settler } = this.sales;
     this.#salesJob = new UnfinishedSalesJob(settler, queries, catalog);
     local.addJob(this.#salesJob);
+    if (typeof settings.expireVisitorsMs === 'number') {
+      const { streams } = this.people.services;
+      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, catalog, logger }));
+    }
     const segments = new SegmentService(engine, local, this.people, settings);
     this.#segments = segments;
     this.directory = new Directory({

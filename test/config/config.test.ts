@@ -67,6 +67,7 @@ describe('without a word of the user', () => {
       logTailBytesPerPartition: 2 * 1024 * 1024,
       scanConcurrency: 2,
       eraseWithinMs: 60_000,
+      expireVisitorsMs: 'off',
       deriveIntervalMs: 1000,
       slowMs: 1000,
       logLevel: 'info',
@@ -176,6 +177,7 @@ describe('a value', () => {
   it.each([
     ['foldCacheBytes', '64 apples', 'a size from 1MiB to 1TiB'],
     ['foldCacheBytes', '1KiB', 'a size from 1MiB to 1TiB'],
+    ['expireVisitorsMs', '90', 'off, or a duration from 1s to 3650d'],
     ['eraseWithinMs', '2d', 'a duration from 1s to 1d'],
     ['partitions', 0, 'an integer from 1 to 4096'],
     ['partitions', '4097', 'an integer from 1 to 4096'],

@@ -52,6 +52,7 @@ export interface TestNodeOptions {
   model?: Model;
   clock?: Clock;
   logger?: Logger;
+  jobObserver?: RaftNodeParts['jobObserver'];
   onFatal?: (error: RingfoldError) => void;
   hasRoom?: () => Promise<boolean>;
   reopen?: () => Promise<Storage>;
@@ -73,6 +74,7 @@ export async function openTestNode(options: TestNodeOptions = {}): Promise<Ringf
     digest: sha256Digest,
     softwareVersion: 'test',
     logger: options.logger ?? silentLogger,
+    jobObserver: options.jobObserver,
     peers: () => nobody,
     membership: () => nobodyKnown,
     advertised: (address: string) => address,

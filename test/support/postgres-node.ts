@@ -15,7 +15,8 @@ import { nobody } from './nobody.js';
 import { silentLogger, type TestNodeOptions, testSettings } from './open-node.js';
 import { seededRandom } from './seeds.js';
 
-export interface PostgresNodeOptions extends Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'onFatal'> {
+export interface PostgresNodeOptions
+  extends Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'onFatal' | 'jobObserver'> {
   url: string;
   schema: string;
   settings?: Partial<NodeSettings & PostgresSettings>;
@@ -98,6 +99,7 @@ export async function openPostgresNode(options: PostgresNodeOptions): Promise<Ri
     model: options.model ?? customerModel,
     digest: sha256Digest,
     softwareVersion: 'test',
+    jobObserver: options.jobObserver,
   };
   const node = await RingfoldNode.open(engine, parts, settings);
   await engine.start(NO_SERVERS).catch(async (error: unknown) => {

@@ -100,6 +100,11 @@ export interface RemoveEntry extends EntryBase {
    * records `RemovedStream.isTakenBack` instead, and the entry is refused if the customer has ordinary events or values.
    */
   isOfCustomer: boolean;
+  /**
+   * For a whole customer: the entry is refused unless it has exactly these streams, and no values. From feature level 10
+   * on.
+   */
+  expectedStreams?: readonly { aggregateType: string; lastRevision: number }[];
 }
 
 /** Replaces a commit by one with a redacted event. From feature level 7 on. */

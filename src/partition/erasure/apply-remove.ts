@@ -66,6 +66,10 @@ export function applyRemove(
     (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
   );
   const streams = [...removed, ...lone];
+  if (entry.expectedStreams && (lone.length > 0 || !hasOnly(customer, entry.expectedStreams))) {
+    const error = new RingfoldError('REVISION_CONFLICT', 'the customer has changed');
+    return { outcome: { kind: 'refused', error }, removed: [] };
+  }
   // Leave reserved streams out of the reported number, because callers do not know of them. If only reserved streams
   // are removed, report 1.
   const removedStreams =
@@ -101,6 +105,17 @@ export function applyRemove(
     hasTombstone: true,
   });
   return { outcome, removed };
+}
+
+function hasOnly(
+  customer: CustomerRecord | undefined,
+  streams: NonNullable<RemoveEntry['expectedStreams']>,
+): boolean {
+  return (
+    customer?.values.length === 0 &&
+    customer.streams.length === streams.length &&
+    streams.every((one) => headOf(customer, one.aggregateType)?.lastRevision === one.lastRevision)
+  );
 }
 
 function hasOrdinaryData(customer: CustomerRecord | undefined, tombstone: Tombstone | undefined): boolean {

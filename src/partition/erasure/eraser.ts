@@ -13,7 +13,7 @@ import { FileClearing } from './file-clearing.js';
 const ENDED_VALUES_INTERVAL_MS = 3_600_000;
 /** Removed streams cleared at a time. */
 export const ERASURES_PER_RUN = 1000;
-/** With more customers than this, the whole partition is compacted at once. */
+/** With more customers than this, everything from the first of them to the last is compacted at once. */
 const HASHES_APART_MAX = 4;
 
 /** The kinds of rows that a removed stream leaves behind. */
@@ -141,10 +141,13 @@ export class Eraser {
     return kind === 'cut' ? revision < erasure.lastRevision : revision <= erasure.lastRevision;
   }
 
-  /** What to compact: the log, and each customer's rows, or with many customers the whole partition. */
+  /** What to compact: the log, and each customer's rows, or with many customers the range that they span. */
   private rangesOf(scope: PartitionScope, erasures: readonly Erasure[]): ByteRange[] {
     const hashes = [...new Set(erasures.map((erasure) => erasure.hash))];
-    const isWhole = hashes.length > HASHES_APART_MAX || erasures.some(({ isOfPartition }) => isOfPartition);
+    const isWhole = erasures.some(({ isOfPartition }) => isOfPartition);
+    // Erasures come in the order of their hashes, so the runs of a mass removal rewrite different files.
+    const spans: [number, number][] =
+      hashes.length > HASHES_APART_MAX ? [[hashes[0]!, hashes.at(-1)!]] : hashes.map((hash) => [hash, hash]);
     const kinds = new Set(
       erasures.flatMap<RowKind>((erasure) =>
         isOfValues(erasure) ? VALUE_KINDS : isOfRedaction(erasure) ? REDACTED_KINDS : STREAM_KINDS,
@@ -159,7 +162,10 @@ export class Eraser {
       ...[...kinds].flatMap((kind) =>
         isWhole || cellOf(kind, 'key') !== 'hash'
           ? [keys.all(kind)]
-          : hashes.map((hash) => keys.ofHash(kind, hash)),
+          : spans.map(([first, last]) => ({
+              start: keys.ofHash(kind, first).start,
+              end: keys.ofHash(kind, last).end,
+            })),
       ),
       ...viewKinds.map((kind) => keys.all(kind)),
     ];

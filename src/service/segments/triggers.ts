@@ -5,6 +5,7 @@ import { segmentEvents } from '../../core/model/segment-events.js';
 import { eventOf } from '../../core/model/stored-json.js';
 import { isReserved, LINK_EVENTS } from '../../core/reserved-names.js';
 import type { Backfill, Leaving, Trigger } from '../../core/segment-trigger.js';
+import { isExpiry } from '../../core/visitor-expiry.js';
 import { identity } from '../../features/identity/aggregates.js';
 import { ANONYMOUS } from '../../features/identity/identifiers.js';
 import type { Definitions } from '../../features/segments/definitions.js';
@@ -74,8 +75,8 @@ export function afterRemoval(customerId: string, afterMs: number): Concerned[] {
 }
 
 /** Whether other customers may have lost a link. The call that removes a customer updates them, unless its node fails. */
-export function endsLinks({ aggregateType, isRedaction }: StreamRemoval): boolean {
-  return aggregateType === identity.type && !isRedaction;
+export function endsLinks(removal: StreamRemoval): boolean {
+  return removal.aggregateType === identity.type && !removal.isRedaction && !isExpiry(removal);
 }
 
 /** When the event wants its person to be evaluated again. */

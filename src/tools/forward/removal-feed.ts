@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StreamRemoval, SubscribeOptions } from '../../client/call-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { isExpiry } from '../../core/visitor-expiry.js';
 import { backOffMs } from './back-off.js';
 import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 import { removalMessage } from './messages.js';
@@ -90,7 +91,7 @@ export class RemovalFeed {
     const subscription = this.#subscribe(from);
     let finished = { checkpoint: subscription.checkpoint };
     for await (const item of subscription) {
-      if (item.kind === 'removed') {
+      if (item.kind === 'removed' && this.#concernsReceiver(item.removal)) {
         // Hold the position before this removal until it is delivered. The subscription is already past it.
         this.#position = finished;
         await this.#deliver(item.removal);
@@ -99,6 +100,12 @@ export class RemovalFeed {
       finished = item;
       this.#position = subscription;
     }
+  }
+
+  /** Visitors expire in large numbers, and only their own events can have given a receiver personal data. */
+  #concernsReceiver(removal: StreamRemoval): boolean {
+    const { segment, aggregates } = this.#settings;
+    return !isExpiry(removal) || (segment === undefined && aggregates.includes(removal.aggregate));
   }
 
   async #deliver(removal: StreamRemoval): Promise<void> {

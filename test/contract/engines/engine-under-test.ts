@@ -1,7 +1,7 @@
 import type { RingfoldNode } from '../../../src/service/node.js';
 import type { TestNodeOptions } from '../../support/open-node.js';
 
-export type NodeOptions = Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'settings'>;
+export type NodeOptions = Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'settings' | 'jobObserver'>;
 
 /** What an engine provides to run the contract. */
 export interface EngineUnderTest {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { customerHash } from '../../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
+import { identity } from '../../../src/features/identity/aggregates.js';
 import { Marks, marksIndex } from '../../../src/features/reports/sale-marks.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../src/features/segments/aggregates.js';
 import type { JobName } from '../../../src/partition/jobs.js';
@@ -15,6 +16,7 @@ import type { JobCase, Trial } from './trial.js';
 import { BUILDING_VIEWS, FILLING_FILTERS, SWEEPING_TOTALS } from './view-cases.js';
 
 const ERASED = STAYING[2]!;
+const VISITORS = [ERASED, LEAVING[1]!];
 const HIGHEST = LEAVING.slice(1).toSorted(
   (one, other) => customerHash('', other) - customerHash('', one),
 )[0]!;
@@ -138,6 +140,26 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
           trial,
           async (id) => (await new Marks(trial.node.node.people.services).openAt(id, anyCall)).length === 0,
         ),
+    },
+  ],
+  visitors: [
+    {
+      work: 'removes a quiet visitor, and keeps the buyers',
+      options: { settings: { expireVisitorsMs: 1000 } },
+      async prepare(trial) {
+        await forEach(trial, (id) => placeOrders(trial.node, id, 'order'));
+        const began = anEvent('began', { kind: 'anonymous', sinceMs: 1, removedAtMs: 0, isIdentified: true });
+        for (const id of VISITORS)
+          await trial.node.node.ownCalls.append(
+            anAppend(id, [began], { aggregateType: identity.type }),
+            anyCall,
+          );
+      },
+      async isDone(trial) {
+        const { store, people } = trial.node.node;
+        for (const id of VISITORS) if (await people.services.streams.get(id, identity, anyCall)) return false;
+        return await forAll(trial, async (id) => (await eventsOf(store, id)).length === 1);
+      },
     },
   ],
   segments: [

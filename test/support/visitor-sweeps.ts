@@ -1,0 +1,61 @@
+import type { JobName, JobObserver } from '../../src/partition/jobs.js';
+import type { ScopeOperation } from '../../src/partition/partition-scope.js';
+import type { Clock } from '../../src/ports/clock.js';
+import { waitUntil } from './wait-until.js';
+
+/** The job's sleeps before a sweep, after it, and after each page, for a quiet time of four days or more. */
+const BEFORE_MS = 600_000;
+const AFTER_MS = 86_400_000 - BEFORE_MS;
+const PAGE_MS = 100;
+
+/** Runs the sweeps for visitors on demand. Give a node with one partition this observer and its `clock`. */
+export class VisitorSweeps implements JobObserver {
+  readonly clock: Clock;
+  #begin: (() => void) | undefined;
+  #onProposal: (() => Promise<void>) | undefined;
+
+  constructor(clock: Clock) {
+    this.clock = {
+      ...clock,
+      schedule: (delayMs, callback) => {
+        if (delayMs !== BEFORE_MS)
+          return clock.schedule([AFTER_MS, PAGE_MS].includes(delayMs) ? 1 : delayMs, callback);
+        this.#begin = callback;
+        return () => undefined;
+      },
+    };
+  }
+
+  observe(job: JobName, _: number, operation: ScopeOperation): Promise<void> | undefined {
+    return job === 'visitors' && operation === 'propose' ? this.#onProposal?.() : undefined;
+  }
+
+  async run(count: number): Promise<void> {
+    await this.#untilIdle();
+    for (let done = 0; done < count; done++) {
+      const begin = this.#begin!;
+      this.#begin = undefined;
+      begin();
+      await this.#untilIdle();
+    }
+  }
+
+  /** Runs a sweep up to its first removal. The returned function finishes the sweep. */
+  holdRemoval(): Promise<() => Promise<void>> {
+    return new Promise((onHeld, reject) => {
+      const sweep = this.run(1).catch(reject);
+      this.#onProposal = () =>
+        new Promise((release) => {
+          this.#onProposal = undefined;
+          onHeld(() => {
+            release();
+            return sweep;
+          });
+        });
+    });
+  }
+
+  #untilIdle(): Promise<unknown> {
+    return waitUntil(() => this.#begin !== undefined, 'the sweep has ended');
+  }
+}
