@@ -7,6 +7,7 @@
 
 import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
+import { BUILT_IN_FOLDS_VERSION, hasBuiltInFields } from '../core/model/built-in-versions.js';
 import type {
   AppendRecord,
   Commit,
@@ -211,6 +212,18 @@ export function encodeFoldedState(folded: FoldedState): Uint8Array {
 export function decodeFoldedState(value: Uint8Array): FoldedState {
   const { revision, stateVersion, recordedAtMs, state } = messages.FoldedStateRow.decode(value);
   return { revision, stateVersion, recordedAtMs, state };
+}
+
+/** Encodes a state that only speeds up lookups. */
+export function encodeCachedState(folded: FoldedState): Uint8Array {
+  return messages.FoldedStateRow.encode({ ...folded, foldsVersion: BUILT_IN_FOLDS_VERSION }).finish();
+}
+
+/** Returns undefined if the built-in folds of another release have made the state. */
+export function decodeCachedState(value: Uint8Array): FoldedState | undefined {
+  const { revision, stateVersion, recordedAtMs, state, foldsVersion } = messages.FoldedStateRow.decode(value);
+  const isStale = hasBuiltInFields({ stateVersion }) && foldsVersion !== BUILT_IN_FOLDS_VERSION;
+  return isStale ? undefined : { revision, stateVersion, recordedAtMs, state };
 }
 
 /** Records the revision up to which a removed stream is to be erased. @param index the entry that requests it */

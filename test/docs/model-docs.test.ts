@@ -128,10 +128,10 @@ describe('docs/reference/customer-model.md', () => {
   });
 
   it('states the bounds of an order and of the state', () => {
-    const { consentsMax, tagsMax, noteTextLengthMax } = CUSTOMER_STATE_LIMITS;
+    const { purposesMax, tagsMax, noteTextLengthMax } = CUSTOMER_STATE_LIMITS;
     const prose = proseOf(customerDocs);
     expect(prose).toContain(`at most ${ORDER_ITEMS_MAX.toLocaleString('en')} items`);
-    expect(prose).toContain(`at most ${consentsMax} consents and ${tagsMax} tags`);
+    expect(prose).toContain(`at most ${purposesMax} consents and ${tagsMax} tags`);
     expect(prose).toContain(`${noteTextLengthMax} characters`);
   });
 });

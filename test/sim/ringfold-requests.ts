@@ -59,7 +59,7 @@ export function freshnessOf({
   return { consistency, sessionToken };
 }
 
-/** The built-in customer shows the last tags, in order, of which each append has set one. */
+/** The built-in customer shows its tags in order, and each append has set one. A full state lacks the last ones. */
 export function foundOf(result: GetResult): SimFound {
   const { sessionToken } = result;
   if (result.status === 'removed') {
@@ -69,8 +69,9 @@ export function foundOf(result: GetResult): SimFound {
   if (result.status !== 'found') return { values: [], length: 0, sessionToken };
   const { tags } = JSON.parse(utf8Text(result.state)) as { tags: readonly string[] };
   const length = result.revision + 1;
-  const removedLength = tags.length < CUSTOMER_STATE_LIMITS.tagsMax ? length - tags.length : 0;
-  return { values: tags, length, removedLength, sessionToken };
+  if (tags.length >= CUSTOMER_STATE_LIMITS.tagsMax)
+    return { values: [], length, removedLength: 0, sessionToken };
+  return { values: tags, length, removedLength: length - tags.length, sessionToken };
 }
 
 /** The append ids of a stream, in order, and how many were removed before the first of them. */

@@ -1,7 +1,12 @@
 /** Turns the forms for contact data and traits into events, and checks what they have achieved. */
 import { isSameJson } from '../../../src/core/model/json-value.js';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
-import { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from '../../../src/core/shop/profile/trait-limits.js';
+import {
+  isApplied,
+  TRAITS_BYTES_MAX,
+  TRAITS_MAX,
+  withTraits,
+} from '../../../src/core/shop/profile/trait-limits.js';
 import { rawText, sizeText, valueAt } from '../../format.js';
 
 export interface ProfileChange {
@@ -104,7 +109,7 @@ export function eventsFor(
 }
 
 function checkFits({ path: [, name], value }: ProfileChange, { traits }: Profile): void {
-  if (name === undefined || value === null || withTraits<unknown>(traits, [[name, value]]).has(name)) return;
+  if (name === undefined || isApplied(withTraits<unknown>(traits, [[name, value]]), [name, value])) return;
   throw new Error(
     `the trait does not fit, so nothing was saved. A profile holds ${TRAITS_MAX} traits, of ` +
       `${sizeText(TRAITS_BYTES_MAX)} in all: remove or shorten another one`,

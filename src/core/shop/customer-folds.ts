@@ -1,7 +1,7 @@
 import { shorten } from '../../lib/text/shorten.js';
 import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
-import { ownField, withoutOldest } from '../model/label-maps.js';
+import { ownField } from '../model/label-maps.js';
 import type { CustomerEventData, CustomerEventName, Money } from './customer-events.js';
 import {
   type Consent,
@@ -9,6 +9,7 @@ import {
   type CustomerState,
   changed,
   type Spend,
+  withLeftOut,
 } from './customer-state.js';
 
 /**
@@ -41,10 +42,9 @@ function withConsent(
 ): CustomerState {
   const { purpose } = event.data;
   const { [purpose]: _, ...others } = state.consents;
-  const consents = { ...others, [purpose]: consent };
-  return changed(state, {
-    consents: withoutOldest(consents, CUSTOMER_STATE_LIMITS.consentsMax, lastTouchedAtMs),
-  });
+  if (Object.keys(others).length >= CUSTOMER_STATE_LIMITS.purposesMax)
+    return withLeftOut(state, 'consents', event.occurredAtMs);
+  return changed(state, { consents: { ...others, [purpose]: consent } });
 }
 
 function lastTouchedAtMs({ givenAtMs, withdrawnAtMs }: Consent): number {

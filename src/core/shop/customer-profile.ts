@@ -1,9 +1,15 @@
 import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import type { Address, CustomerEventData } from './customer-events.js';
-import { type ChangeTimes, type CustomerState, changed, type Profile } from './customer-state.js';
+import {
+  type ChangeTimes,
+  type CustomerState,
+  changed,
+  type Profile,
+  withLeftOut,
+} from './customer-state.js';
 import { isBillingName, withBillingName } from './profile/billing-names.js';
-import { DELETED_TRAITS_MAX, withTraits } from './profile/traits.js';
+import { DELETED_TRAITS_MAX, isApplied, withTraits } from './profile/traits.js';
 
 interface ProfileEvent extends FoldedEvent {
   /** Null removes a value. */
@@ -39,13 +45,15 @@ export function traitsChanged(
   const changes = Object.entries(event.data.traits).filter(([name]) => !isOutdated(event, times.get(name)));
   if (changes.length === 0) return state;
   const traits = withTraits(known, changes);
-  for (const [name] of changes) times.set(name, event.occurredAtMs);
+  const applied = changes.filter((change) => isApplied(traits, change));
+  for (const [name] of applied) times.set(name, event.occurredAtMs);
   const deleted = [...times].filter(([name]) => !traits.has(name)).sort(([, one], [, other]) => other - one);
   for (const [name] of deleted.slice(DELETED_TRAITS_MAX)) times.delete(name);
-  return changed(state, {
+  const next = changed(state, {
     profile: traits.size === 0 ? contact : { ...contact, traits: Object.fromEntries(traits) },
     changedAtMs: { ...state.changedAtMs, traits: Object.fromEntries(times) },
   });
+  return applied.length < changes.length ? withLeftOut(next, 'traits', event.occurredAtMs) : next;
 }
 
 /** Registering again reopens a closed customer. */
@@ -93,9 +101,10 @@ function profileAfter(
     if (atMs !== null && !(isThere && atMs === registeredAtMs)) times[part] = atMs;
   }
   if (known.traits !== undefined) profile.traits = known.traits;
-  const { traits, tags, untagged } = changedAtMs;
+  const { traits, tags, untagged, leftOut } = changedAtMs;
   if (traits !== undefined) times.traits = traits;
   if (tags !== undefined) times.tags = tags;
   if (untagged !== undefined) times.untagged = untagged;
+  if (leftOut !== undefined) times.leftOut = leftOut;
   return { profile, changedAtMs: times as ChangeTimes };
 }

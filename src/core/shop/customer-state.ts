@@ -48,7 +48,11 @@ export interface ChangeTimes {
   readonly tags?: readonly (readonly number[])[];
   /** By tag: when it was last removed. */
   readonly untagged?: Readonly<Record<string, number>>;
+  /** The time of the last event for which a part of the state had no room. */
+  readonly leftOut?: Readonly<Partial<Record<BoundedPart, number>>>;
 }
+
+export type BoundedPart = 'tags' | 'traits' | 'consents';
 
 /** A consent to one purpose. It is in force while `withdrawnAtMs` is absent. */
 export interface Consent {
@@ -86,10 +90,12 @@ export interface Note {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const CUSTOMER_STATE_LIMITS = {
-  /** Beyond this, the least recently changed consent is dropped, and then counts as not given. */
+  /** Consents in one report, and withdrawals that are kept for a removed person. */
   consentsMax: 32,
-  /** Beyond this, the oldest tag is dropped. */
-  tagsMax: 32,
+  /** Beyond this, a consent to a new purpose is left out, and counts as not given. */
+  purposesMax: 128,
+  /** Beyond this, a new tag is left out. Shopify allows 250, and an index takes 256 keys for a customer. */
+  tagsMax: 256,
   /** How many of the times at which a tag was set are kept. */
   tagTimesMax: 8,
   /** Characters of the last note that the state shows. */
@@ -109,6 +115,12 @@ export const noCustomer: CustomerState = {
   closed: null,
   changedAtMs: {},
 };
+
+/** Records that an event found no room, because a fold can neither refuse it nor warn. */
+export function withLeftOut(state: CustomerState, part: BoundedPart, atMs: number): CustomerState {
+  const leftOut = { ...state.changedAtMs.leftOut, [part]: atMs };
+  return changed(state, { changedAtMs: { ...state.changedAtMs, leftOut } });
+}
 
 /**
  * Returns the state with some fields replaced. The fields are written out, because an object of fixed shape is built

@@ -1,7 +1,7 @@
 import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import { ownField, withoutOldest } from '../model/label-maps.js';
-import { CUSTOMER_STATE_LIMITS, type CustomerState, changed } from './customer-state.js';
+import { CUSTOMER_STATE_LIMITS, type CustomerState, changed, withLeftOut } from './customer-state.js';
 
 interface TagEvent extends FoldedEvent {
   readonly data: { readonly tag: string };
@@ -14,6 +14,8 @@ export function tagged(state: CustomerState, event: TagEvent): CustomerState {
   const { tag } = event.data;
   const { tags: times = [], untagged } = state.changedAtMs;
   if (untagged !== undefined && isOutdated(event, ownField(untagged, tag))) return state;
+  if (state.tags.length >= tagsMax && !state.tags.includes(tag))
+    return withLeftOut(state, 'tags', event.occurredAtMs);
   const knownAtMs = times[state.tags.indexOf(tag)] ?? [];
   // Remember each time at which the tag was set: an older event may still arrive that removes the tag between two of
   // them.
@@ -47,8 +49,8 @@ function withTag(state: CustomerState, event: TagEvent, setAtMs: readonly number
     const firstTimes = times.map(([firstMs]) => firstMs!);
     const staysThere = at >= 0 && knownTimes[at]![0] === sinceMs;
     const place = staysThere ? at : placeOf({ ...event, occurredAtMs: sinceMs }, firstTimes);
-    tags = tags.toSpliced(place, 0, tag).slice(-tagsMax);
-    times = times.toSpliced(place, 0, setAtMs).slice(-tagsMax);
+    tags = tags.toSpliced(place, 0, tag);
+    times = times.toSpliced(place, 0, setAtMs);
   }
   return changed(state, {
     tags,

@@ -32,7 +32,8 @@ import {
 } from '../../core/shop/profile/partial-address.js';
 import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-versions.js';
 import { type FieldNotice, hasNewValue, withoutRedacted } from '../../core/shop/profile/redacted-fields.js';
-import { decideTags, hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
+import { decideFittingTags } from '../../core/shop/profile/tag-limit.js';
+import { hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
 import { CustomerLocks } from '../admission/customer-locks.js';
@@ -327,7 +328,7 @@ export class ProfileWriter {
       linked,
     });
     const tags =
-      tagged && decideTags(tagged, withoutRedactedListTags(tagged, statement.tags!), statement.asOfMs);
+      tagged && decideFittingTags(tagged, withoutRedactedListTags(tagged, statement.tags!), statement.asOfMs);
     const address = own.keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
     return {
       ...decision,
@@ -341,6 +342,7 @@ export class ProfileWriter {
         ...(consents?.outdated ?? []),
         ...(tags?.outdated ?? []),
       ],
+      surplus: [...decision.surplus, ...(consents?.surplus ?? []), ...(tags?.surplus ?? [])],
       unsupported: [...decision.unsupported, ...unsupported],
     };
   }

@@ -1,8 +1,10 @@
 import { DELETED_EMAIL } from '../../core/shop/customer-profile.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import type { FieldNotice } from '../../core/shop/profile/redacted-fields.js';
+import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
@@ -13,6 +15,8 @@ const PATH_LENGTH_MAX = 60;
 const CAUSES = {
   'left-out': 'These fields are left out, because their name or value is unusable',
   'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes`,
+  'too-many-tags': `Some new values of this field are left out, because a person holds ${CUSTOMER_STATE_LIMITS.tagsMax} tags, and one record can state ${STATED_TAGS_MAX}`,
+  'too-many-consents': `These consents count as not given, because a profile holds ${CUSTOMER_STATE_LIMITS.purposesMax} purposes`,
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
   outdated: 'These fields keep their values, because a later statement has set them',
@@ -80,5 +84,11 @@ export function noticeWarnings(doubts: readonly (ConsentDoubt | FieldNotice)[]):
 }
 
 export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {
-  return [...fieldWarning('too-many-traits', surplus), ...fieldWarning('not-stored', unsupported)];
+  const full = (['traits', 'tags', 'consents'] as const).flatMap((part) =>
+    fieldWarning(
+      `too-many-${part}`,
+      surplus.filter((path) => path.startsWith(part)),
+    ),
+  );
+  return [...full, ...fieldWarning('not-stored', unsupported)];
 }

@@ -1,4 +1,4 @@
-import { encodeFoldedState } from '../../codec/rows.js';
+import { encodeCachedState } from '../../codec/rows.js';
 import type { FoldedState } from '../../core/stream/records.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Job } from '../jobs.js';
@@ -67,7 +67,7 @@ function write(scope: PartitionScope, states: readonly OfferedState[]): Promise<
       for (const { address, aggregateType, folded } of states) {
         // Retention may have truncated the stream past this state, and erased it already.
         if ((scope.head(address, aggregateType)?.firstRevision ?? 0) > folded.revision) continue;
-        batch.put(scope.keys.foldedState(address, aggregateType), encodeFoldedState(folded));
+        batch.put(scope.keys.foldedState(address, aggregateType), encodeCachedState(folded));
       }
     },
     Math.min(...states.map(({ readAtIndex }) => readAtIndex)),

@@ -1,4 +1,4 @@
-import { decodeFoldedState } from '../../codec/rows.js';
+import { decodeCachedState } from '../../codec/rows.js';
 import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
@@ -328,7 +328,7 @@ export class Lookups {
 
   private storedState(address: CustomerAddress, aggregate: Aggregate): FoldedState | undefined {
     const row = this.copy.storage.getSync(this.copy.keys.foldedState(address, aggregate.type));
-    return row === undefined ? undefined : decodeFoldedState(row);
+    return row === undefined ? undefined : decodeCachedState(row);
   }
 
   private finish(

@@ -108,15 +108,15 @@ describe('consents', () => {
       } as CustomerState);
   });
 
-  it('are bounded: the one touched longest ago is forgotten', () => {
-    const max = CUSTOMER_STATE_LIMITS.consentsMax;
+  it('are bounded: a new purpose is left out', () => {
+    const max = CUSTOMER_STATE_LIMITS.purposesMax;
     const purposes = Array.from({ length: max }, (_, index) => `p-${index}`);
     const full = given(customer, ...purposes.map(give));
     expect(Object.keys(full.state.consents)).toHaveLength(max);
     const { consents } = full.when(withdraw('p-0'), give('one-more')).state;
     expect(Object.keys(consents)).toHaveLength(max);
     expect(consents['p-0']?.withdrawnAtMs).toBeDefined();
-    expect(consents['p-1']).toBeUndefined();
+    expect(consents['one-more']).toBeUndefined();
   });
 });
 
@@ -228,14 +228,14 @@ describe('loyalty points, tags and notes', () => {
       });
   });
 
-  it('bound the tags: the oldest goes', () => {
+  it('bound the tags: the oldest stays', () => {
     const max = CUSTOMER_STATE_LIMITS.tagsMax;
     const { tags } = given(
       customer,
       ...Array.from({ length: max + 1 }, (_, index) => tag(`t-${index}`)),
     ).state;
     expect(tags).toHaveLength(max);
-    expect(tags[0]).toBe('t-1');
+    expect(tags[0]).toBe('t-0');
   });
 
   it('show the last note, shortened', () => {
@@ -322,8 +322,8 @@ describe('a fact that is older than what is known', () => {
   });
 
   it('does not push out newer ones where there is room for so many', () => {
-    const { consentsMax, tagsMax } = CUSTOMER_STATE_LIMITS;
-    const many = Array.from({ length: Math.max(consentsMax, tagsMax) + 1 }, (_, at) => ({
+    const { purposesMax, tagsMax } = CUSTOMER_STATE_LIMITS;
+    const many = Array.from({ length: Math.max(purposesMax, tagsMax) + 1 }, (_, at) => ({
       occurredAtMs: in2024 - at,
       isTimeGiven: true,
     }));
@@ -332,8 +332,8 @@ describe('a fact that is older than what is known', () => {
       ...many.map((time, at) => ({ type: 'consent-given', data: { purpose: `p-${at}` }, ...time })),
     );
     expect([tags.length, tags.at(-1), tags.includes(`t-${tagsMax}`)]).toEqual([tagsMax, 't-0', false]);
-    expect(Object.keys(consents)).toHaveLength(consentsMax);
-    expect(consents).not.toHaveProperty(`p-${consentsMax}`);
+    expect(Object.keys(consents)).toHaveLength(purposesMax);
+    expect(consents).not.toHaveProperty(`p-${purposesMax}`);
   });
 });
 

@@ -103,6 +103,24 @@ it('an appended withdrawal comes from another source', async () => {
   expect(await isMailed()).toBe(false);
 });
 
+it('an opt-out in a file of events ends a later repeated yes', async () => {
+  await webhook(20, 'subscribed');
+  const line = {
+    customerId: await connected.idOf({ email }),
+    type: 'consent-withdrawn',
+    data: { purpose: PURPOSE },
+    occurredAt: day(10),
+  };
+  await connected.shop.import(JSON.stringify(line));
+  expect(await isMailed()).toBe(false);
+});
+
+it('an opt-out in an undated list ends a later repeated yes', async () => {
+  await webhook(20, 'subscribed');
+  await connected.import([record(10, 'unsubscribed', day(10))], '--identify', '--source', 'outlet');
+  expect(await isMailed()).toBe(false);
+});
+
 it.for(['webhook', 'file'])('"never asked" in a %s ends only the yes of its own source', async (entrance) => {
   const unasked = async () => void (await (entrance === 'file' ? file : webhook)(20, 'not_subscribed'));
   for (const steps of permutationsOf<() => Promise<unknown>>([() => report(10, true), unasked])) {

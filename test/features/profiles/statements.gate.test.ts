@@ -278,10 +278,10 @@ describe('bad input', () => {
     expect(Object.keys((await stateOf()).profile.traits!)).toHaveLength(100);
   });
 
-  it('deletes a trait whose new value does not fit', async () => {
+  it('keeps a trait whose new value does not fit', async () => {
     await report(1, { traits: { plan: 'pro', notes: 'short' } });
     await report(2, { traits: { plan: 5, notes: Array(9).fill('x'.repeat(1000)) } });
-    expect((await stateOf()).profile.traits).toEqual({ plan: 5 });
+    expect((await stateOf()).profile.traits).toEqual({ plan: 5, notes: 'short' });
   });
 });
 

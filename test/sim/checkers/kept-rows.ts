@@ -183,7 +183,7 @@ export function checkKeptRows(kept: readonly KeptRows[], final: FinalStreams): v
     const found = (of: Asked) =>
       [...byGroup.values()].flatMap(({ entries }) => entries.get(of)?.get(key) ?? []);
     checkSame(`the total of ${key}`, found('customer'), left);
-    const tags = left.slice(-CUSTOMER_STATE_LIMITS.tagsMax);
+    const tags = left.slice(0, CUSTOMER_STATE_LIMITS.tagsMax);
     checkSame(`the tags by which ${key} is found`, found('tag').toSorted(), tags.toSorted());
   }
 }

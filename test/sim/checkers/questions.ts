@@ -91,16 +91,8 @@ class AnswerJudge {
     const { appendId, key, outcome } = append;
     if (outcome !== 'ok' || append.completedAt > invokedAt) return;
     if (this.removals.mayHaveTaken(key, append.invokedAt, completedAt)) return;
-    if (of === 'tag' && this.mayBePushedOut(append, completedAt)) return;
+    if (of === 'tag' && append.revision! >= CUSTOMER_STATE_LIMITS.tagsMax) return;
     violated(`${client} was not told of ${appendId} for ${key} by ${of}, which was acknowledged before`);
-  }
-
-  /** A customer has so many tags at most: the newest ones. */
-  private mayBePushedOut({ key, revision }: AppendRecord, at: number): boolean {
-    const lengthMax = this.history.appends.filter(
-      (other) => other.key === key && other.outcome !== 'refused' && other.invokedAt < at,
-    ).length;
-    return revision! < lengthMax - CUSTOMER_STATE_LIMITS.tagsMax;
   }
 }
 

@@ -5,6 +5,7 @@
  * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
  */
+import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
 import {
   type Answer,
@@ -18,7 +19,7 @@ import {
   latestMs,
   originOf,
 } from './consent-answers.js';
-import type { ProfileStatement, StatedConsent } from './decide.js';
+import type { ProfileDecision, ProfileStatement, StatedConsent } from './decide.js';
 import { pathOf, type StatedTimes, type StoredFact, type StoredProfile } from './facts.js';
 import { timeAfter } from './restate.js';
 
@@ -60,23 +61,31 @@ export function decideConsents(
   stored: StoredProfile,
   linked: readonly StoredProfile[],
   statement: ProfileStatement,
-): ProfileChange & { readonly outdated: readonly string[] } {
+): ProfileChange & Pick<ProfileDecision, 'outdated' | 'surplus'> {
   const facts: NewFact[] = [];
   const times: StatedTimes = {};
   const outdated: string[] = [];
+  const surplus: string[] = [];
+  const purposes = new Set(purposesOf([stored, ...linked]));
   for (const { answer, evidence, own, earlier } of consentCases(stored, linked, statement)) {
     const answers = [...own.answers, answer];
     let fact = dueFact({ fact: own.fact, answers }, [...earlier, answer]);
     const decidedAtMs = latestMs(own.answers.filter(({ kind }) => kind === 'yes' || kind === 'plain-yes'));
     const hasNewEvidence = evidence !== undefined && answer.kind === 'yes' && answer.atMs > decidedAtMs;
     if (hasNewEvidence && own.fact.value) fact ??= factAt(own.fact, true, answer.atMs);
+    if (fact && purposes.size < CUSTOMER_STATE_LIMITS.purposesMax) purposes.add(fact.name);
+    if (fact && !purposes.has(fact.name)) {
+      surplus.push(pathOf(fact));
+      // A withdrawal is stored anyway, because it counts for a customer who is linked later.
+      if (fact.value) continue;
+    }
     if (fact) facts.push({ ...fact, evidence: fact.value && isYes(answer) ? evidence : undefined });
     Object.assign(times, consentTimes(stored, { fact: fact ?? own.fact, answers }));
     const hasLost = isYes(answer) !== Boolean((fact ?? own.fact).value) && answer.kind !== 'unasked';
     if (hasLost && earlier.some((other) => isYes(other) !== isYes(answer) && other.atMs >= answer.atMs))
       outdated.push(pathOf(own.fact));
   }
-  return { events: eventsOf(facts), times, outdated };
+  return { events: eventsOf(facts), times, outdated, surplus };
 }
 
 /** Whether a statement only confirms the customer's own consents, so that it can be stored without reading linked ones. */

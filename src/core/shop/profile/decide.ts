@@ -42,7 +42,7 @@ import {
   versionTimes,
 } from './record-versions.js';
 import type { StatedTags } from './tags.js';
-import { DELETED_TRAITS_MAX, type TraitChanges, type TraitValue, withTraits } from './traits.js';
+import { DELETED_TRAITS_MAX, isApplied, type TraitChanges, type TraitValue, withTraits } from './traits.js';
 
 /** Registrations this close count as the same one, because systems record slightly different times, or only the day. */
 const SAME_REGISTRATION_MS_MAX = 86_400_000;
@@ -106,7 +106,7 @@ export interface ProfilePolicy {
 export interface ProfileDecision extends ProfileChange {
   /** Fields for which a later statement has set another value. */
   readonly outdated: readonly string[];
-  /** Traits for which the profile has no room. */
+  /** Traits, tags and consents for which the profile has no room. */
   readonly surplus: readonly string[];
   /** Fields whose event type the model or the feature level lacks. */
   readonly unsupported: readonly string[];
@@ -322,13 +322,8 @@ function withinLimits(
     known,
     traits.map(({ name, value }) => [name, value as TraitValue | null]),
   );
-  const isSurplus = ({ kind, name, value }: Fact) =>
-    kind === 'traits' && value !== null && !fitting.has(name);
-  const changes = facts.flatMap((fact) => {
-    if (!isSurplus(fact)) return [fact];
-    return Object.hasOwn(known, fact.name) ? [{ ...fact, value: null }] : [];
-  });
-  return { changes, surplus: facts.filter(isSurplus) };
+  const isSurplus = ({ kind, name, value }: Fact) => kind === 'traits' && !isApplied(fitting, [name, value]);
+  return { changes: facts.filter((fact) => !isSurplus(fact)), surplus: facts.filter(isSurplus) };
 }
 
 /** Returns an outdated fact, followed by the current one if the fold would otherwise take the outdated one for the latest. */

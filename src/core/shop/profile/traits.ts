@@ -1,8 +1,8 @@
 /** Traits: the profile fields that users name themselves. */
 import { z } from 'zod';
-import { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from './trait-limits.js';
+import { isApplied, TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from './trait-limits.js';
 
-export { TRAITS_BYTES_MAX, TRAITS_MAX, withTraits };
+export { isApplied, TRAITS_BYTES_MAX, TRAITS_MAX, withTraits };
 
 /** @limit write Length of a trait's name. `INVALID_EVENT`. Reports, tracking and imports leave the trait out. */
 export const TRAIT_NAME_LENGTH_MAX = 100;

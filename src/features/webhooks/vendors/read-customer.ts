@@ -134,11 +134,13 @@ function tagsOf(
   const names = given
     .flatMap(({ data }) => customerEvents.tagged.safeParse(data).data?.tag ?? [])
     .slice(0, STATED_TAGS_MAX);
-  for (const { code, message } of fieldWarning('left-out', names.length < given.length ? ['tags'] : []))
+  const cause = given.length > STATED_TAGS_MAX ? 'too-many-tags' : 'left-out';
+  for (const { code, message } of fieldWarning(cause, names.length < given.length ? ['tags'] : []))
     cells.remark({ code, text: () => message });
   const list = { name: chosen.name, ...(source.shop !== '' && { source: source.shop }) };
   return {
-    kind,
+    // A tag beyond the limit is still set at the shop, so it must not be removed here.
+    kind: kind === 'all' && given.length > STATED_TAGS_MAX ? 'some' : kind,
     names,
     metadata: { source: source.vendor, customerNumber: record.person(customerId).number, [LIST_FIELD]: list },
   };

@@ -98,6 +98,7 @@ export class AppendWriter {
     }
     await this.#sales.retractNames(others);
     await this.#statements.write(this.#lists.statementsOf(others), fates);
+    await this.#statements.stateWithdrawals(fates, this.#people?.identities);
     await this.#statements.restoreAfter(fates, this.#people?.identities);
     return fates;
   }

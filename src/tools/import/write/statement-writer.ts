@@ -17,6 +17,7 @@ import { isSame } from '../../../lib/json/json-equality.js';
 import { counted } from '../../../lib/text/printable.js';
 import type { Fates } from '../append-fate.js';
 import type { CompareResult } from '../compare/compare-result.js';
+import { datedWithdrawals, hasStatedYesAfter } from '../compare/late-withdrawals.js';
 import { storedEventOf } from '../compare/lists/list-events.js';
 import { listRemark } from '../compare/lists/list-remarks.js';
 import type { RowStatement } from '../compare/lists/row-statement.js';
@@ -100,6 +101,30 @@ export class StatementWriter {
     );
   }
 
+  /**
+   * A fold ignores a withdrawal that is older than a yes, although that yes may only be a repeat. Only the node can tell,
+   * so such withdrawals are also sent as statements.
+   */
+  async stateWithdrawals(fates: Fates, identities: Identities | undefined): Promise<void> {
+    const rows = [...fates].flatMap(([append, fate]) =>
+      fate === 'written' || fate === 'repeated' ? datedWithdrawals(append) : [],
+    );
+    if (rows.length === 0) return;
+    const streams = await this.#streams.readIfAllowed(rows.map(({ append }) => append));
+    const doubtful = rows.filter(
+      ({ append, statement }) =>
+        // The yes may also be in the stream of a linked customer.
+        (identities !== undefined && fates.get(append) === 'written') ||
+        hasStatedYesAfter(streams?.get(append)?.events ?? [], statement.asOfMs),
+    );
+    await mapInBatches(doubtful, CUSTOMERS_AT_ONCE_MAX, async (row) => {
+      const answer = await this.#writes.report(row);
+      if (!(answer instanceof RingfoldError)) this.#remarkOn(row.append, answer.warnings);
+      // Any other failure means that the cluster or the account cannot store statements.
+      else if (answer.retryable) fates.set(row.append, answer);
+    });
+  }
+
   /** Counts the parts of a row's statement that were not written, and returns an append with the written events. */
   #account(
     row: RowStatement,
@@ -125,6 +150,15 @@ export class StatementWriter {
           events: [{ type, data }],
         });
     }
+    this.#remarkOn(append, warnings);
+    const dated = events.map((event) => {
+      const atMs = outcomes.find((fact) => storesFact(event, fact))?.statedAtMs ?? statement.asOfMs;
+      return { ...event, metadata, occurredAt: new Date(atMs) };
+    });
+    return { ...append, row: undefined, events: dated };
+  }
+
+  #remarkOn(append: NumberedAppend, warnings: ReportResult['warnings']): void {
     for (const { code, message } of warnings) {
       if (code === 'withdrawal-stands')
         this.#result.skip(listRemark(code), { ...append, events: [{ type: 'consent-given', data: {} }] });
@@ -143,11 +177,6 @@ export class StatementWriter {
           append,
         );
     }
-    const dated = events.map((event) => {
-      const atMs = outcomes.find((fact) => storesFact(event, fact))?.statedAtMs ?? statement.asOfMs;
-      return { ...event, metadata, occurredAt: new Date(atMs) };
-    });
-    return { ...append, row: undefined, events: dated };
   }
 
   #count({ append, sent }: RowStatement, outcomes: readonly FactOutcome[]): void {

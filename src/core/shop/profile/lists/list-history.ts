@@ -75,9 +75,9 @@ export function isStated(event: { type: string }): boolean {
  * Folds the profile and the consents from events. Unlike the node's state, this can include events that are only
  * planned.
  */
-export function profileStateOf(events: readonly StoredEvent[]): CustomerState {
+export function profileStateOf(events: readonly StoredEvent[], isFolded = isStated): CustomerState {
   return events
-    .filter(isStated)
+    .filter(isFolded)
     .reduce((state, event) => customer.fold(state, { ...event, version: 1 }) as CustomerState, noCustomer);
 }
 

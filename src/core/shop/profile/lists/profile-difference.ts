@@ -2,6 +2,8 @@ import { isSame } from '../../../../lib/json/json-equality.js';
 import { normalEmail } from '../../../model/normal-forms.js';
 import { CONTACT_FIELDS } from '../../customer-profile.js';
 import { hasEmptyPart, isPartOf } from '../partial-address.js';
+import { tagsWithoutRoom } from '../tag-limit.js';
+import { TAG_EVENTS } from '../tags.js';
 import {
   fieldOf,
   isAboutProfile,
@@ -9,6 +11,7 @@ import {
   type ListHistory,
   latestEventOf,
   listDateOf,
+  profileStateOf,
 } from './list-history.js';
 import { LIST_FIELD, type ListRow, type RowEvent, type StoredEvent } from './list-row.js';
 import type { ComparedRow, RowDifference } from './row-difference.js';
@@ -105,10 +108,23 @@ function emailChange(registration: RowEvent, { row, history }: ComparedRow): Row
 }
 
 /** Adds the row's new tags, and drops a missing tag if only this list had set it. */
-export function compareTags(
-  { events, row, history, onChange }: ComparedRow,
-  difference: RowDifference,
-): void {
+export function compareTags(compared: ComparedRow, difference: RowDifference): void {
+  const found: RowDifference = { ...difference, added: [], changes: [] };
+  compareEachTag(compared, found);
+  const events = [...found.added, ...found.changes];
+  if (events.length === 0) return;
+  const { tags } = profileStateOf(compared.history.events, ({ type }) => TAG_EVENTS.includes(type));
+  const { deferred, surplus } = tagsWithoutRoom(tags, events);
+  const moved = new Set([...deferred, ...surplus]);
+  difference.added.push(...found.added.filter((event) => !moved.has(event)));
+  difference.changes.push(
+    ...found.changes.filter((event) => !moved.has(event)),
+    ...deferred.map(({ type, data }) => ({ type, data })),
+  );
+  for (const event of surplus) difference.skipped.push(['too-many-tags', event]);
+}
+
+function compareEachTag({ events, row, history, onChange }: ComparedRow, difference: RowDifference): void {
   const changes = onChange === 'skip' ? difference.kept : difference.changes;
   const stated = events.filter(({ type }) => type === 'tagged');
   const stored = new Map<unknown, StoredEvent[]>();

@@ -28,6 +28,7 @@ export type RowRemark =
   | 'may-undo-redaction'
   | 'erased-row'
   | 'surplus-trait'
+  | 'too-many-tags'
   | 'traits-masked'
   | 'traits-not-stored'
   | 'blank-consent'

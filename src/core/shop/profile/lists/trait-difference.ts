@@ -1,6 +1,6 @@
 import { groupBy } from '../../../../lib/collections/group-by.js';
 import { ownField } from '../../../model/label-maps.js';
-import { type TraitChanges, type TraitValue, withTraits } from '../traits.js';
+import { isApplied, type TraitChanges, type TraitValue, withTraits } from '../traits.js';
 import {
   fieldOf,
   isAboutTraits,
@@ -42,13 +42,10 @@ export function compareTraits(compared: ComparedRow, difference: RowDifference):
 
   const known = profileStateOf(history.events).profile.traits ?? {};
   const fitting = withTraits(known, [...traits.change, ...traits.first]);
-  const fits = ([name, value]: Trait) => value === null || fitting.has(name);
+  const fits = (trait: Trait) => isApplied(fitting, trait);
   const surplus = [...traits.change, ...traits.first].filter((trait) => !fits(trait));
   difference.remarks.push(...surplus.map(() => 'surplus-trait' as const));
-  const untrue = traits.change.filter((trait) => !fits(trait) && Object.hasOwn(known, trait[0]));
-  difference.changes.push(
-    ...asEvents([...traits.change.filter(fits), ...untrue.map(([name]): Trait => [name, null])]),
-  );
+  difference.changes.push(...asEvents(traits.change.filter(fits)));
   difference.added.push(...asEvents(traits.first.filter(fits)));
   difference.kept.push(...asEvents(traits.kept));
   for (const trait of traits.stands) difference.skipped.push(['stored-value-stands', asEvents([trait])[0]!]);

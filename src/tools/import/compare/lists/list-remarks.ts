@@ -1,3 +1,4 @@
+import { CUSTOMER_STATE_LIMITS } from '../../../../core/shop/customer-state.js';
 import type { RowRemark } from '../../../../core/shop/profile/lists/row-difference.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../../../core/shop/profile/traits.js';
 import { counted } from '../../../../lib/text/printable.js';
@@ -39,6 +40,9 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
   'surplus-trait': (count) =>
     `${counted(count, 'trait')} left out, because a profile holds at most ${TRAITS_MAX} traits, of ${TRAITS_BYTES_MAX} bytes in all. ` +
     'Name fewer columns with --traits.',
+  'too-many-tags': (count) =>
+    `${counted(count, 'tag')} left out, because a customer holds at most ${CUSTOMER_STATE_LIMITS.tagsMax}. The stored tags stay. ` +
+    'Remove some, and import the file again.',
   'traits-masked': (count) =>
     `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them.`,
   'traits-not-stored': (count) =>
