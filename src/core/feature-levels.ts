@@ -128,6 +128,8 @@ export const FEATURE_LEVELS = {
   liftings: 10,
   /** `$profile` keeps each source's answers about a consent. Older software would restate a yes that is only repeated. */
   consentSources: 10,
+  /** No node drops old tags from a state any more, so the index `tag` and the segments are built again. */
+  keptTags: 10,
   /** A browser's key can drop crawlers. Older software would store their messages. */
   crawlerFilters: 10,
   /** A removal can depend on the revisions of all its customer's streams, so that visitors can expire. */
