@@ -78,7 +78,7 @@ export class VisitorExpiryJob implements Job {
         if (claimHead !== undefined) await this.#expireClaim(scope, address, claimHead);
         else if (await this.#expireVisitor(scope, address, customer, settledIndex)) count++;
       }
-      await scope.sleep(PAGE_PAUSE_MS);
+      if (rows.length === PAGE_ROWS) await scope.sleep(PAGE_PAUSE_MS);
     }
     return count;
   }

@@ -3,10 +3,9 @@ import type { ScopeOperation } from '../../src/partition/partition-scope.js';
 import type { Clock } from '../../src/ports/clock.js';
 import { waitUntil } from './wait-until.js';
 
-/** The job's sleeps before a sweep, after it, and after each page, for a quiet time of four days or more. */
+/** The job's sleeps before and after a sweep, for a quiet time of four days or more. */
 const BEFORE_MS = 600_000;
 const AFTER_MS = 86_400_000 - BEFORE_MS;
-const PAGE_MS = 100;
 
 /** Runs the sweeps for visitors on demand. Give a node with one partition this observer and its `clock`. */
 export class VisitorSweeps implements JobObserver {
@@ -18,8 +17,7 @@ export class VisitorSweeps implements JobObserver {
     this.clock = {
       ...clock,
       schedule: (delayMs, callback) => {
-        if (delayMs !== BEFORE_MS)
-          return clock.schedule([AFTER_MS, PAGE_MS].includes(delayMs) ? 1 : delayMs, callback);
+        if (delayMs !== BEFORE_MS) return clock.schedule(delayMs === AFTER_MS ? 1 : delayMs, callback);
         this.#begin = callback;
         return () => undefined;
       },
