@@ -8,6 +8,7 @@ import { parseAppendId, parseCount, parseExpected, parseTime } from '../../tools
 import { readEventsFile } from '../../tools/input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { appendWarnings } from '../append-warnings.js';
 import { looksLikeIdentifier } from '../find-person.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
@@ -73,10 +74,14 @@ async function append(
   const events = await eventsToAppend(session, options, eventType, data);
   const appendId = options.appendId ?? randomUUID();
   const { aggregate, expected } = options;
-  const appended = await session.withClient((client) => {
-    return client
+  const { appended, warnings } = await session.withClient(async (client) => {
+    const appended = await client
       .append(customerId, events, { ...session.callOptions, aggregate, expected, appendId })
       .catch((thrown) => Promise.reject(withAdvice(thrown, appendId)));
+    const lookUp = () => client.get(customerId, session.callOptions);
+    const warnings =
+      aggregate === 'customer' ? await appendWarnings(events, appended.lastRevision, lookUp) : [];
+    return { appended, warnings };
   });
   // If the id was generated here, only the client's own retry can have repeated it.
   const result = { ...appended, repeated: appended.repeated && options.appendId !== undefined };
@@ -90,6 +95,7 @@ async function append(
       'warning: append takes a customer id, not KIND=VALUE, so it has used that text as an id. If you meant a person, ' +
         '`ringfold remove` this customer, and get the id from `ringfold person`.',
     );
+  for (const warning of warnings) await session.notes.prose(`warning: ${warning}`);
   return undefined;
 }
 

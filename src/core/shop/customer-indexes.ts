@@ -101,11 +101,12 @@ const earlierIndexes: Index[] = [
 export const customerIndexes: readonly Index[] = [
   emailIndex(2, normalEmail),
   { ...phoneIndex(2, normalPhone), select: selectPhones },
-  { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf },
+  { ...tagIndex(3, tagKeys), select: selectTags, shownKey: tagOf, fromLevel: FEATURE_LEVELS.keptTags },
   orderIndex(2, normalOrderId),
   { ...lastOrderIndex, select: selectTimes },
   nameIndex,
   { ...paymentIndex, fromLevel: FEATURE_LEVELS.ledger },
+  { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf, retiredAtLevel: FEATURE_LEVELS.keptTags },
   ...earlierIndexes,
 ];
 

@@ -2,6 +2,7 @@ import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
+import { BUILT_IN_FOLDS_VERSION } from '../../core/model/built-in-versions.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { Model } from '../../core/model/model.js';
 import { foldingFingerprint, outlineOf } from '../../core/model/model-outline.js';
@@ -258,7 +259,8 @@ export function isInEffect(segment: Definition | undefined, condition: string): 
 
 function modelFingerprintOf(model: Model, featureLevel: number): string {
   const comparesByMeaning = featureLevel >= FEATURE_LEVELS.meanings;
-  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning);
+  const folds = featureLevel >= FEATURE_LEVELS.keptTags ? [BUILT_IN_FOLDS_VERSION] : [];
+  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning, ...folds);
 }
 
 function checkName(name: string): void {

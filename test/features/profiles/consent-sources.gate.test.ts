@@ -103,6 +103,18 @@ it('an appended withdrawal comes from another source', async () => {
   expect(await isMailed()).toBe(false);
 });
 
+it('the command warns of an appended withdrawal that is older than the yes', async () => {
+  await webhook(20, 'subscribed');
+  const words = [
+    (await connected.idOf({ email }))!,
+    'consent-withdrawn',
+    JSON.stringify({ purpose: PURPOSE }),
+  ];
+  expect((await connected.run('append', ...words, '--occurred-at', day(10))).stderr).toContain(
+    'stays in force',
+  );
+});
+
 it('an opt-out in a file of events ends a later repeated yes', async () => {
   await webhook(20, 'subscribed');
   const line = {
