@@ -11,6 +11,7 @@ import { PEOPLE } from './law/people/law.js';
 import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
 import { SALES } from './law/sales/law.js';
+import { YEARS } from './law/years/law.js';
 
 it.for(batches())('every reader gives the sums of histories $first to $last', async ({ first, last }) => {
   await runTrials(SALES, first, last);
@@ -29,5 +30,12 @@ it.for(batches(14))(
   'the right people are mailed and erased in histories $first to $last',
   async ({ first, last }) => {
     await runTrials(PEOPLE, first, last);
+  },
+);
+
+it.for(batches(10))(
+  'a no stays a no over the years in histories $first to $last',
+  async ({ first, last }) => {
+    await runTrials(YEARS, first, last);
   },
 );

@@ -24,6 +24,7 @@ const TOO_EARLY = 'too early';
 const DEPENDENT_TOPICS = /^(?:charge\.dispute\.|charge\.refund\.|refund\.|orders\/delete$|order\.deleted$)/;
 const WEBHOOK_ATTEMPTS_MAX = 50;
 
+type Sender = Pick<Webhook, 'vendor' | 'shop'>;
 type Task = () => Promise<unknown>;
 
 /** Creates the keys that the planned webhooks need, and that do not exist yet. */
@@ -33,11 +34,14 @@ export async function connectVendors(shop: TrackedShop, trials: readonly Trial[]
   );
   const existing = (await shop.admin.writeKeys.list()).map(({ name }) => name);
   for (const [name, [first]] of groupBy(webhooks, keyOf))
-    if (!existing.includes(name))
-      await shop.connect(name, { vendor: first!.vendor, shop: first!.shop }, SECRET);
+    if (!existing.includes(name)) await connect(shop, first!);
 }
 
-function keyOf({ vendor, shop = 'main' }: Webhook): string {
+export async function connect(shop: TrackedShop, sender: Sender): Promise<void> {
+  await shop.connect(keyOf(sender), { vendor: sender.vendor, shop: sender.shop }, SECRET);
+}
+
+export function keyOf({ vendor, shop = 'main' }: Sender): string {
   return `${vendor}-${shop}`;
 }
 
@@ -82,7 +86,7 @@ async function inTurn(tasks: Iterable<Task>): Promise<void> {
   for (const task of tasks) await task();
 }
 
-async function importFile(
+export async function importFile(
   shop: TrackedShop,
   file: readonly { trial: Trial; part: FilePart }[],
   round: number,
@@ -107,13 +111,19 @@ async function importFile(
   }
 }
 
-async function call(shop: TrackedShop, trial: Trial, input: Exclude<Input, FilePart>): Promise<void> {
+/** Returns the answer as the log shows it. */
+export async function call(
+  shop: TrackedShop,
+  trial: Trial,
+  input: Exclude<Input, FilePart>,
+): Promise<string> {
   const answer = await send(shop, input).catch((error: unknown) => {
     trial.faults.push(`${input.kind} failed: ${error}`);
     return error;
   });
   if (answer === TOO_EARLY) trial.deliveries.push({ round: REPAIR_ROUND, input });
   trial.log.push(`${JSON.stringify(input)} -> ${answer}`);
+  return String(answer);
 }
 
 async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise<string> {

@@ -5,7 +5,7 @@ import { times } from '../../../support/thorough.js';
 import { TrackedShop } from '../../../support/tracked-shop.js';
 import { connectVendors, deliver } from './deliver.js';
 import { personsNamed } from './readers.js';
-import { LATER_ROUNDS, type Law, ROUNDS, type Trial } from './trial.js';
+import { LATER_ROUNDS, type Law, type PlayedLaw, ROUNDS, type Trial } from './trial.js';
 
 const TRIALS_PER_NODE = 100;
 const DESCRIBED_TRIALS_MAX = 5;
@@ -23,7 +23,7 @@ export function batches(usualCount = 20): { first: number; last: number }[] {
 }
 
 export async function runTrials<OwnTrial extends Trial>(
-  law: Law<OwnTrial>,
+  law: Law<OwnTrial> | PlayedLaw<OwnTrial>,
   first: number,
   last: number,
   options: StartNodeOptions = {},
@@ -31,19 +31,7 @@ export async function runTrials<OwnTrial extends Trial>(
   const trials = Array.from({ length: last - first + 1 }, (_, at) => law.trialOf(first + at));
   const shop = await TrackedShop.start(options);
   try {
-    await connectVendors(shop, trials);
-    for (const round of ROUNDS.keys()) {
-      // A segment is built from the earlier rounds, and then has to follow the later ones.
-      if (round === ROUNDS.length - 2) await law.defineSegments?.(shop);
-      await deliver(shop, trials, round);
-    }
-    await law.check(shop, trials);
-    if (law.intervene !== undefined) {
-      await law.intervene(shop, trials);
-      await connectVendors(shop, trials);
-      for (const later of LATER_ROUNDS.keys()) await deliver(shop, trials, ROUNDS.length + later);
-      await law.check(shop, trials);
-    }
+    await ('play' in law ? law.play(shop, trials) : playRounds(law, shop, trials));
     const wrong = trials.filter(({ faults }) => faults.length > 0);
     if (wrong.length === 0) return;
     const described = await Promise.all(
@@ -57,6 +45,26 @@ export async function runTrials<OwnTrial extends Trial>(
     expect.fail([[summary, ...kinds].join('\n'), ...described].join('\n\n'));
   } finally {
     await shop.close();
+  }
+}
+
+async function playRounds<OwnTrial extends Trial>(
+  law: Law<OwnTrial>,
+  shop: TrackedShop,
+  trials: readonly OwnTrial[],
+): Promise<void> {
+  await connectVendors(shop, trials);
+  for (const round of ROUNDS.keys()) {
+    // A segment is built from the earlier rounds, and then has to follow the later ones.
+    if (round === ROUNDS.length - 2) await law.defineSegments?.(shop);
+    await deliver(shop, trials, round);
+  }
+  await law.check(shop, trials);
+  if (law.intervene !== undefined) {
+    await law.intervene(shop, trials);
+    await connectVendors(shop, trials);
+    for (const later of LATER_ROUNDS.keys()) await deliver(shop, trials, ROUNDS.length + later);
+    await law.check(shop, trials);
   }
 }
 

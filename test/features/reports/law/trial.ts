@@ -83,6 +83,11 @@ export interface Law<OwnTrial extends Trial> {
   intervene?(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
 }
 
+/** A law that delivers and checks in rounds of its own. */
+export interface PlayedLaw<OwnTrial extends Trial> extends Pick<Law<OwnTrial>, 'faultKinds' | 'trialOf'> {
+  play(shop: TrackedShop, trials: readonly OwnTrial[]): Promise<void>;
+}
+
 /** Chooses the rounds that a trial uses. */
 export function pickRounds(random: Prng): number[] {
   return random.pick([[1], [0, 2], [0, 1, 2], [0, 1, 2]]);
