@@ -14,9 +14,14 @@ const DELIVERIES = plain(v1.WebhookDeliveries, {
   },
 });
 
-const NEW_WRITE_KEY = plain(v1.CreateWriteKeyRequest, { dropsCrawlers: ABSENT_IF_EMPTY, webhook: WEBHOOK });
+const NEW_WRITE_KEY = plain(v1.CreateWriteKeyRequest, {
+  isHistory: ABSENT_IF_EMPTY,
+  dropsCrawlers: ABSENT_IF_EMPTY,
+  webhook: WEBHOOK,
+});
 
 const WRITE_KEY = plain(v1.WriteKey, {
+  isHistory: ABSENT_IF_EMPTY,
   dropsCrawlers: ABSENT_IF_EMPTY,
   webhook: WEBHOOK,
   deliveries: optional(DELIVERIES),

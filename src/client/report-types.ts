@@ -75,6 +75,8 @@ interface ReportOrigin {
   shop?: Optional<string>;
   customerId?: Optional<string>;
   email?: Optional<string>;
+  /** True for old data. Its events count as imported, so they cause only backfills. False says that it is news. */
+  history?: Optional<boolean>;
 }
 
 export type SaleReport = ReportOrigin & {

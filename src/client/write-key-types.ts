@@ -24,6 +24,8 @@ export interface CreateWriteKeyOptions extends CallOptions {
   rate?: number | undefined;
   /** Drops messages whose user agent names a crawler. Needs `isBrowser`. Default: false. */
   dropsCrawlers?: boolean | undefined;
+  /** The key loads old data. Its events count as imported, so they cause only backfills. Default: false. */
+  isHistory?: boolean | undefined;
   /** Creates a key for a vendor's webhooks, which has no text (docs/reference/webhooks.md). */
   webhook?: WebhookSettings | undefined;
 }

@@ -41,7 +41,8 @@ export function encodeAppendEntry(entry: AppendEntry): Uint8Array {
   if (entry.actor) writer.lengthField(4).string(entry.actor);
   if (entry.notRemovedAfter !== undefined) writer.varintField(7).uint64(entry.notRemovedAfter);
   const form = formOf(entry);
-  if (entry.isImported && form === FORMS.write) writer.varintField(8).bool(true);
+  if (entry.isImported && (form === FORMS.write || form === FORMS.guardedAppend))
+    writer.varintField(8).bool(true);
   writer.lengthField(form).fork();
   if (form === FORMS.write || form === FORMS.restoredWrite) writeWithValues(writer, entry);
   else writeAppend(writer, entry);
@@ -52,8 +53,8 @@ export function encodeAppendEntry(entry: AppendEntry): Uint8Array {
 function formOf(entry: AppendEntry): number {
   if (entry.restoredVersion) return FORMS.restoredWrite;
   if (entry.values.length > 0 || entry.streams.length !== 1) return FORMS.write;
-  if (entry.isImported) return FORMS.importedAppend;
   if (entry.guards !== undefined) return FORMS.guardedAppend;
+  if (entry.isImported) return FORMS.importedAppend;
   return entry.isStamped ? FORMS.stampedAppend : FORMS.append;
 }
 

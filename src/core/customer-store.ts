@@ -91,6 +91,8 @@ export interface CallContext extends Budgeted {
   trace?: RequestTrace;
   /** Present in the steps of a report, webhook or tracking request, on the node that has admitted it. */
   place?: AdmissionPlace;
+  /** Whether the sender has declared its data as history (`history.ts`). Undefined if it has not said. */
+  isHistory?: boolean | undefined;
 }
 
 /** Reports to a call's admission queue whether the call makes progress. Neither method waits. */

@@ -66,6 +66,8 @@ export interface WriteKey {
   readonly createdAtMs: number;
   /** True if messages whose user agent names a crawler are dropped. */
   readonly dropsCrawlers?: boolean | undefined;
+  /** True if its events are marked as imported. */
+  readonly isHistory?: boolean | undefined;
   /** Present if the key takes webhooks. Such a key has no text, and takes no tracked messages. */
   readonly webhook?: WebhookSettings | undefined;
   /** Present for a webhook key in a list. */
@@ -82,6 +84,8 @@ export interface NewWriteKey {
   readonly key: string;
   /** 0 means the default. */
   readonly rate: number;
+  /** Not with `isBrowser`. */
+  readonly isHistory?: boolean | undefined;
   /** Needs `isBrowser`. */
   readonly dropsCrawlers?: boolean | undefined;
   readonly webhook?: WebhookSettings | undefined;

@@ -19,6 +19,7 @@ import type {
   RecordedEvent,
   StreamEvents,
 } from '../core/customer-store.js';
+import { markedIfHistory } from '../core/history.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/aggregate-definition.js';
@@ -52,14 +53,14 @@ type FeatureCallName =
 
 /**
  * Returns calls that delegate to `calls()`, which is evaluated anew for each call.
- * @param calls is asked at each call
+ * They mark the writes of a call that brings history.
  */
 export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
   return {
     get: (request, context) => calls().get(request, context),
-    append: (request, context) => calls().append(request, context),
+    append: (request, context) => calls().append(markedIfHistory(request, context), context),
     checkAppends: (request, context) => calls().checkAppends(request, context),
-    write: (request, context) => calls().write(request, context),
+    write: (request, context) => calls().write(markedIfHistory(request, context), context),
     remove: (request, context) => calls().remove(request, context),
     redact: (request, context) => calls().redact(request, context),
     read: (request, context) => calls().read(request, context),
@@ -297,13 +298,15 @@ export class InnerContext implements CallContext {
   readonly deadlineMs: number;
   readonly attempts: AttemptBudget;
   readonly place: CallContext['place'];
+  readonly isHistory: boolean | undefined;
   private readonly outer: CallContext;
 
-  constructor(outer: CallContext, place = outer.place) {
+  constructor(outer: CallContext, place = outer.place, isHistory = outer.isHistory) {
     this.principal = outer.principal;
     this.deadlineMs = outer.deadlineMs;
     this.attempts = outer.attempts ?? new AttemptBudget();
     this.place = place;
+    this.isHistory = isHistory;
     this.outer = outer;
   }
 

@@ -339,7 +339,8 @@ export class RingfoldNode {
     });
     const admission = new AdmissionQueues(clock);
     this.admission = admission;
-    const reporter = new Reporter({ ...salesParts, admission }, this.sales);
+    const reporterParts = { ...salesParts, admission, hasSegments: () => segments.hasSegments };
+    const reporter = new Reporter(reporterParts, this.sales);
     const deletions = new DeletionRequests(salesParts);
     const losses = new LostWebhooks({
       streams: this.people.services.streams,
@@ -348,7 +349,7 @@ export class RingfoldNode {
       random,
       logger,
     });
-    this.deliveryParts = { ...salesParts, admission, reporter, settler, deletions, losses };
+    this.deliveryParts = { ...reporterParts, reporter, settler, deletions, losses };
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.modelReport = new ModelReport(given.model, failures, segments, this.writeKeys.faults);
     this.admin = new NodeAdmin({

@@ -305,6 +305,7 @@ async function startServers(
         metrics,
         slowRequests,
         deliveryParts: node.deliveryParts,
+        hasSegments: node.deliveryParts.hasSegments,
         secretSources: { environment: process.env, directory: config.webhookSecrets },
         listen: config.trackingListen,
       });

@@ -1,6 +1,7 @@
 import { vi } from 'vitest';
 import {
   type AdminClient,
+  type CreateWriteKeyOptions,
   connectAdmin,
   type RecordedEvent,
   type WebhookSettings,
@@ -39,9 +40,14 @@ export class TrackedShop extends ImportedShop {
   }
 
   /** Creates a webhook key. Its secret stays in this process's environment until `close`. */
-  async connect(name: string, webhook: WebhookSettings, secret: string): Promise<void> {
+  async connect(
+    name: string,
+    webhook: WebhookSettings,
+    secret: string,
+    options: CreateWriteKeyOptions = {},
+  ): Promise<void> {
     vi.stubEnv(secretVariableOf(name), secret);
-    await this.admin.writeKeys.create(name, { webhook });
+    await this.admin.writeKeys.create(name, { ...options, webhook });
   }
 
   deliver(name: string, { headers, body }: { headers: Record<string, string>; body: string }) {

@@ -21,6 +21,7 @@ import { setAction } from '../session.js';
 interface KeyOptions extends ControlOptions {
   browser?: boolean;
   dropCrawlers?: boolean;
+  history?: boolean;
   rate?: number;
   from?: string;
   shop?: string;
@@ -73,6 +74,7 @@ export function addWriteKeyCommand(program: Command, parts: ProgramParts): void 
   add('create', 'Create a write key and print it.', create)
     .option('--browser', 'a public key, which can only add activity')
     .option('--drop-crawlers', 'with --browser: drop the messages of declared crawlers')
+    .option('--history', 'a key for old data, whose events count as imported')
     .addOption(
       new Option('--from <vendor>', "a key for this vendor's webhooks")
         .choices(VENDOR_NAMES)
@@ -123,6 +125,7 @@ const create: Work = async (session, keys, options, name) => {
   const created = await keys.create(name, {
     ...callOptions,
     isBrowser: browser,
+    isHistory: options.history,
     rate,
     webhook,
     dropsCrawlers,
@@ -145,15 +148,11 @@ const list: Work = async (session, keys) => {
     await session.notes.prose('There are no write keys. To create one: `ringfold write-key create shop`');
   } else {
     const columns = ['name', 'for', 'messages/s', 'created'].map((head) => ({ head }));
-    const rows = all.map(({ name, isBrowser, rate, createdAtMs, webhook, dropsCrawlers }) => [
-      printable(name),
-      webhook
-        ? printable([webhook.vendor, webhook.shop].filter(Boolean).join(': '))
-        : isBrowser
-          ? `browser${dropsCrawlers ? ', no crawlers' : ''}`
-          : 'server',
-      String(rate),
-      new Date(createdAtMs).toISOString(),
+    const rows = all.map((key) => [
+      printable(key.name),
+      printable(purposeOf(key)),
+      String(key.rate),
+      new Date(key.createdAtMs).toISOString(),
     ]);
     await session.out.line(renderTable(columns, rows, session));
     await printDeliveries(session, all);
@@ -222,8 +221,14 @@ async function printNotices(
   if (notices.length === 0 && !settings.json) await notes.prose(none);
 }
 
+function purposeOf({ isBrowser, webhook, dropsCrawlers, isHistory }: WriteKey): string {
+  const vendor = webhook && [webhook.vendor, webhook.shop].filter(Boolean).join(': ');
+  const sender = vendor ?? (isBrowser ? 'browser' : 'server');
+  return [sender, dropsCrawlers && 'no crawlers', isHistory && 'history'].filter(Boolean).join(', ');
+}
+
 function keyJson(writeKey: WriteKey): string {
-  const { name, isBrowser, key, rate, createdAtMs, dropsCrawlers } = writeKey;
+  const { name, isBrowser, key, rate, createdAtMs, dropsCrawlers, isHistory } = writeKey;
   return JSON.stringify({
     name,
     isBrowser,
@@ -231,6 +236,7 @@ function keyJson(writeKey: WriteKey): string {
     rate,
     createdAt: new Date(createdAtMs),
     dropsCrawlers,
+    isHistory,
     ...webhookFields(writeKey),
   });
 }

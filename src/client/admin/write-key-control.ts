@@ -7,7 +7,7 @@ import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 import type { WriteKeyControl } from '../write-key-types.js';
 
-const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate', 'webhook', 'dropsCrawlers'];
+const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate', 'webhook', 'dropsCrawlers', 'isHistory'];
 const UINT32_MAX = 2 ** 32 - 1;
 
 /** Checks the options, builds the request once, and sends it with retries. */
@@ -27,21 +27,31 @@ export function writeKeyControl(call: Call): WriteKeyControl {
     async create(name, options = {}) {
       let key = '';
       const request = () => {
-        const { isBrowser = false, rate, webhook, dropsCrawlers = false } = options;
+        const { isBrowser = false, rate, webhook, dropsCrawlers = false, isHistory = false } = options;
         checkText(name, 'name');
         checkOneOf(isBrowser, [true, false], 'isBrowser');
         checkOneOf(dropsCrawlers, [true, false], 'dropsCrawlers');
+        checkOneOf(isHistory, [true, false], 'isHistory');
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
         // A webhook's `key` stays empty. An older node, which ignores `webhook`, then refuses the request instead of
         // creating a key for tracking.
         if (webhook === undefined) key = newWriteKey(isBrowser, randomBytes);
         else checkWebhook(webhook);
-        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX), webhook, dropsCrawlers };
+        return {
+          name,
+          isBrowser,
+          key,
+          rate: Math.min(rate ?? 0, UINT32_MAX),
+          webhook,
+          dropsCrawlers,
+          isHistory,
+        };
       };
       try {
         const created = await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS);
         if (options.dropsCrawlers && !created.dropsCrawlers) throw ignoredSetting(name, 'drop crawlers');
+        if (options.isHistory && !created.isHistory) throw ignoredSetting(name, 'mark history');
         return { ...created, key };
       } catch (thrown) {
         if (key !== '' || !String(Object(thrown).message).startsWith('the key must be')) throw thrown;

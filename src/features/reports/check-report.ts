@@ -49,6 +49,7 @@ export interface CheckedProfile extends Pick<ParsedReport, 'source' | 'import'> 
 export type CheckedReport = ({ readonly sale: SaleReport } | CheckedProfile) & {
   readonly customer: IdentifyRequest;
   readonly unusable: UnusableFields;
+  readonly isHistory: boolean | undefined;
 };
 
 /**
@@ -91,6 +92,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     !orderSchema.shape.itemCount.safeParse(order.itemCount ?? itemCountOf(order.items)).success
   )
     throw invalid('order.items', 'add up to more than an order can count: give order.itemCount');
+  const isHistory = data.history ?? undefined;
   const named = {
     customerId: customerId || undefined,
     identifiers: email ? [{ kind: 'email', value: email }] : [],
@@ -114,7 +116,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
       asOfMs,
       isPassive: registeredAtMs === undefined,
     };
-    return { source, import: data.import, statement, customer, unusable };
+    return { source, import: data.import, statement, customer, unusable, isHistory };
   }
   const { sale, atMs } = saleOf(data, nowMs);
   const customer = {
@@ -122,7 +124,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     occurredAtMs: atMs ?? UNDATED_AT_MS,
     isPassive: Boolean(refund) || atMs === undefined,
   };
-  return { sale, customer, unusable };
+  return { sale, customer, unusable, isHistory };
 }
 
 function fieldCountOf(value: unknown): number {

@@ -108,6 +108,7 @@ export const reportSchema = z
     customerId: z.string().nullish(),
     email: z.string().nullish(),
     asOf: time.nullish().describe('When the source last changed this record. Only a profile may omit it.'),
+    history: z.boolean().nullish().describe('True for old data: its events count as imported.'),
     order: orderSchema.nullish(),
     payment: paymentSchema.nullish(),
     refund: refundSchema.nullish(),

@@ -14,6 +14,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { checkCanMarkHistory, isUndeclaredHistory, OLD_FACT, type SegmentUse } from '../../core/history.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
@@ -36,6 +37,7 @@ import { leftOutWarning } from '../profiles/warnings.js';
 import { InnerContext } from '../reserved-streams.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
+import { profileAgeMs, saleAgeMs } from './fact-ages.js';
 import { type BuyerDetails, NewBuyerWrite } from './new-buyer-write.js';
 import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
 import type { SaleOutcome, SaleWriter } from './sale-writer.js';
@@ -67,7 +69,7 @@ export interface SaleResult extends NodeReportResult {
   readonly ofProfile?: NodeReportResult;
 }
 
-export interface ReporterParts extends SalesParts {
+export interface ReporterParts extends SalesParts, SegmentUse {
   readonly admission: AdmissionQueues;
 }
 
@@ -94,21 +96,30 @@ export class Reporter {
     );
   }
 
-  async #store(report: unknown, receivedAtMs: number, context: CallContext): Promise<NodeReportResult> {
+  async #store(report: unknown, receivedAtMs: number, caller: CallContext): Promise<NodeReportResult> {
     // All checks come first, because `identify` creates and links customers.
     const checked = checkReport(report, receivedAtMs);
     if ('statement' in checked && checked.import?.hasLostSales && !checked.import.isDryRun)
-      await this.#writer.settler.retractLeftNames(checked.customer.customerId!, context);
-    const result =
-      'sale' in checked
-        ? await this.reportSale(
-            reportOf(checked.sale, this.#parts.digest),
-            checked.customer,
-            { keepsAddress: 'order' in checked.sale },
-            context,
-          )
-        : await reportProfile(this.#parts, checked, checked.customer, context);
-    return { ...result, warnings: [...result.warnings, ...leftOutWarning(checked.unusable)] };
+      await this.#writer.settler.retractLeftNames(checked.customer.customerId!, caller);
+    const { customer, isHistory, unusable } = checked;
+    if (isHistory) checkCanMarkHistory(this.#parts.catalog.featureLevel);
+    const context = new InnerContext(caller, caller.place, isHistory);
+    const withWarnings = (result: NodeReportResult, ageMs: number) => {
+      const old = isUndeclaredHistory(ageMs, this.#parts, context) ? [OLD_FACT] : [];
+      return { ...result, warnings: [...result.warnings, ...leftOutWarning(unusable), ...old] };
+    };
+    if ('sale' in checked) {
+      const sale = reportOf(checked.sale, this.#parts.digest);
+      const result = await this.reportSale(
+        sale,
+        customer,
+        { keepsAddress: 'order' in checked.sale },
+        context,
+      );
+      return withWarnings(result, saleAgeMs(sale, result, receivedAtMs));
+    }
+    const result = await reportProfile(this.#parts, checked, customer, context);
+    return withWarnings(result, checked.import ? 0 : profileAgeMs(checked.statement, result, receivedAtMs));
   }
 
   /** Starts the first reads of `reportSale` together. A caller with reads of its own calls it before those. */

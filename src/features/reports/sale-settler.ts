@@ -217,8 +217,11 @@ export class SaleSettler {
   }
 
   /** Each sale gets a budget of attempts of its own, because one call may settle thousands. */
-  #streamsOfSale({ principal, deadlineMs, signal, place, trace }: CallContext): SaleStreams {
-    return new SaleStreams(this.#parts, new InnerContext({ principal, deadlineMs, signal, place, trace }));
+  #streamsOfSale({ principal, deadlineMs, signal, place, trace, isHistory }: CallContext): SaleStreams {
+    return new SaleStreams(
+      this.#parts,
+      new InnerContext({ principal, deadlineMs, signal, place, trace, isHistory }),
+    );
   }
 }
 

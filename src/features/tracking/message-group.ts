@@ -2,6 +2,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient } from '../../core/guarded-write.js';
+import { isUndeclaredHistory, type SegmentUse } from '../../core/history.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import type { IdentifyRequest } from '../../core/people.js';
@@ -30,7 +31,7 @@ import {
   senderOf,
   type TrackedMessage,
 } from './tracked-message.js';
-import { ledgerWarning, type Warning } from './warnings.js';
+import { ledgerWarning, OLD_MESSAGE, type Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. `crawler`: its key has dropped it. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | 'crawler' | Rejection;
@@ -46,7 +47,7 @@ export interface GroupResult {
   readonly warnings: readonly (readonly [number, Warning])[];
 }
 
-export interface GroupParts extends WriterParts {
+export interface GroupParts extends WriterParts, SegmentUse {
   readonly senders: SenderCache;
   readonly clock: Clock;
 }
@@ -89,6 +90,7 @@ export class MessageGroup {
   #overtaken = new PostponedMessages();
   /** The first failure that is no message's fault. */
   #failure: unknown;
+  #hasOldMessage = false;
 
   constructor(parts: GroupParts, key: WriteKey, envelope: Envelope, context: CallContext) {
     this.#parts = parts;
@@ -137,6 +139,14 @@ export class MessageGroup {
   #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<unknown> {
     const lists = [...groups.values()];
     return lists.length === 1 ? work(lists[0]!) : this.#slice.map(lists, work);
+  }
+
+  /** Warns once for each request, so that a replay does not push the key's other warnings out. */
+  #warnIfOld({ tracked, index, context }: Item): void {
+    if (this.#hasOldMessage || this.#key.isBrowser) return;
+    const ageMs = this.#envelope.receivedAtMs - tracked.message.occurredAtMs;
+    this.#hasOldMessage = isUndeclaredHistory(ageMs, this.#parts, context);
+    if (this.#hasOldMessage) this.#warnings.push([index, OLD_MESSAGE]);
   }
 
   #isOpen({ tracked, index }: Item): boolean {
@@ -346,6 +356,7 @@ export class MessageGroup {
         await this.#parts.people.completeProfile(sender, recipient, context);
       for (const warning of [...tracked.message.warnings, ...receipt.warnings])
         this.#warnings.push([index, warning]);
+      if (receipt.written === 'stored') this.#warnIfOld(item);
     } catch (thrown) {
       this.#fail(item, thrown);
     }

@@ -1,6 +1,13 @@
-import type { AppendResult, CallContext, CustomerStore, ProposedEvent } from '../../core/customer-store.js';
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  CustomerStore,
+  ProposedEvent,
+} from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
+import { markedIfHistory } from '../../core/history.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { removalPositionOf } from '../../core/stream/removal-guard.js';
@@ -78,7 +85,7 @@ export class MessageWriter {
     message: Message,
     needsStream: boolean,
   ): Promise<Written> {
-    const request = {
+    const request: AppendRequest = {
       customerId,
       appendId: this.appendIdOf(message),
       aggregateType: ACTIVITY,
@@ -87,7 +94,7 @@ export class MessageWriter {
       notRemovedAfter,
     };
     try {
-      const appended = await this.#parts.store.append(request, this.#context);
+      const appended = await this.#parts.store.append(markedIfHistory(request, this.#context), this.#context);
       if (appended.beganStream && !appended.repeated) onStreamBegun?.(customerId, ACTIVITY);
       return writtenBy(appended);
     } catch (thrown) {

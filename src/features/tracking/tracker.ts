@@ -10,6 +10,7 @@
 
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { SegmentUse } from '../../core/history.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
@@ -37,7 +38,7 @@ import type { StoredKey } from './write-keys-aggregate.js';
 /** Messages of a request that are stored at a time, so that other callers still fit into a partition's mailbox. */
 const MESSAGES_AT_ONCE_MAX = 200;
 
-export interface TrackerParts extends WriterParts {
+export interface TrackerParts extends WriterParts, SegmentUse {
   readonly keys: WriteKeys;
   readonly admission: AdmissionQueues;
   readonly clock: Clock;
@@ -101,7 +102,13 @@ export class Tracker {
     const rounds = Math.ceil(items / MESSAGES_AT_ONCE_MAX);
     const request = { deadlineMs, items, rounds, sizeBytes, isCancelled };
     const result = await admission.tracking.run(request, async (place) => {
-      const context = { principal: `write-key:${key.name}`, deadlineMs, trace, place };
+      const context = {
+        principal: `write-key:${key.name}`,
+        deadlineMs,
+        trace,
+        place,
+        isHistory: key.isHistory,
+      };
       const storing = this.#storeAll(key, messages, envelope, context);
       // Enforce the deadline with a timer. The store checks it only between its steps, and a step can wait for an
       // election.

@@ -1,9 +1,10 @@
+import { OLD_FACT } from '../../core/history.js';
 import type { FieldWarning } from '../profiles/warnings.js';
 import { SALE_WARNINGS, type SaleWarning } from '../reports/warnings.js';
 
 /** Says that an accepted message may not count as its sender expects. */
 export interface Warning {
-  readonly reason: SaleWarning | 'only-activity' | 'bad-products' | 'bad-field' | 'wrong-clock';
+  readonly reason: SaleWarning | 'only-activity' | 'bad-products' | 'bad-field' | 'wrong-clock' | 'old-fact';
   readonly detail: string;
 }
 
@@ -30,6 +31,8 @@ export const CLOCK_DOUBTED: Warning = {
   reason: 'wrong-clock',
   detail: "The message keeps its time, although sentAt is more than a day ago. Check the server's clock.",
 };
+
+export const OLD_MESSAGE: Warning = { reason: OLD_FACT.code, detail: OLD_FACT.message };
 
 /** @param faults each names a field, and says what has become of it */
 export function badFields(faults: readonly string[]): Warning {

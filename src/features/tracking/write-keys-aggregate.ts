@@ -30,6 +30,7 @@ export const writeKeysAggregate = defineReserved({
         digest: z.string(),
         rate: z.int(),
         dropsCrawlers: z.boolean().optional(),
+        isHistory: z.boolean().optional(),
         webhook: z
           .strictObject({ vendor: z.string(), shop: z.string().optional(), mapping: z.string().optional() })
           .optional(),

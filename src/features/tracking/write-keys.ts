@@ -2,6 +2,7 @@ import { isWriteKey, writeKeyPrefix } from '../../core/access/write-key-text.js'
 import type { CallContext } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { checkCanMarkHistory } from '../../core/history.js';
 import {
   type MessageNotice,
   type MessageWarning,
@@ -103,7 +104,7 @@ export class WriteKeys implements WriteKeyAdmin {
 
   async createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey> {
     this.#checkNew(request);
-    const { name, isBrowser, key, webhook, dropsCrawlers } = request;
+    const { name, isBrowser, key, webhook, dropsCrawlers, isHistory } = request;
     const { browserRateDefault, serverRateDefault, keysMax } = TRACKING_LIMITS;
     const rate = request.rate || (isBrowser ? browserRateDefault : serverRateDefault);
     const digest = webhook
@@ -127,6 +128,7 @@ export class WriteKeys implements WriteKeyAdmin {
         rate,
         ...(webhook && { webhook }),
         ...(dropsCrawlers && { dropsCrawlers }),
+        ...(isHistory && { isHistory }),
       };
       const createdAtMs = this.#options.clock.nowMs();
       return {
@@ -260,6 +262,9 @@ export class WriteKeys implements WriteKeyAdmin {
       throw invalidArgument(
         'this cluster cannot keep write keys yet: run `ringfold upgrade` once all its nodes have the new software',
       );
+    if (request.isHistory && isBrowser)
+      throw invalidArgument("a browser's key cannot load history; leave out --browser (`isBrowser`)");
+    if (request.isHistory) checkCanMarkHistory(this.#options.catalog.featureLevel);
     if (request.dropsCrawlers && !isBrowser)
       throw invalidArgument("only a browser's key can drop crawlers; add --browser (`isBrowser`)");
     if (request.dropsCrawlers && this.#options.catalog.featureLevel < FEATURE_LEVELS.crawlerFilters)

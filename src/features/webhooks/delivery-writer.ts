@@ -1,6 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { isUndeclaredHistory, OLD_FACT } from '../../core/history.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { Identifier, IdentifyRequest } from '../../core/people.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
@@ -17,16 +18,15 @@ import {
 } from '../../core/shop/sales/suppression-names.js';
 import type { RejectionReason } from '../../core/write-keys.js';
 import { uuidBytes } from '../../lib/uuid/uuid.js';
-import type { AdmissionQueues } from '../admission/admission-queues.js';
 import { type HolderSearch, searchPayers } from '../find-customers-by-index.js';
 import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { holdersOfOrder, recordIdentifier, suppressSale } from '../identity/sales-for-removal.js';
 import { keepRequest } from '../identity/vendor-deletions.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import { keepsBillingNames } from '../reports/billing-names.js';
-import type { SalesParts } from '../reports/dependencies.js';
+import { saleAgeMs } from '../reports/fact-ages.js';
 import { reportProfile } from '../reports/report-profile.js';
-import type { Reporter, SaleOptions, SaleResult } from '../reports/reporter.js';
+import type { Reporter, ReporterParts, SaleOptions, SaleResult } from '../reports/reporter.js';
 import type { SaleSettler } from '../reports/sale-settler.js';
 import { proposed } from '../reports/sale-streams.js';
 import { ANY, InnerContext } from '../reserved-streams.js';
@@ -49,8 +49,7 @@ const REASONS: Record<Extract<Meaning, { kind: 'rejected' }>['reason'], Rejectio
   'other-account': 'invalid-message',
 };
 
-export interface DeliveryParts extends SalesParts {
-  readonly admission: AdmissionQueues;
+export interface DeliveryParts extends ReporterParts {
   readonly reporter: Reporter;
   readonly settler: SaleSettler;
   readonly deletions: DeletionRequests;
@@ -192,6 +191,9 @@ export class DeliveryWriter {
       this.#context,
     );
     if (result.status === 'suppressed') await cancelIfDeleted(this.#parts, report, this.#context);
+    // A vendor sends what has just changed. That is history only if it is an edit of an old sale that the store lacked.
+    const ageMs = saleAgeMs(report, result, report.asOfMs ?? 0);
+    if (isUndeclaredHistory(ageMs, this.#parts, this.#context)) this.warnings.push(OLD_FACT);
     return result;
   }
 

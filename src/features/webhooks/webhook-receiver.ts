@@ -147,7 +147,13 @@ export class WebhookReceiver {
     try {
       return await this.#parts.admission.webhooks.run(request, (place) => {
         hasStarted = true;
-        const context = { principal: `write-key:${key.name}`, deadlineMs, trace, place };
+        const context = {
+          principal: `write-key:${key.name}`,
+          deadlineMs,
+          trace,
+          place,
+          isHistory: key.isHistory,
+        };
         return this.#write(received, connection, context);
       });
     } catch (thrown) {

@@ -90,8 +90,8 @@ export class CustomerWrites {
   append(call: WriteCall<AppendRequest, AppendResult>): void {
     this.copy.checkServing();
     const entry = prepareAppend(call.request, this.prepareOptions(call.context));
-    if (call.request.isImported) this.markAsImported(entry);
     if (call.request.guards !== undefined) entry.guards = call.request.guards;
+    if (call.request.isImported) this.markAsImported(entry);
     this.proposeAppend(entry, call, this.answerAppend);
   }
 
@@ -281,7 +281,8 @@ export class CustomerWrites {
   /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
   private markAsImported(entry: AppendEntry): void {
     const isAppend = entry.streams.length === 1 && entry.values.length === 0;
-    const level = isAppend ? FEATURE_LEVELS.importedEvents : FEATURE_LEVELS.profiles;
+    const appendLevel = entry.guards ? FEATURE_LEVELS.declaredHistory : FEATURE_LEVELS.importedEvents;
+    const level = isAppend ? appendLevel : FEATURE_LEVELS.profiles;
     if (this.environment.featureLevel() >= level) entry.isImported = true;
   }
 

@@ -32,10 +32,10 @@ export function writeKeyOperations(calls: Calls): Operation[] {
       parameters: {},
       body: NewKey,
       answer: Key,
-      async run(_, { body: { name, isBrowser = false, rate = 0, webhook, dropsCrawlers }, context }) {
+      async run(_, { body: { name, isBrowser = false, rate = 0, webhook, ...settings }, context }) {
         const key = webhook ? '' : newWriteKey(isBrowser, randomBytes);
         return keyJson({
-          ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook, dropsCrawlers }, context)),
+          ...(await calls.createWriteKey({ name, isBrowser, key, rate, webhook, ...settings }, context)),
           key,
         });
       },
@@ -112,6 +112,7 @@ function keyJson({
   rate,
   createdAtMs,
   dropsCrawlers,
+  isHistory,
   webhook,
   deliveries,
 }: WriteKey): Key {
@@ -122,6 +123,7 @@ function keyJson({
     rate,
     createdAt: new Date(createdAtMs).toISOString(),
     dropsCrawlers,
+    isHistory,
     webhook,
     deliveries: deliveries && {
       lastAt: deliveries.lastAtMs === 0 ? undefined : new Date(deliveries.lastAtMs).toISOString(),

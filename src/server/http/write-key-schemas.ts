@@ -8,6 +8,7 @@ const isBrowser = z.boolean().describe('The key is public, and can only add acti
 const dropsCrawlers = z
   .boolean()
   .describe("A browser's key drops messages whose user agent names a crawler.");
+const isHistory = z.boolean().describe('The key loads old data, so its events count as imported.');
 
 const Webhook = named(
   'WebhookSettings',
@@ -33,6 +34,7 @@ export const Key = named(
     key: z.string().optional().describe("A server's key is shown only when it is created."),
     rate,
     createdAt: time,
+    isHistory: isHistory.optional(),
     dropsCrawlers: dropsCrawlers.optional(),
     webhook: Webhook.optional(),
     deliveries: Deliveries.optional(),
@@ -45,6 +47,7 @@ export const NewKey = named(
     name,
     isBrowser: isBrowser.optional(),
     rate: rate.optional(),
+    isHistory: isHistory.optional(),
     dropsCrawlers: dropsCrawlers.optional(),
     webhook: Webhook.optional(),
   }),

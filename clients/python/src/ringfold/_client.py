@@ -211,15 +211,19 @@ class Client:
         customer_id: str | None = None,
         email: str | None = None,
         shop: str | None = None,
+        history: bool | None = None,
         timeout: float | None = None,
     ) -> ReportResult:
         """Appends what the store lacks of an order, a payment, a refund or a profile. It is safe to repeat.
 
         `as_of` is when `source` last changed the record. Only a profile may omit it.
         `customer_id` and `email` are as for `identify`.
+        With `history=True` the events count as imported, so they cause only backfills.
         """
+        # An older node refuses the field, even if it is null.
+        declared = {} if history is None else {"history": history}
         request = reports.report_request(
-            record, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email
+            record, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email, **declared
         )
         answer = await self._calls.exchange(customer_id or None, pb.ExchangeCall(report=request), timeout)
         return reports.report_result(answer.report)
