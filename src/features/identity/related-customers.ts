@@ -3,6 +3,9 @@ import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
 import { isByContact } from '../../core/provisional-link-evidence.js';
+import { customer as customerAggregate } from '../../core/shop/customer.js';
+import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
+import { NAMING_EVENTS } from '../../core/shop/sales/buyer-names.js';
 import { derivedId } from '../../core/shop/sales/derived-ids.js';
 import { saleNameOf } from '../../core/shop/sales/suppression-names.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
@@ -104,7 +107,40 @@ class RelatedSearch {
         candidateIds.add(customerId);
     }
     for (const id of candidateIds)
-      if (!this.#ownIds.has(id) && (await this.#salesOf(id)).has(sale)) this.foundIds.add(id);
+      if (
+        !this.#ownIds.has(id) &&
+        (await this.#salesOf(id)).has(sale) &&
+        !(await this.#wasMistaken(id, sale))
+      )
+        this.foundIds.add(id);
+  }
+
+  /**
+   * Whether the sale has left the customer, a billing name was retracted, and the remaining names are not the person's. A
+   * customer without a name stays listed, because its email address may be the person's, with a typo.
+   */
+  async #wasMistaken(customerId: string, sale: string): Promise<boolean> {
+    const entries = await entriesHeldBy(this.#services, customerId, this.#context);
+    const copies = entries.filter((entry) => saleNameOf(entry) === sale);
+    if (copies.length === 0 || copies.some(({ move }) => move !== 'out')) return false;
+    const names = await this.#namesOf([customerId]);
+    if (!names.delete(RETRACTED_NAME) || names.size === 0) return false;
+    const own = [...(await this.#namesOf(this.#ownIds))];
+    return own.length > 0 && !own.some((name) => names.has(name));
+  }
+
+  async #namesOf(customerIds: Iterable<string>): Promise<Set<string>> {
+    const names = new Set<string>();
+    for (const id of customerIds)
+      for await (const { type, data } of this.#services.streams.events(
+        id,
+        customerAggregate,
+        this.#context,
+      )) {
+        const name = NAMING_EVENTS.includes(type) ? Object(data).name : undefined;
+        if (typeof name === 'string') names.add(name.toLowerCase());
+      }
+    return names;
   }
 
   /** Returns the sales that a customer holds, has held, or was named on. */

@@ -18,6 +18,7 @@ import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type { SegmentProgress, Viewed } from '../../core/segments.js';
+import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { ageText } from '../../lib/time/duration.js';
@@ -395,7 +396,7 @@ async function contactOf(predicate: Predicate, state: CustomerState, facts: Pers
   const ids = facts.customers.map(({ customerId }) => customerId);
   const contact = {
     ...contactIn(state),
-    ...(state.profile.email === undefined && { email: ids.find(isAddressId) }),
+    ...(state.profile.email === undefined && !hasDeletedEmail(state) && { email: ids.find(isAddressId) }),
   };
   const purposes = facts.customers.length > 1 ? purposesBehind(predicate, state) : [];
   if (purposes.length === 0) return contact;

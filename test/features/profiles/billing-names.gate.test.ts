@@ -59,7 +59,8 @@ describe('an order that the shop gives to another buyer', () => {
       for (const step of steps) await ENTRANCES[step === 'corrected' ? second : first](hooks[step]);
       expect([await nameOf(ann), await nameOf(zeno)]).toEqual(['Ann Diaz', `${name} Diaz`]);
       expect(await shop.shop.client.find('name', name).toArray()).toHaveLength(1);
-      await shop.erase(zeno);
+      const { leftOut } = await shop.erase(zeno);
+      if (steps[0] === 'own') expect(leftOut).toBeUndefined();
       expect(await shop.tracesOf(name)).toEqual([]);
     }
   });
@@ -71,6 +72,7 @@ describe('an order that the shop gives to another buyer', () => {
     expect(await nameOf(ann)).toBeUndefined();
     await ENTRANCES[by](wooOrder(id + 1, ann, day(3), name));
     expect([await nameOf(ann), await nameOf(zeno)]).toEqual([`${name} Diaz`, undefined]);
+    expect((await shop.erase(ann)).leftOut).toEqual([await shop.idOf({ email: zeno })]);
   });
 
   it.each(['webhook', 'file'] as const)('loses its name if that buyer was removed, by %s', async (by) => {

@@ -147,7 +147,7 @@ describe('a deleted email address', () => {
   it("leaves the list although it is the customer's id, and a linked user has another", async () => {
     const { id, email, update } = account();
     await shop.import([update(month(1))]);
-    await shop.send(update(month(2), deleted));
+    await shop.import([update(month(2), deleted)], '--as-of', month(2), '--on-change', 'correct');
     expect(await shop.mailed(email)).toEqual([]);
     await warningsOf({ customerId: `u-${id}`, profile: { email: `work${id}@example.com` } });
     expect((await shop.run('link', email, `u-${id}`)).exitCode).toBe(0);

@@ -92,5 +92,10 @@ export function emailAppends(record: PersonRecord): NumberedAppend[] {
 }
 
 function appendOf({ person, appends }: PersonRecord, key: string, event: NewEvent): NumberedAppend {
-  return { ...appends[0]!, appendId: new AppendIds(person.source).ofKey('customer', key), events: [event] };
+  return {
+    ...appends[0]!,
+    billedOn: undefined,
+    appendId: new AppendIds(person.source).ofKey('customer', key),
+    events: [event],
+  };
 }
