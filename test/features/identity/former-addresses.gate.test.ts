@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { askHttp } from '../../support/http-api.js';
 import {
   ConnectedShop,
   permutationsOf,
@@ -263,7 +264,7 @@ describe('a former address', () => {
 });
 
 describe('a removal by an address', () => {
-  it('stops at a former address, in the command and in the client', async () => {
+  it('stops at a former address, in the command, the client and HTTP', async () => {
     const { ida, office, home } = await moved();
     expect(await remove(office)).toMatchObject({
       exitCode: 4,
@@ -273,6 +274,10 @@ describe('a removal by an address', () => {
     await expect(connected.shop.client.persons.remove(person)).rejects.toMatchObject({
       code: 'REVISION_CONFLICT',
     });
+    const ask = (line: string) => askHttp(connected.shop.node.controlHttpUrl!, line);
+    const path = `/v1/persons/${office}?by=email`;
+    const { version } = (await ask(`GET ${path}`)).json;
+    expect((await ask(`DELETE ${path}&version=${version}`)).json.detail).toContain('now another');
     expect((await connected.erase(home)).customerIds).toEqual([ida]);
   });
 
