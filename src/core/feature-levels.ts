@@ -128,6 +128,8 @@ export const FEATURE_LEVELS = {
   deletedEmails: 10,
   /** A removal records its scope, and `restore --customer` lifts its suppressions. Older software lacks these events. */
   liftings: 10,
+  /** A customer's identity records what a vendor has deleted. Older software lacks that event. */
+  deletionCauses: 10,
   /** `$profile` keeps each source's answers about a consent. Older software would restate a yes that is only repeated. */
   consentSources: 10,
   /** No node drops old tags from a state any more, so the index `tag` and the segments are built again. */

@@ -26,7 +26,6 @@ import type { Directory } from '../features/directory/directory.js';
 import { personOverview } from '../features/directory/person-overview.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
-import { RemovalUndo } from '../features/identity/undo-removal.js';
 import { modelNames } from '../features/model-names.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
@@ -34,7 +33,8 @@ import type { SaleSettler } from '../features/reports/sale-settler.js';
 import { settleBeforeRemoval } from '../features/reports/settle-before-removal.js';
 import { InnerContext } from '../features/reserved-streams.js';
 import type { NodeSegments } from '../features/segments/node-segments.js';
-import type { DeletionRequests } from '../features/webhooks/deletion-requests.js';
+import { undoRemoval } from '../features/webhooks/deletions-after-restore.js';
+import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
 import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
@@ -62,7 +62,7 @@ export interface Services {
   readonly admin: ClusterAdmin;
   readonly accounts: AccessAdmin;
   readonly writeKeys: WriteKeyAdmin;
-  readonly deletions: DeletionRequests;
+  readonly deliveryParts: DeliveryParts;
   readonly losses: LostWebhooks;
 }
 
@@ -86,7 +86,7 @@ export function handlersOf({
   admin,
   accounts,
   writeKeys,
-  deletions,
+  deliveryParts,
   losses,
 }: Services) {
   const redaction = {
@@ -121,7 +121,7 @@ export function handlersOf({
       if (!settlesSales && sinceMs === undefined) return restored;
       const inner = new InnerContext(context);
       const undoneRemoval =
-        sinceMs === undefined ? undefined : await new RemovalUndo(people, customerId, sinceMs, inner).run();
+        sinceMs === undefined ? undefined : await undoRemoval(deliveryParts, customerId, sinceMs, inner);
       return {
         ...restored,
         ...(undoneRemoval && { undoneRemoval }),
@@ -143,7 +143,7 @@ export function handlersOf({
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
-    listDeletionRequests: (_, context) => deletions.list(context),
+    listDeletionRequests: (_, context) => deliveryParts.deletions.list(context),
     dismissWebhookLoss: ({ id }, context) => losses.dismiss(id, context).then(() => ({})),
     ...adminHandlers(admin),
   } satisfies Handlers;

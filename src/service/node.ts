@@ -402,7 +402,7 @@ export class RingfoldNode {
       admin: this.admin,
       accounts: this.accounts,
       writeKeys: this.writeKeys,
-      deletions,
+      deliveryParts: this.deliveryParts,
       losses,
     });
     this.handlers = withoutReserved(ownHandlers);

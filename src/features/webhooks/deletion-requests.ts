@@ -57,7 +57,7 @@ export class DeletionRequests {
 
   async #record(customerId: string, data: VendorDeletion, context: CallContext): Promise<void> {
     const { services } = this.#parts.people;
-    if (services.catalog.featureLevel < FEATURE_LEVELS.liftings) return;
+    if (services.catalog.featureLevel < FEATURE_LEVELS.deletionCauses) return;
     const isSame = ({ requestId, topic, name }: VendorDeletion) =>
       requestId === data.requestId && topic === data.topic && name === data.name;
     if ((await vendorDeletionsOf(services, customerId, context)).some(isSame)) return;

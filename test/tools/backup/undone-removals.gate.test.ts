@@ -8,6 +8,7 @@ import {
   shopifyOrder,
   soon,
   stripeCustomer,
+  wooOrder,
 } from '../../features/webhooks/connected-shop.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
@@ -122,6 +123,30 @@ describe('restore --customer after remove --person', () => {
     while (next !== undefined) next = await restore(next);
     expect(await shop.person({ anonymous: 'device-of-una' })).toMatchObject({ state, customers });
     expect(await shop.send(payer, account)).toEqual(['unchanged', 'unchanged']);
+  });
+
+  it.each(['before', 'after'])('keeps what vendors have deleted %s the removal', async (when) => {
+    const { id } = await start();
+    await shop.send(wooOrder(5, email));
+    const backup = await backUp();
+    const { customers } = (await shop.person(id))!;
+    if (when === 'after') await shop.erase(email);
+    await shop.send(
+      ['shopify', 'orders/delete', { id: 1 }],
+      ['shopify', 'customers/redact', { customer: { id: 7 } }],
+      wooOrder(5, 'deleted@site.invalid', BEFORE_REMOVAL),
+    );
+    if (when === 'before') await shop.erase(email);
+    expect(await shop.shop.admin.writeKeys.deletions()).toEqual([]);
+    for (const { customerId } of customers)
+      expect(await undo(backup, customerId)).toContain('a vendor has asked');
+    const requests = await shop.shop.admin.writeKeys.deletions();
+    expect(requests.map(({ deleted }) => deleted?.[0]?.topic).sort()).toEqual([
+      'customers/redact',
+      'order.updated',
+    ]);
+    expect(await shop.send(order(1))).toEqual(['suppressed']);
+    expect((await shop.person(id))!.state).toMatchObject({ orders: { placed: 2, cancelled: 1 } });
   });
 
   it('leaves a removal from before the backup in force', async () => {
