@@ -185,3 +185,11 @@ it('a link warns if it lets a plain true override a withdrawal', async () => {
   const { warnings } = await connected.shop.client.link('repeater', (await connected.idOf({ email }))!);
   expect(warnings).toEqual([expect.stringContaining('despite a withdrawal')]);
 });
+
+it('an import of an export adds nothing to the answers', async () => {
+  await webhook(25, 'unsubscribed');
+  await webhook(26, 'subscribed');
+  const stored = await connected.tracesOf('"$profile"');
+  await connected.shop.import((await connected.run('export')).stdout);
+  expect(await connected.tracesOf('"$profile"')).toHaveLength(stored.length);
+});

@@ -11,7 +11,8 @@ import type { RowStatement } from './lists/row-statement.js';
 export function datedWithdrawals(
   append: NumberedAppend,
 ): Pick<RowStatement, 'append' | 'statement' | 'metadata'>[] {
-  if (append.aggregate !== 'customer') return [];
+  // An export brings its answers along, in `$profile`.
+  if (append.aggregate !== 'customer' || append.exportedRevision !== undefined) return [];
   return append.events.flatMap(({ type, data, metadata = {}, occurredAt = UNDATED_AT_MS }) => {
     if (type !== WITHDRAWN || Object(metadata[LIST_FIELD]).asOfMs !== undefined) return [];
     const asOfMs = new Date(occurredAt).getTime();
