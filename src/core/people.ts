@@ -38,6 +38,8 @@ export interface IdentifyRequest {
   readonly asOfMs?: number | undefined;
   /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
   readonly isPassive?: boolean;
+  /** Somebody has subscribed at `asOfMs`, and so had the address then. Only the node itself sets it. */
+  readonly isSignUp?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
   readonly isDryRun?: boolean;
   /**

@@ -102,8 +102,9 @@ export class AddressHandover {
     // An account that had the address at the same time as the holder is no successor.
     const sinceMs = takenAtMs(await this.#historiesOf(own), address.value);
     const successor = await this.#refusedOwner(holders);
+    const { isPassive, isSignUp } = this.#request;
     const isSuccessor =
-      role === 'name' ? !this.#request.isPassive : hasLost || (sinceMs ?? this.#atMs) > untilMs;
+      role === 'name' ? !isPassive || isSignUp : hasLost || (sinceMs ?? this.#atMs) > untilMs;
     if (!isSuccessor && !successor && claimant) return { kind: 'former', holder: claimant, isLater: true };
     if (!this.#request.isDryRun) await this.#pass(holders, untilMs, successor);
     return { kind: 'passed', successor };

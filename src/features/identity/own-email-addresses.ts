@@ -17,7 +17,7 @@ import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { type Change, NO_CHANGE, type Updates } from '../optimistic-updates.js';
 import { type CustomerParts, currentCustomer } from '../read-built-in-customer.js';
 import type { ReservedStreams } from '../reserved-streams.js';
-import type { CustomerIdentity } from './customer-identities.js';
+import { type CustomerIdentity, handoversOf } from './customer-identities.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 
 interface Services extends CustomerParts {
@@ -67,7 +67,7 @@ export class OwnAddresses {
     );
   }
 
-  /** Returns every own address that one of the customers has or had. */
+  /** Returns every own address that one of the customers has or had, unless it has passed to somebody else. */
   async everOf(customers: readonly CustomerIdentity[], context: CallContext): Promise<Set<string>> {
     const stated = await Promise.all(customers.map(({ customerId }) => this.statedBy(customerId, context)));
     const presented = customers.flatMap((customer, at) =>
@@ -75,7 +75,10 @@ export class OwnAddresses {
         isIdOwnAddress(customer.customerId, stated[at]!) ? customer : { ...customer, customerId: '' },
       ),
     );
-    return new Set([...stated.flat(), ...presented]);
+    const isOwn = (address: string) =>
+      customers.every((customer) => handoversOf(customer, address).length === 0) ||
+      customers.some(({ identifiers }) => identifiers.some(({ value }) => value === address));
+    return new Set([...stated.flat(), ...presented].filter(isOwn));
   }
 
   /** Returns the own addresses that the customer's profile has had. */

@@ -115,6 +115,7 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
       occurredAtMs: registeredAtMs ?? asOfMs,
       asOfMs,
       isPassive: registeredAtMs === undefined,
+      ...(!customerId && addressUseOf(statement)),
     };
     return { source, import: data.import, statement, customer, unusable, isHistory };
   }
@@ -125,6 +126,14 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
     isPassive: Boolean(refund) || atMs === undefined,
   };
   return { sale, customer, unusable, isHistory };
+}
+
+/** A mail tool repeats a decision for years, so the decision's own time says who had the address. */
+function addressUseOf({ consents }: ProfileStatement): Pick<IdentifyRequest, 'asOfMs' | 'isSignUp'> {
+  const timesMs = consents.flatMap(({ atMs }) => atMs ?? []);
+  if (timesMs.length === 0) return {};
+  const asOfMs = Math.max(...timesMs);
+  return { asOfMs, isSignUp: consents.some(({ isGiven, atMs }) => isGiven && atMs === asOfMs) };
 }
 
 function fieldCountOf(value: unknown): number {
