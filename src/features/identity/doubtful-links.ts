@@ -86,6 +86,27 @@ export async function reusedAddresses(
   });
 }
 
+/** Whether the person was refused a former address of its own, because the address's next owner arrived first. */
+export async function isOvertakenAtAddress(
+  services: IdentityServices,
+  known: readonly CustomerIdentity[],
+  context: CallContext,
+): Promise<boolean> {
+  const refused = known
+    .flatMap(({ refusals }) => refusals)
+    .filter(({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier');
+  if (refused.length === 0) return false;
+  const periods = (await addressHistories(services, known, context)).flatMap((history) => history.periods);
+  for (const period of periods.filter(({ end }) => end !== undefined)) {
+    const address = refused.find(({ value }) => value === period.address);
+    const holder = address && (await services.claims.holder(address, context));
+    const holders = holder ? await services.identities.walkKnown(holder, context) : [];
+    if ((await addressHistories(services, holders, context)).some((one) => isTakenAfter(period, one)))
+      return true;
+  }
+  return false;
+}
+
 function hasPayerId({ identifiers }: CustomerIdentity): boolean {
   return identifiers.some(({ kind }) => vendorOfKind(kind).numbers === 'payer');
 }

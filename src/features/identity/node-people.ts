@@ -48,7 +48,7 @@ import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
 import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
-import { linkedStrangers, reusedAddresses } from './doubtful-links.js';
+import { isOvertakenAtAddress, linkedStrangers, reusedAddresses } from './doubtful-links.js';
 import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
@@ -108,7 +108,8 @@ export class NodePeople implements People {
       settleLinks,
       hasReusedAddress: async (id, context) => {
         const known = (await this.identitiesOf(id, context)).filter(isKnown);
-        return (await reusedAddresses(this.services, known, context)).length > 0;
+        const isListed = (await reusedAddresses(this.services, known, context)).length > 0;
+        return isListed || (await isOvertakenAtAddress(this.services, known, context));
       },
     });
   }

@@ -92,7 +92,9 @@ export async function redactMentions(
   const mentions: { revision: number; field: string }[] = [];
   try {
     for await (const { type, revision, data } of streams.events(customerId, identity, context)) {
-      if (type === 'refused' && names.has(nameOf(data))) mentions.push({ revision, field: 'value' });
+      // An address that the customer has passed on is a part of its own history.
+      const isRefusal = type === 'refused' && data.reason !== 'address-passed-on';
+      if (isRefusal && names.has(nameOf(data))) mentions.push({ revision, field: 'value' });
       if (!('customerId' in data) || !names.has(nameOf({ kind: CUSTOMER_ID, value: data.customerId })))
         continue;
       if (await isLinkedTo(data.customerId)) continue;

@@ -37,6 +37,7 @@ async function state(customerId: string, email: string, asOf: string, more = {})
     source: 'app',
     customerId,
     asOf,
+    history: false,
     profile: { email, ...more },
   });
   return warnings.map(({ code }) => code);
@@ -44,7 +45,7 @@ async function state(customerId: string, email: string, asOf: string, more = {})
 
 function order(email: string, placedAt: string) {
   const sale = { id: `A-${++count}`, placedAt, totalMinor: 700, currency: 'EUR' };
-  return connected.shop.client.report({ source: 'app', email, asOf: placedAt, order: sale });
+  return connected.shop.client.report({ source: 'app', email, asOf: placedAt, history: false, order: sale });
 }
 
 function shopOrder(email: string, at: string, hasAccount = false) {
@@ -112,6 +113,45 @@ const HOLDERS: Record<string, typeof moved> = {
     return all;
   },
 };
+
+describe('a former address that only a mail tool names', () => {
+  const answer = (email: string, given: boolean, at: string) =>
+    connected.shop.client.report({
+      source: 'mailer',
+      email,
+      profile: { consents: { 'email-marketing': { given, at } } },
+    });
+
+  it("subscribes its new owner, and leaves the former holder's no", async () => {
+    const { office, home } = await moved();
+    await answer(home, false, AFTER);
+    await answer(office, true, LAST);
+    expect([await connected.mailed(home), await connected.mailed(office)]).toEqual([[], [office]]);
+  });
+
+  it("does not subscribe its new owner by the former holder's yes", async () => {
+    const { next, office } = await moved();
+    await state(next, office, AFTER);
+    await answer(office, true, BEFORE);
+    expect(await connected.mailed(office)).toEqual([]);
+  });
+});
+
+it("moves an order that was entered under its buyer's former address", async () => {
+  const { ida, next, office, home } = await moved();
+  await state(next, office, AFTER);
+  await connected.send(wooOrder(++count, office), wooOrder(count, home, new Date().toISOString()));
+  const ordersOf = async (id: string) => (await connected.person(id))!.state!.orders.placed;
+  expect([await ordersOf(ida), await ordersOf(next)]).toEqual([1, 0]);
+});
+
+it('warns if a late record shows that the new owner has got an earlier order', async () => {
+  const { ida, next, office, home } = names();
+  await order(office, BEFORE);
+  await state(ida, home, CHANGE);
+  await state(next, office, AFTER);
+  expect(await state(ida, office, FIRST)).toContain('address-reused');
+});
 
 describe.each(Object.keys(HOLDERS))('the former address of a %s', (holder) => {
   it.each(Object.keys(SALES))('passes on by a later %s, and leads an older one back', async (entrance) => {
