@@ -24,7 +24,7 @@ import {
   storedFact,
 } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
-import { type Redactable, redactionTimes } from '../../core/shop/profile/redacted-fields.js';
+import { type Redactable, redactionTimes } from '../../core/shop/profile/redaction-times.js';
 import { TAG_EVENTS } from '../../core/shop/profile/tags.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';

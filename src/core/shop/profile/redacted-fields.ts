@@ -6,35 +6,18 @@ import type { ProfileStatement } from './decide.js';
 import {
   type Fact,
   type Field,
-  hashedKey,
   isRedacted,
   isSameValue,
   pathOf,
-  type StatedTimes,
   type StoredProfile,
   storedFact,
 } from './facts.js';
-
-/** A field, or a tag by its text. */
-export type Redactable = Field | { readonly kind: 'tags'; readonly name: string };
+import { NEVER, redactedAtMs } from './redaction-times.js';
 
 /** Something that the sender of a statement must be told about a field. */
 export interface FieldNotice {
   readonly code: 'before-redaction' | 'after-redaction' | 'email-deleted' | 'email-kept';
   readonly path: string;
-}
-
-const NEVER = Number.NEGATIVE_INFINITY;
-
-/** Both parts of a pair are set, because a full `$profile` first drops the pairs that begin with null. */
-export function redactionTimes(fields: readonly Redactable[], atMs: number): StatedTimes {
-  return Object.fromEntries(fields.map((field) => [keyOf(field), [atMs, atMs]]));
-}
-
-/** Returns when the field was last redacted in one of the profiles, or minus infinity. */
-export function redactedAtMs(profiles: readonly StoredProfile[], field: Redactable): number {
-  const key = keyOf(field);
-  return Math.max(...profiles.map(({ times }) => times[key]?.[1] ?? NEVER));
 }
 
 /** Whether a statement has a value that the profile lacks. Only then can a linked customer's redactions matter. */
@@ -84,8 +67,4 @@ function valuesIn({ profile: { traits = {}, ...contact } }: ProfileStatement): S
 
 function isNewTo(own: StoredProfile, stated: StatedValue): boolean {
   return stated.value !== null && !isSameValue(stated.value, storedFact(own, stated).value);
-}
-
-function keyOf({ kind, name }: Redactable): string {
-  return hashedKey(JSON.stringify(['redacted', kind, name]));
 }

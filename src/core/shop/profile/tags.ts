@@ -9,7 +9,7 @@ import { type ProfileChange, type ProfileEvent, RESTATED } from './change.js';
 import { hashedKey, isRedacted, type StatedTimes, type StoredProfile } from './facts.js';
 import { LIST_FIELD } from './lists/list-row.js';
 import { storedNumber } from './lists/shopify-ids.js';
-import { redactedAtMs } from './redacted-fields.js';
+import { redactedAtMs } from './redaction-times.js';
 
 export const TAG_EVENTS = ['tagged', 'untagged'];
 
