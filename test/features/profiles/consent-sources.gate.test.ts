@@ -27,7 +27,8 @@ async function report(at: number, answer: boolean | { given: true; at: string },
     profile,
     ...more,
   });
-  return warnings.map(({ code }) => code);
+  // All these reports have old dates, which is no matter of consent.
+  return warnings.map(({ code }) => code).filter((code) => code !== 'old-fact');
 }
 
 function record(at: number, state: string, answeredAt: string | null = null, id = number) {
