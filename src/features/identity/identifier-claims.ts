@@ -35,7 +35,8 @@ export type Claimant = Omit<Claim, 'claimId'>;
 /** An identifier's restriction, combined from its hidden customers under all digest keys. */
 export interface CheckedRestriction
   extends Required<Pick<Restriction, 'removedAtMs' | 'isBlocked' | 'recordIds' | 'handoversMs'>> {
-  readonly hasWithdrawals: boolean;
+  /** Only from `inspect`: withdrawals are kept for the identifier, and no customer has claimed it. */
+  readonly hasUnclaimedWithdrawals?: true;
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
 }
@@ -99,7 +100,14 @@ export class Claims {
         (isFirst && known?.customerId === staked.customerId && ifHolder(await known.read(), staked)) ||
         (await this.holderOf(staked, context)),
     });
-    return { restriction: combined(restrictions), lookup };
+    const checked = combined(restrictions);
+    // The withdrawals for an address that has passed on are its former holder's.
+    const hasWithdrawals =
+      checked.handoversMs.length === 0 &&
+      restrictions.some((found) => found?.state.withdrawals !== undefined);
+    if (!hasWithdrawals || (await this.#claimsAt(hiddenIds, context, read)).length > 0)
+      return { restriction: checked, lookup };
+    return { restriction: { ...checked, hasUnclaimedWithdrawals: true }, lookup };
   }
 
   /**
@@ -429,11 +437,9 @@ function combined(restrictions: readonly (Revised<Restriction> | undefined)[]): 
     isBlocked ||= found.state.isBlocked;
     recordIds.push(...(found.state.recordIds ?? []));
   }
-  const hasWithdrawals = restrictions.some((found) => found?.state.withdrawals !== undefined);
   return {
     removedAtMs,
     isBlocked,
-    hasWithdrawals,
     recordIds,
     handoversMs,
     revision: restrictions[0]?.revision,

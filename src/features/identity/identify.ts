@@ -89,13 +89,13 @@ export class Identification {
   }
 
   /**
-   * Returns the names in the request that may have a removed person's withdrawals. After a lifting, only a new customer
-   * lacks them.
+   * Returns the names in the request that may have a removed person's withdrawals. After a lifting, the restored
+   * customer has them, unless a full restore has left that customer out.
    */
   namesWithWithdrawals({ status }: IdentifyResult): readonly Identifier[] {
     return this.usable.filter(
-      ({ kind, removedAtMs, hasWithdrawals }) =>
-        kind !== ANONYMOUS && (removedAtMs > 0 || (hasWithdrawals && status === 'created')),
+      ({ kind, removedAtMs, hasUnclaimedWithdrawals }) =>
+        kind !== ANONYMOUS && (removedAtMs > 0 || (hasUnclaimedWithdrawals && status === 'created')),
     );
   }
 

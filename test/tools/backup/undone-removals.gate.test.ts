@@ -149,6 +149,16 @@ describe('restore --customer after remove --person', () => {
     expect((await shop.person(id))!.state).toMatchObject({ orders: { placed: 2, cancelled: 1 } });
   });
 
+  it('does not pass her opt-out to the next owner of her former address', async () => {
+    const { id } = await start();
+    await shop.send(renamed, shopifyOptOut(7, 'una.new@example.com', BEFORE_REMOVAL));
+    const backup = await backUp();
+    await shop.erase('una.new@example.com');
+    await undo(backup, id);
+    await shop.send(shopifyCustomer(8, email, 'subscribed', { updated_at: soon() }));
+    expect(await shop.mailed('una')).toEqual([email]);
+  });
+
   it('leaves a removal from before the backup in force', async () => {
     await start();
     await shop.erase(email);
