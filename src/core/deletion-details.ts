@@ -1,5 +1,6 @@
 /** What a deletion request says about its cause, so that its reader can tell an erasure from a vendor's housekeeping. */
 import { counted } from '../lib/text/printable.js';
+import { momentText } from '../lib/time/moment.js';
 
 /** A record that a vendor has deleted or anonymised. */
 export interface DeletedRecord {
@@ -50,6 +51,6 @@ export function remainingJson({ lastSaleAtMs, accounts, ...counts }: RemainingRe
   return {
     ...counts,
     accounts: [...accounts],
-    ...(lastSaleAtMs !== undefined && { lastSaleAt: new Date(lastSaleAtMs).toISOString() }),
+    ...(lastSaleAtMs !== undefined && { lastSaleAt: momentText(lastSaleAtMs) }),
   };
 }
