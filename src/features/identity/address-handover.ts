@@ -190,11 +190,25 @@ export class AddressHandover {
   ): Promise<void> {
     const { claims } = this.#services;
     if (!(await this.#record(holders, untilMs))) return;
+    await this.#vacate(holders, untilMs);
     await claims.release(this.#address, this.#context, holders[0]!.customerId);
     if (successor === undefined) return;
     const checked = await claims.restrictionOf(this.#address, this.#context);
     if (!checked.isBlocked && checked.removedAtMs === this.#use.address.removedAtMs)
       await claims.take(this.#address, checked, { customerId: successor.customerId }, this.#context);
+  }
+
+  /**
+   * A linked guest never hears of the change. Its profile would put the new owner on mailing lists, and take his opt-outs.
+   * A customer whose source has stated the address since the change keeps it, and shares it with him.
+   */
+  async #vacate(holders: readonly CustomerIdentity[], untilMs: number): Promise<void> {
+    const { value } = this.#address;
+    for (const [at, { periods }] of (await this.#historiesOf(holders)).entries()) {
+      const present = periods.at(-1);
+      if (present?.address === value && present.last.atMs <= untilMs)
+        await this.#services.ownAddresses.vacate(holders[at]!.customerId, value, this.#context);
+    }
   }
 
   /** Stores the end of the person's period with the person, and then with the address. False if the person has changed. */

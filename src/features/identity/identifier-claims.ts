@@ -157,8 +157,9 @@ export class Claims {
         context,
         lookup,
       );
-      if (holder.customerId !== customer.customerId)
-        await this.releaseAt(customer.customerId, claimId, context);
+      if (holder.identifiers.some((held) => held.claimId === claimId)) continue;
+      // A new claim only hides the restored one, which would show again when a release redacts the new one.
+      await this.releaseAt(customer.customerId, claimId, context);
     }
   }
 

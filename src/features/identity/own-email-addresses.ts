@@ -9,8 +9,10 @@ import { hasStandIn } from '../../core/provisional-link-evidence.js';
 import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
-import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
+import { DELETED_EMAIL, hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { EMAIL_FIELD } from '../../core/shop/profile/earlier-addresses.js';
+import { storedFact } from '../../core/shop/profile/facts.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
@@ -118,19 +120,43 @@ export class OwnAddresses {
     context: CallContext,
     { replaced, firstWrite }: { replaced?: ReadonlySet<string>; firstWrite?: FirstWrite | undefined } = {},
   ): Promise<boolean> {
-    const { updates } = this.#services;
     const events = this.standInEvents(email);
     if (events.length === 0) return false;
-    const wanted = {
-      aggregateTypes: [CUSTOMER],
-      read: (reading: CallContext) => currentCustomer(this.#services, customerId, reading),
-    };
-    const decide = (state: Partial<CustomerState> | undefined): Change => {
+    return await this.#update(customerId, context, (state) => {
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
       const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
       if ((state === undefined && firstWrite === undefined) || !lacksAddress || hasDeletedEmail(state))
         return NO_CHANGE;
       return { ...firstWrite, streams: [{ aggregateType: CUSTOMER, events }] };
+    });
+  }
+
+  /**
+   * Deletes an address that has passed to somebody else from a profile that still has it. The event takes the time of
+   * the one that has set the address, so that it does not override the person's new address at a linked customer.
+   */
+  async vacate(customerId: string, address: string, context: CallContext): Promise<void> {
+    if (!hasBuiltInFields(this.#services.model.aggregate(CUSTOMER))) return;
+    await this.#update(customerId, context, (state) => {
+      const { value, eventAtMs } = storedFact({ state, times: {} }, EMAIL_FIELD);
+      // Without an address in the profile, a mailing list falls back on the id.
+      const listed = value ?? (state === undefined || hasDeletedEmail(state) ? '' : customerId);
+      if (normalEmail(String(listed)) !== address) return NO_CHANGE;
+      const events = [addressEvent(DELETED_EMAIL, eventAtMs ?? UNDATED_AT_MS)];
+      return { streams: [{ aggregateType: CUSTOMER, events }] };
+    });
+  }
+
+  /** Returns whether something was written. */
+  async #update(
+    customerId: string,
+    context: CallContext,
+    decide: (state: Partial<CustomerState> | undefined) => Change,
+  ): Promise<boolean> {
+    const { updates } = this.#services;
+    const wanted = {
+      aggregateTypes: [CUSTOMER],
+      read: (reading: CallContext) => currentCustomer(this.#services, customerId, reading),
     };
     try {
       // The expected revision also keeps the address out of a stream that is removed meanwhile.
@@ -146,8 +172,7 @@ export class OwnAddresses {
   standInEvents(email: string): ProposedEvent[] {
     const isUsable = isAddressId(email) && customerEvents.emailChanged.safeParse({ email }).success;
     if (!isUsable || !hasBuiltInFields(this.#services.model.aggregate(CUSTOMER))) return [];
-    const data = utf8Bytes(JSON.stringify({ email }));
-    return [{ type: 'email-changed', data, metadata: NO_BYTES, occurredAtMs: UNDATED_AT_MS }];
+    return [addressEvent(email, UNDATED_AT_MS)];
   }
 
   /**
@@ -197,6 +222,15 @@ function presentedAddresses(customer: CustomerIdentity): string[] {
     ({ kind, reason }) => kind === EMAIL && reason === 'shared-identifier',
   );
   return [...claimedAddresses(customer), ...refused.map(({ value }) => value)];
+}
+
+function addressEvent(email: string, occurredAtMs: number): ProposedEvent {
+  return {
+    type: 'email-changed',
+    data: utf8Bytes(JSON.stringify({ email })),
+    metadata: NO_BYTES,
+    occurredAtMs,
+  };
 }
 
 /** Returns the address that an event of `customer` puts into the profile. */

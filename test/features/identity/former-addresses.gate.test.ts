@@ -129,6 +129,19 @@ describe('a former address that only a mail tool names', () => {
     expect([await connected.mailed(home), await connected.mailed(office)]).toEqual([[], [office]]);
   });
 
+  it("leaves the list with its former holder's linked guest, and takes no opt-out to her", async () => {
+    const { ida, next, office, home } = names();
+    await answer(office, true, FIRST);
+    await state(ida, office, BEFORE);
+    await state(ida, home, CHANGE);
+    await state(next, office, AFTER);
+    expect(await connected.mailed(office)).toEqual([]);
+    await answer(home, true, SECOND_CHANGE);
+    await answer(office, false, LAST);
+    expect(await connected.mailed(home)).toEqual([home]);
+    expect((await connected.person(ida))!.state!.profile.email).toBe(home);
+  });
+
   it("does not subscribe its new owner by the former holder's yes", async () => {
     const { next, office } = await moved();
     await state(next, office, AFTER);

@@ -77,8 +77,12 @@ function consentFaults(town: Town, journal: Journal, human: Human, { mailingList
     const isListed = mailingList.some(({ name, email }) => email === address || name === nameOf(tag));
     return isListed && !isAnnouncedOverride(town, journal, human) ? [`${FAULTS.mailed}: ${tag}`] : [];
   }
-  // An empty list must not satisfy the law. A yes is beyond doubt if it has a time, and no system still says otherwise.
-  const isBeyondDoubt = decision.isDated && Object.values(accounts).every((one) => one.decision?.isYes);
+  // An empty list must not satisfy the law. A yes is beyond doubt if it has a time, was given for the present address,
+  // and no system still says otherwise.
+  const isBeyondDoubt =
+    decision.isDated &&
+    decision.address === address &&
+    Object.values(accounts).every((one) => one.decision?.isYes);
   return isBeyondDoubt && !mailingList.some(({ email }) => email === address)
     ? [`${FAULTS.notMailed}: ${tag}`]
     : [];

@@ -24,6 +24,8 @@ export interface Decision {
   readonly atMs: number;
   /** Whether the system that heard it passes its time on. */
   readonly isDated: boolean;
+  /** The human's address at that time. */
+  readonly address: string;
 }
 
 export interface Human {
@@ -145,7 +147,7 @@ export class Town {
 
   #answer(human: Human, place: System | 'mail-tool', isYes: boolean): void {
     const isDated = place === 'mail-tool' || !this.undated.includes(place);
-    human.decision = { isYes, atMs: this.#nowMs, isDated };
+    human.decision = { isYes, atMs: this.#nowMs, isDated, address: human.address };
     if (place !== 'mail-tool') {
       human.accounts[place]!.decision = human.decision;
       this.#sendAccount(human, place);
