@@ -12,7 +12,12 @@ import { restoreTarget } from '../../tools/backup/restore/restore-target.js';
 import { parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { SUPPRESSION_STAYS, undoneRemovalNotes, WITHDRAWALS_UNKNOWN } from '../output/undone-removal.js';
+import {
+  SUPPRESSION_STAYS,
+  undoneRemovalNotes,
+  WITHDRAWALS_KEPT,
+  WITHDRAWALS_UNKNOWN,
+} from '../output/undone-removal.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
@@ -132,8 +137,9 @@ async function restoreOne(
   const { undoneRemoval } = totals;
   for (const note of undoneRemoval ? undoneRemovalNotes(customerId, undoneRemoval) : [])
     await notes.prose(note);
-  if (undoneRemoval ? !undoneRemoval.isRecorded : totals.movedEvents > 0 && !settings.json)
+  if (undoneRemoval ? !undoneRemoval.isRecorded : totals.movedEvents > 0)
     await notes.prose(WITHDRAWALS_UNKNOWN);
+  else if (totals.movedEvents > 0) await notes.prose(WITHDRAWALS_KEPT);
   if (totals.doubtfulSales !== undefined)
     await notes.prose(
       `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +

@@ -8,6 +8,10 @@ export const SUPPRESSION_STAYS =
 export const WITHDRAWALS_UNKNOWN =
   'If a consent was withdrawn between the backup and the removal, report that again: the removal has not kept it.';
 
+export const WITHDRAWALS_KEPT =
+  'Only a removal with --person keeps withdrawn consents. If the customer was also removed without it since the ' +
+  'backup, report them again.';
+
 /** Says what `restore --customer` has lifted, and what is left to do. */
 export function undoneRemovalNotes(customerId: string, undone: UndoneRemoval): string[] {
   const { removedIds, unnamedCustomers, returnedIds, isRecorded } = undone;

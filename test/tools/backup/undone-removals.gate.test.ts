@@ -159,6 +159,16 @@ describe('restore --customer after remove --person', () => {
     expect(await shop.mailed('una')).toEqual([email]);
   });
 
+  it('says that a plain removal loses opt-outs, also with --json and after a lifting', async () => {
+    const { id, backup } = await start();
+    await must('remove', id, '--yes');
+    expect((await must('restore', backup, '--customer', id, '--json')).stderr).toContain('report that again');
+    await shop.erase(email);
+    await undo(backup, id);
+    await must('remove', id, '--yes');
+    expect(await undo(backup, id)).toContain('report them again');
+  });
+
   it('leaves a removal from before the backup in force', async () => {
     await start();
     await shop.erase(email);
