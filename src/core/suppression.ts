@@ -90,7 +90,7 @@ export function removalsInForce(suppression: Suppression | undefined): number[] 
 export function eventsToAdd(wanted: Suppression, stored: Suppression | undefined): SuppressionEvent[] {
   const all = joinSuppressions(stored, wanted)!;
   const liftings = (all.liftings ?? []).filter(({ removedAtMs }) => !isLifted(stored, removedAtMs));
-  // The stream's state has only the latest removal, which a lifting clears. So the remaining ones follow it again.
+  // A state that an earlier release has stored has only the latest removal. So the remaining ones follow a lifting again.
   const knownMs = liftings.length > 0 ? [] : removalsInForce(stored);
   const removalsMs = removalsInForce(all).filter((atMs) => !knownMs.includes(atMs));
   const withdrawals = (all.withdrawals ?? []).filter(

@@ -179,6 +179,8 @@ export interface Restriction {
   readonly recordIds?: readonly string[];
   /** When each former holder gave this email address up. */
   readonly handoversMs?: readonly number[];
+  /** The earlier removals that were not undone, oldest first. */
+  readonly earlierMs?: readonly number[];
   /** The times of the removals that were undone. */
   readonly liftedMs?: readonly number[];
   /** By purpose: the latest withdrawal. It applies if the removal is undone, or if it is later and the person comes back. */
@@ -202,21 +204,20 @@ export const restriction = defineReserved({
     suppressed: {
       schema: z.strictObject({ atMs: z.number(), recordId: z.string().optional() }),
       fold: (state, { data: { atMs, recordId } }) => ({
-        ...state,
-        removedAtMs: Math.max(state.removedAtMs, state.liftedMs?.includes(atMs) ? 0 : atMs),
+        ...withRemovalsInForce(state, atMs),
         ...(recordId !== undefined && {
           recordIds: [...new Set([recordId, ...(state.recordIds ?? [])])].slice(0, RECORD_IDS_MAX),
         }),
       }),
     },
-    /** The same append repeats the removals that remain (`eventsToAdd`). */
+    /** An import may bring it from a store that lacks the other removals. */
     lifted: {
       schema: LIFTING,
-      fold: (state, { data: { removedAtMs } }) => ({
-        ...state,
-        removedAtMs: state.removedAtMs === removedAtMs ? 0 : state.removedAtMs,
-        liftedMs: [...new Set([...(state.liftedMs ?? []), removedAtMs])].slice(-LIFTINGS_MAX),
-      }),
+      fold: (state, { data: { removedAtMs } }) =>
+        withRemovalsInForce({
+          ...state,
+          liftedMs: [...new Set([...(state.liftedMs ?? []), removedAtMs])].slice(-LIFTINGS_MAX),
+        }),
     },
     /** For a customer's id: the hidden customers of its suppressed names, and of the person's other known customers. */
     'scope-recorded': {
@@ -253,6 +254,14 @@ export const restriction = defineReserved({
     unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },
   },
 });
+
+function withRemovalsInForce({ earlierMs = [], ...state }: Restriction, addedMs = 0): Restriction {
+  const timesMs = [...new Set([...earlierMs, state.removedAtMs, addedMs])]
+    .filter((atMs) => atMs > 0 && !state.liftedMs?.includes(atMs))
+    .sort((one, other) => one - other);
+  const removedAtMs = timesMs.pop() ?? 0;
+  return { ...state, removedAtMs, ...(timesMs.length > 0 && { earlierMs: timesMs.slice(-LIFTINGS_MAX) }) };
+}
 
 /**
  * Lists what a person's removal deletes, so that a retry can finish it. It is stored in a hidden customer derived from
