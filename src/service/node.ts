@@ -311,7 +311,7 @@ export class RingfoldNode {
     local.addJob(this.#salesJob);
     if (typeof settings.expireVisitorsMs === 'number') {
       const { streams } = this.people.services;
-      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, catalog, logger }));
+      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, catalog, digest, logger }));
     }
     const segments = new SegmentService(engine, local, this.people, settings);
     this.#segments = segments;

@@ -5,28 +5,33 @@
  * device's claim lies in another partition, whose own sweep removes it. So no step depends on another one's success.
  */
 
-import { decodeCommit, decodeCustomerRecord } from '../codec/rows.js';
+import { decodeAppendRecord, decodeCommit, decodeCustomerRecord } from '../codec/rows.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { RemoveEntry } from '../core/stream/log-entry.js';
-import { type CustomerRecord, headOf, type StreamHead } from '../core/stream/records.js';
+import { type Commit, type CustomerRecord, headOf, type StreamHead } from '../core/stream/records.js';
 import { EXPIRY_ACTOR } from '../core/visitor-expiry.js';
 import { claim, identity } from '../features/identity/aggregates.js';
 import { deviceOfClaim, isVisitorIdentity, visitorStreamsOf } from '../features/identity/visitors.js';
-import type { ReservedStreams } from '../features/reserved-streams.js';
+import { type ReservedStreams, unchanged } from '../features/reserved-streams.js';
 import { type Job, PROPOSAL_TIMEOUT_MS } from '../partition/jobs.js';
 import type { PartitionScope } from '../partition/partition-scope.js';
-import { type CustomerAddress, customerAddress, hashOf, parseCustomerKey } from '../partition/rows/keys.js';
+import {
+  type CustomerAddress,
+  customerAddress,
+  customerDigest,
+  hashOf,
+  parseCustomerKey,
+} from '../partition/rows/keys.js';
+import { withRows } from '../partition/rows/prefetch-rows.js';
+import type { Digest } from '../ports/digest.js';
 import type { Catalog } from '../ports/engine.js';
 import type { Logger } from '../ports/logger.js';
 
 const SWEEPS_PER_QUIET_TIME = 4;
 /** @limit node Pause between two sweeps for expired visitors. It is a quarter of `--expire-visitors-ms`, up to this. */
 const SWEEP_INTERVAL_MS_MAX = 86_400_000;
-/**
- * A sweep skips what was stored within this time before it. An import or restore keeps the old times of events, and the
- * customer's link or order may still be on its way.
- */
+/** A sweep skips what was stored within this time before it, so that it does not disturb a running import or restore. */
 const SETTLING_MS_MAX = 600_000;
 /** A visitor's identity has two events as a rule. A customer with more than this is kept unread. */
 const IDENTITY_EVENTS_MAX = 64;
@@ -35,7 +40,8 @@ const PAGE_PAUSE_MS = 100;
 const LOOKUP_MS_MAX = 1000;
 
 interface ExpiryParts {
-  readonly streams: Pick<ReservedStreams, 'lookUp'>;
+  readonly streams: Pick<ReservedStreams, 'lookUp' | 'append'>;
+  readonly digest: Digest;
   readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly logger: Logger;
 }
@@ -94,11 +100,41 @@ export class VisitorExpiryJob implements Job {
     const head = headOf(customer, identity.type)!;
     if (head.lastRevision - head.firstRevision >= IDENTITY_EVENTS_MAX) return false;
     if (!isVisitorIdentity(await eventsOf(scope, address, head))) return false;
+    let latest: Commit | undefined;
     for (const stream of streams) {
       const [last] = await scope.page(commitsOf(scope, address, stream), { reverse: true, limit: 1 });
-      if (last === undefined || decodeCommit(last.value).index > settledIndex) return false;
+      const commit = last && decodeCommit(last.value);
+      if (commit === undefined || commit.index > settledIndex) return false;
+      if (latest === undefined || commit.recordedAtMs > latest.recordedAtMs) latest = commit;
+    }
+    if (await this.#isFromExport(scope, address, latest!)) {
+      await scope.wait(this.#postpone(scope, address, head));
+      return false;
     }
     return await remove(scope, address, { isOfCustomer: true, expectedStreams: customer.streams });
+  }
+
+  /** An export's events come without the digest of their request. If that follows, the customer is complete. */
+  async #isFromExport(
+    scope: PartitionScope,
+    { space, customerId, hash }: CustomerAddress,
+    { appendId }: Commit,
+  ): Promise<boolean> {
+    const key = scope.keys.appendId(hash, customerDigest(this.#parts.digest, space, customerId), appendId);
+    const row = await withRows(scope, () => scope.get(key));
+    return row !== undefined && decodeAppendRecord(row).requestDigest.length === 0;
+  }
+
+  /** Restarts the quiet time. An export's events keep their old times, and its import may have broken off before a link. */
+  async #postpone(
+    { clock, signal }: PartitionScope,
+    { customerId }: CustomerAddress,
+    head: StreamHead,
+  ): Promise<void> {
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + PROPOSAL_TIMEOUT_MS, signal };
+    const events = [{ type: 'expiry-postponed', data: {} }] as const;
+    const expected = unchanged({ revision: head.lastRevision });
+    await this.#parts.streams.append(customerId, identity, { events, expected }, context);
   }
 
   /** Removes the claim of a removed device. Until then it has no holder, so a device that returns replaces it. */

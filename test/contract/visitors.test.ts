@@ -4,11 +4,12 @@ import { newWriteKey } from '../../src/core/access/write-key-text.js';
 import { createModel } from '../../src/core/model/model.js';
 import { activity } from '../../src/core/shop/activity.js';
 import { customer } from '../../src/core/shop/customer.js';
-import { claim } from '../../src/features/identity/aggregates.js';
+import { claim, identity } from '../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { featureCalls } from '../../src/features/reserved-streams.js';
 import type { Tracker } from '../../src/features/tracking/tracker.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { aHistory } from '../support/histories.js';
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { seededRandom } from '../support/seeds.js';
@@ -126,6 +127,42 @@ describe('a quiet visitor', () => {
     expect(await idOf('old')).toBe(id);
     await sweeps.run(1);
     expect(await idOf('old')).toBe('');
+  });
+
+  it('gets a second quiet time if it came from an export, so that an interrupted import can finish', async () => {
+    const aggregateType = identity.type;
+    const original = await visit('original');
+    await send('original', { userId: 'ana' });
+    const exported = await eventsOf(node.store, original, { aggregateType });
+    const restore = (customerId: string, events: typeof exported) =>
+      node.store.restore(
+        aHistory(customerId, { events: events.map((one) => ({ ...one, customerId })) }),
+        anyCall,
+      );
+    const typesAt = async (id: string) =>
+      (await eventsOf(node.store, id, { aggregateType })).map(({ type }) => type);
+    clock.jump(QUIET_MS);
+    for (const id of ['linked', 'plain']) await restore(id, exported.slice(0, -1));
+    await sweeps.run(3);
+    expect(await restore('linked', exported)).toMatchObject({ events: 1, removedEvents: 0 });
+    clock.jump(QUIET_MS);
+    await sweeps.run(2);
+    expect(await typesAt('linked')).toEqual(['began', 'identifier-added', 'expiry-postponed', 'linked']);
+    expect(await typesAt('plain')).toEqual([]);
+  });
+
+  it('is still a device to a server that has kept its id', async () => {
+    const customerId = await visit('kept');
+    clock.jump(QUIET_MS);
+    await sweeps.run(3);
+    const identifiers = [{ kind: 'email', value: 'ana@example.com' }];
+    expect(await node.people.identify({ customerId, identifiers }, anyCall)).toMatchObject({
+      linked: [customerId],
+    });
+    expect(await node.people.identify({ customerId: 'ana', identifiers }, anyCall)).toMatchObject({
+      refusals: [],
+    });
+    expect(await node.people.customersOf('ana', anyCall)).toContain(customerId);
   });
 
   it('stays until the cluster is upgraded, which the other settings for visitors need too', async () => {

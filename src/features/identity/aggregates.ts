@@ -138,6 +138,8 @@ export const identity = defineReserved({
       }),
       fold: (state, { data }) => ({ ...state, refusals: [...state.refusals, data] }),
     },
+    /** A visitor has come from an export, and its quiet time begins again. */
+    'expiry-postponed': { schema: z.strictObject({}), fold: (state) => state },
     'deleted-by-vendor': { schema: vendorDeletion, fold: (state) => state },
     /** A sale has named this customer as its buyer or payer, and another customer holds it. */
     'sale-named': { schema: z.strictObject({ sale: z.string() }), fold: (state) => state },

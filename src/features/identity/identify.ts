@@ -8,7 +8,7 @@ import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import { AddressHandover, formerAddressOf, type Ownership } from './address-handover.js';
-import type { Beginning } from './aggregates.js';
+import { type Beginning, identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import type { CheckedRestriction, Claimant } from './identifier-claims.js';
@@ -27,6 +27,7 @@ import { givenNames, namesNobody } from './requested-identifiers.js';
 import type { IdentityServices } from './services.js';
 import { SubjectLinks } from './subject-links.js';
 import { TakeBack } from './undo-unguarded-writes.js';
+import { isDeviceId } from './visitors.js';
 
 const CONTACT_GROUNDS = { by: EMAIL, evidence: CONTACT_EVIDENCE };
 
@@ -164,6 +165,10 @@ export class Identification {
     this.links.hasAddress = usable.some(({ kind }) => kind === EMAIL);
     if (this.#reads.contact !== undefined) [this.contact] = this.screen([await this.#reads.contact]);
     let found = await this.find(usable[0]!);
+    if (found !== undefined && isDeviceId(found.customerId)) {
+      found = await this.#reviveDevice(usable[0]!, found);
+      if (found === undefined) return undefined;
+    }
     // A caller may pass the id that it got for a visitor, together with what the visitor has revealed since.
     const visitor = usable[0]!.kind === CUSTOMER_ID && found?.kind === 'anonymous' ? found : undefined;
     if (visitor !== undefined && usable.slice(1).some(({ kind }) => kind !== ANONYMOUS)) {
@@ -218,6 +223,28 @@ export class Identification {
       subject.customerId,
       removedAtMs,
     );
+  }
+
+  /**
+   * Begins a removed device's customer again. A caller may have kept an expired visitor's id, which would otherwise
+   * become an account and take its user's identifiers. Returns undefined if the guard has refused the write.
+   */
+  async #reviveDevice(name: Usable, customer: CustomerIdentity): Promise<CustomerIdentity | undefined> {
+    const { identities, catalog } = this.services;
+    const { customerId, revision } = customer;
+    if (revision !== undefined || name.removedAtMs > 0 || catalog.featureLevel < FEATURE_LEVELS.visitorExpiry)
+      return customer;
+    if ((await identities.statusOf(customerId, identity.type, this.context)) === 'not_found') return customer;
+    if (this.request.isDryRun) return { ...customer, kind: 'anonymous' };
+    const begun = await identities.begin(
+      customer,
+      this.beginningOf('anonymous', 0),
+      this.guards,
+      this.context,
+    );
+    if (begun !== undefined) this.markBegun(customerId);
+    this.#reads.forgetNamed();
+    return begun;
   }
 
   /** Decides whose the request's email address is at the data's time, and leaves out an address that is not the account's. */

@@ -36,12 +36,18 @@ function fitsVisitor(event: EventOf<typeof identity>): boolean {
     case 'identifier-added':
       return event.data.kind === ANONYMOUS;
     case 'identifier-released':
+    case 'expiry-postponed':
       return true;
     case 'refused':
       return event.data.reason === 'junk' || event.data.reason === 'blocked';
     default:
       return false;
   }
+}
+
+/** Whether the id has the form that `identify` gives to a device's customer. */
+export function isDeviceId(customerId: string): boolean {
+  return /^anon_[0-9a-f]{32}$/.test(customerId);
 }
 
 /** Returns the id of the anonymous customer that a claim has created, if it has created one. */

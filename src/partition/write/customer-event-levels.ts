@@ -66,6 +66,12 @@ export function checkRestoredEventLevels(
       FEATURE_LEVELS.liftings,
       'keep the suppressions and deletion requests of an upgraded cluster',
     );
+  if (
+    events.some(
+      ({ aggregateType, type }) => aggregateType === IDENTITY_AGGREGATE && type === 'expiry-postponed',
+    )
+  )
+    checkFeatureLevel(level, FEATURE_LEVELS.visitorExpiry, 'keep the visitors of an upgraded cluster');
   if (events.some(isHandover))
     checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former holders of addresses');
   if (
