@@ -5,7 +5,7 @@ import { SECRET, TestReceiver } from './test-receiver.js';
 
 it('posts an expired visitor once to a receiver of activity, and to no other', async () => {
   // One partition keeps the removals in order.
-  const { root, grant, clientWith, stop } = await startGuardedNode({ partitions: 1, expireVisitorsMs: '2s' });
+  const { root, grant, clientWith, stop } = await startGuardedNode({ partitions: 1, expireVisitorsMs: 2000 });
   onTestFinished(stop);
   await root.segments.define('readers', { did: 'page', aggregate: 'activity' });
   const token = await grant('forwarder', {
