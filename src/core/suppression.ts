@@ -104,7 +104,7 @@ export function eventsToAdd(wanted: Suppression, stored: Suppression | undefined
 }
 
 export function latestWithdrawals(withdrawals: readonly Withdrawal[]): Withdrawal[] {
-  return latestOfEach(withdrawals, ({ purpose }) => purpose).slice(-CUSTOMER_STATE_LIMITS.consentsMax);
+  return latestOfEach(withdrawals, ({ purpose }) => purpose).slice(-CUSTOMER_STATE_LIMITS.purposesMax);
 }
 
 function isLifted(suppression: Pick<Suppression, 'liftings'> | undefined, timeMs: number): boolean {

@@ -90,7 +90,7 @@ export interface Note {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const CUSTOMER_STATE_LIMITS = {
-  /** Consents in one report, and withdrawals that are kept for a removed person. */
+  /** Consents in one report. */
   consentsMax: 32,
   /** Beyond this, a consent to a new purpose is left out, and counts as not given. */
   purposesMax: 128,

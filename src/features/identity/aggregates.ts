@@ -190,7 +190,7 @@ export interface Restriction {
 }
 
 const RECORD_IDS_MAX = 8;
-const { consentsMax } = CUSTOMER_STATE_LIMITS;
+const { purposesMax } = CUSTOMER_STATE_LIMITS;
 
 export const NO_RESTRICTION: Restriction = { removedAtMs: 0, isBlocked: false };
 
@@ -237,9 +237,10 @@ export const restriction = defineReserved({
       fold(state, { data: { purpose, atMs } }) {
         const earlier = Object.entries(state.withdrawals ?? {});
         if (earlier.some(([other, otherAtMs]) => other === purpose && otherAtMs >= atMs)) return state;
+        const others = earlier.filter(([other]) => other !== purpose);
         return {
           ...state,
-          withdrawals: Object.fromEntries([...earlier.slice(1 - consentsMax), [purpose, atMs]]),
+          withdrawals: Object.fromEntries([...others.slice(1 - purposesMax), [purpose, atMs]]),
         };
       },
     },
