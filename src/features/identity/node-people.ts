@@ -43,7 +43,7 @@ import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
-import { fieldWarning } from '../profiles/warnings.js';
+import { fieldWarning, linkedTagsWarning } from '../profiles/warnings.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
@@ -300,6 +300,7 @@ export class NodePeople implements People {
     // The warnings of a link have no full stop.
     warnings.push(
       ...fieldWarning('withdrawal-overridden', overridden).map(({ message }) => message.slice(0, -1)),
+      ...linkedTagsWarning(profiles),
     );
     return {
       isChanged: outcome === 'linked',

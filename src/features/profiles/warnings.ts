@@ -2,6 +2,7 @@ import { DELETED_EMAIL } from '../../core/shop/customer-profile.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
+import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import type { FieldNotice } from '../../core/shop/profile/redacted-fields.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
@@ -81,6 +82,16 @@ export function noticeWarnings(doubts: readonly (ConsentDoubt | FieldNotice)[]):
       same.map(({ path }) => path),
     ),
   );
+}
+
+/** Returns the warning of a link whose customers have more tags together than a person's state holds. */
+export function linkedTagsWarning(profiles: readonly StoredProfile[]): string[] {
+  const { tagsMax } = CUSTOMER_STATE_LIMITS;
+  const { size } = new Set(profiles.flatMap(({ state }) => (Array.isArray(state?.tags) ? state.tags : [])));
+  if (size <= tagsMax) return [];
+  return [
+    `A person holds ${tagsMax} tags, and these customers have ${size}, so segments miss the newest. Remove some tags, and append the missing ones again`,
+  ];
 }
 
 export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {

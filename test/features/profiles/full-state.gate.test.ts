@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CUSTOMER_STATE_LIMITS } from '../../../src/core/shop/customer-state.js';
-import { ConnectedShop, shopifyCustomer } from '../webhooks/connected-shop.js';
+import { ConnectedShop, shopifyCustomer, soon } from '../webhooks/connected-shop.js';
 
 const { tagsMax, purposesMax } = CUSTOMER_STATE_LIMITS;
 let connected: ConnectedShop;
@@ -76,4 +76,28 @@ it("keeps a trait's value if an appended one does not fit", async () => {
   await append({ plan: 'pro', notes: Array(8).fill('x'.repeat(1000)) });
   expect((await append({ plan: 'x'.repeat(1000) })).stderr).toContain('no room');
   expect((await stateOf('wordy')).profile.traits!.plan).toBe('pro');
+});
+
+it('warns of a link that gives a person more tags than fit', async () => {
+  await tag('busy', names('t', tagsMax));
+  await tag('alike', ['t0']);
+  await tag('quiet', ['do-not-contact']);
+  const { client } = connected.shop;
+  expect((await client.link('busy', 'alike')).warnings ?? []).toEqual([]);
+  expect((await client.link('busy', 'quiet')).warnings).toEqual([expect.stringContaining(`${tagsMax} tags`)]);
+});
+
+it("keeps a removed person's withdrawals of all purposes", async () => {
+  const { client } = connected.shop;
+  const email = 'wary@example.com';
+  const report = (profile: object, asOf?: string) => client.report({ source: 'app', email, profile, asOf });
+  await report({ name: 'Wary' });
+  await connected.erase(email);
+  const withdraw = (purposes: string[], asOf: string) =>
+    report({ consents: Object.fromEntries(purposes.map((purpose) => [purpose, false])) }, asOf);
+  const asOf = soon();
+  for (const prefix of 'abcd') await withdraw(names(prefix, purposesMax / 4), asOf);
+  await withdraw(['d0'], new Date(Date.parse(asOf) + 1).toISOString());
+  const { customerId } = await report({ registeredAt: asOf }, asOf);
+  expect(Object.keys((await stateOf(customerId!)).consents)).toHaveLength(purposesMax);
 });
