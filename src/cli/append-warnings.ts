@@ -44,7 +44,7 @@ export async function appendWarnings(
   )
     warnings.push(
       'the consent stays in force, because its yes has a later time. If that yes may be only a repeat, send the ' +
-        'withdrawal with `ringfold report`.',
+        'withdrawal again without a time.',
     );
   return warnings;
 }

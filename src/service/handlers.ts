@@ -27,6 +27,7 @@ import { personOverview } from '../features/directory/person-overview.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
 import { modelNames } from '../features/model-names.js';
+import { withConsentChecks } from '../features/profiles/appended-consents.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
 import type { Reporter } from '../features/reports/reporter.js';
 import type { SaleSettler } from '../features/reports/sale-settler.js';
@@ -36,6 +37,7 @@ import type { NodeSegments } from '../features/segments/node-segments.js';
 import { undoRemoval } from '../features/webhooks/deletions-after-restore.js';
 import type { DeliveryParts } from '../features/webhooks/delivery-writer.js';
 import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
+import type { Logger } from '../ports/logger.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -64,6 +66,7 @@ export interface Services {
   readonly writeKeys: WriteKeyAdmin;
   readonly deliveryParts: DeliveryParts;
   readonly losses: LostWebhooks;
+  readonly logger: Logger;
 }
 
 /** Returns the handler of every call. A call of the table that has no handler here does not compile. */
@@ -88,6 +91,7 @@ export function handlersOf({
   writeKeys,
   deliveryParts,
   losses,
+  logger,
 }: Services) {
   const redaction = {
     streams: people.services.streams,
@@ -104,6 +108,7 @@ export function handlersOf({
     ...methodsOf(segments, SEGMENT_CALLS),
     ...methodsOf(writeKeys, WRITE_KEY_CALLS),
     ...streams,
+    ...withConsentChecks(store, people.profiles, people.services.clock, logger),
     getReadableModel: async ({ withOutline, withNames }) => ({
       ...readableModel(model, undefined),
       ...(withOutline && { outline: runningModel(model, startedAtMs) }),

@@ -404,6 +404,7 @@ export class RingfoldNode {
       writeKeys: this.writeKeys,
       deliveryParts: this.deliveryParts,
       losses,
+      logger,
     });
     this.handlers = withoutReserved(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {

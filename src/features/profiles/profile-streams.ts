@@ -1,5 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { CallContext } from '../../core/customer-store.js';
+import type { CallContext, ReadRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -154,8 +154,10 @@ export class ProfileStreams {
     customerId: string,
     types: readonly string[],
     context: CallContext,
+    range?: Pick<ReadRequest, 'fromRevision' | 'toRevision'>,
   ): Promise<TaggedProfile['events']> {
     const all = {
+      ...range,
       customerId,
       aggregateType: CUSTOMER,
       direction: 'forwards',

@@ -9,9 +9,10 @@
  * - Linked customers cannot be written atomically. So `restate` follows each statement and each link, and appends what
  *   the person's combined state needs to show the latest values.
  */
-import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
+import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
+import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
@@ -23,7 +24,7 @@ import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
 import { addressChangeOf } from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
-import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
+import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
   hasMissingPart,
@@ -176,6 +177,36 @@ export class ProfileWriter {
     const { customerIds, profiledIds } = await this.#parts.personOf(recipient, context);
     // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
     return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
+  }
+
+  /** Keeps the withdrawals of a plain write as answers, and ends the person's consents that no longer count. */
+  async weighAppended(
+    written: Pick<WriteRequest, 'customerId' | 'isImported'> &
+      Pick<AppendResult, 'firstRevision' | 'lastRevision'>,
+    context: CallContext,
+  ): Promise<void> {
+    const { customerId, isImported, firstRevision: fromRevision, lastRevision: toRevision } = written;
+    if (toRevision < fromRevision) return;
+    const { streams } = this;
+    const isStated = ({ times }: StoredProfile) => Object.keys(times).length > 0;
+    const wanted = streams.wanted(customerId, async (own, reading) => {
+      // Read the stored events, because a stage may have changed the request's.
+      const range = { fromRevision, toRevision };
+      const events = isStated(own) ? await streams.eventsOf(customerId, [WITHDRAWN], reading, range) : [];
+      const times = {};
+      for (const { data, occurredAtMs } of events.toSorted(
+        (one, other) => one.occurredAtMs - other.occurredAtMs,
+      ))
+        Object.assign(times, ignoredWithdrawalTimes(own, String(Object(data).purpose), occurredAtMs));
+      const after = { ...own, times: { ...own.times, ...times } };
+      return { after, streams: streams.streamsOf(own, { events: [], times }, {}), isImported };
+    });
+    const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
+    const { profiledIds } = await this.#parts.personOf({ customerId }, context);
+    const person = profiledIds.length > 1 ? await streams.readAll(profiledIds, context) : [decision.after];
+    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
+    const ids = person.map((one) => one.customerId);
+    if (purposes.length > 0) await streams.restate(ids, context, isImported, purposes);
   }
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */

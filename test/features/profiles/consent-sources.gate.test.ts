@@ -104,8 +104,46 @@ it('an appended withdrawal comes from another source', async () => {
   expect(await isMailed()).toBe(false);
 });
 
-it('the command warns of an appended withdrawal that is older than the yes', async () => {
+const appended = (type: string, at: number) => ({
+  type,
+  data: { purpose: PURPOSE },
+  occurredAt: new Date(day(at)),
+});
+
+it.for(['append', 'write', 'linked'])('an appended opt-out ends a later repeated yes: %s', async (way) => {
+  const { client } = connected.shop;
   await webhook(20, 'subscribed');
+  const buyerId = (await connected.idOf({ email }))!;
+  const id = way === 'linked' ? `user-${number}` : buyerId;
+  if (way === 'linked') {
+    await client.append(id, { type: 'tagged', data: { tag: 'app' } });
+    await client.link(id, buyerId);
+  }
+  const events = [appended('consent-withdrawn', 10)];
+  await (way === 'write' ? client.write(id, { appends: [{ events }] }) : client.append(id, events));
+  expect(await isMailed()).toBe(false);
+  await webhook(25, 'subscribed');
+  expect(await isMailed()).toBe(false);
+});
+
+it.for(['append', 'file'])('a yes between two opt-outs does not count: %s', async (way) => {
+  await file(1, 'no');
+  await report(10, false);
+  const [customerId, yes] = [(await connected.idOf({ email }))!, appended('consent-given', 7)];
+  if (way === 'file') await connected.shop.import(JSON.stringify({ customerId, ...yes }));
+  else await connected.shop.client.append(customerId, yes);
+  expect(await isMailed()).toBe(false);
+});
+
+it('an appended opt-out never causes a yes', async () => {
+  await report(1, true);
+  await report(20, true);
+  await connected.shop.client.append((await connected.idOf({ email }))!, appended('consent-withdrawn', 10));
+  expect(await isMailed()).toBe(false);
+});
+
+it('the command warns of an appended withdrawal that is older than the yes', async () => {
+  await report(20, true);
   const words = [
     (await connected.idOf({ email }))!,
     'consent-withdrawn',

@@ -346,3 +346,14 @@ it('finishes a sale whose mark has moved with a split', async () => {
   await shop.rest();
   expect(await sumsOf(from, to)).toEqual([NOTHING, WHOLE]);
 });
+
+it("answers an appended opt-out while a linked customer's partition is down", async () => {
+  const [customerId, otherId] = [newId('up'), newId('down')];
+  for (const id of [customerId, otherId]) await shop.send(order(String(++serial), id, 1));
+  await shop.node.store.link({ customerId, otherId, evidence: '' }, shop.context);
+  await shop.takeDown(down);
+  const event = { ...anEvent('consent-withdrawn', { purpose: 'news' }), occurredAtMs: 1000 };
+  const { context } = shop;
+  await shop.node.store.append(anAppend(customerId, [event]), context);
+  expect(shop.cluster.clock.monotonicMs()).toBeLessThan(context.deadlineMs);
+});
