@@ -24,6 +24,7 @@ import {
   storedFact,
 } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
+import { REDACTED_EMAIL } from '../../core/shop/profile/redaction-marks.js';
 import { type Redactable, redactionTimes } from '../../core/shop/profile/redaction-times.js';
 import { TAG_EVENTS } from '../../core/shop/profile/tags.js';
 import { TRACKING_SOURCE } from '../../core/write-keys.js';
@@ -255,9 +256,9 @@ function replacementOf(
   return { path: ['data', ...copy.path, ...within], replacement: utf8Bytes(json ?? '') };
 }
 
-/** Replacements for the fields whose schemas refuse the default one. RFC 2606 reserves the domain. */
+/** Replacements for the fields whose schemas refuse the default one. */
 const CONTACT_REPLACEMENTS: Record<string, string> = {
-  email: '"redacted@example.invalid"',
+  email: JSON.stringify(REDACTED_EMAIL),
   phone: 'null',
   address: 'null',
 };

@@ -6,7 +6,12 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RemovalGuards } from '../../core/guarded-write.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import { type BillingName, billingNameEvent, isForNamedBuyer } from '../../core/shop/sales/buyer-names.js';
+import {
+  type BillingName,
+  billingNameEvent,
+  hasRedactedName,
+  takesBillingName,
+} from '../../core/shop/sales/buyer-names.js';
 import type { Decision } from '../../core/shop/sales/decision.js';
 import type { Move } from '../../core/shop/sales/moves-between-customers.js';
 import { hasOrderOf } from '../../core/shop/sales/order-holders.js';
@@ -212,7 +217,8 @@ class SaleWrite {
     );
     // A tracked message is marked afterwards, because its retry must make the same append.
     const mark = !this.#isTracked && (missing || plan.moves.length > 0) ? this.#createMark() : undefined;
-    const billingName = isForNamedBuyer(plan) ? this.#request.billingName : undefined;
+    const isNameRedacted = candidates.some(({ stream, isLinked }) => isLinked && hasRedactedName(stream));
+    const billingName = takesBillingName(plan, isNameRedacted) ? this.#request.billingName : undefined;
     const isNameLate = billingName !== undefined && mayJudgeCustomer(this.#parts.model);
     const name =
       billingName && billingNameEvent(holder, report, billingName, isNameLate ? 'skipped' : 'stored');

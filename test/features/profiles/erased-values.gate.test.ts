@@ -78,6 +78,45 @@ describe('a redacted value', () => {
     expect(await report(soon(4), `${phone}1`)).toEqual([]);
   });
 
+  it('makes an undated list warn once, if a webhook had brought it', async () => {
+    const { id, email, update } = account();
+    const record = update(month(1), at(`Elm Row ${id}`));
+    await shop.send(record);
+    await redact(email, 'Elm Row', 'address.street');
+    expect((await shop.import([record], '--identify')).output).toContain('may-undo-redaction');
+    expect((await shop.import([record], '--identify')).output).not.toContain('may-undo-redaction');
+  });
+
+  it.each(['webhook', 'file'])("does not come back as a linked guest's billing name, by %s", async (by) => {
+    const { id, email } = account();
+    await warningsOf({ email, profile: { traits: { plan: 'free' } } });
+    await warningsOf({ customerId: `u-${id}`, profile: { email, name: `Ulf${id} Diaz` } });
+    const events = await collect(shop.shop.client.read(`u-${id}`));
+    await shop.run(
+      'redact',
+      `u-${id}`,
+      String(events.find(({ data }) => Object(data).name)!.revision),
+      'name',
+    );
+    const order = wooOrder(id, email, undefined, `Ulf${id}`);
+    await (by === 'file' ? shop.import([order], '--identify') : shop.send(order));
+    expect(await shop.tracesOf(`Ulf${id}`)).toEqual([]);
+  });
+
+  it.each([
+    ['name', '[redacted]', 'Kim'],
+    ['phone', '000', '+4930555111'],
+    ['email', 'redacted@example.invalid', 'back@example.com'],
+  ])("warns if an earlier release has redacted a linked customer's %s", async (field, stored, value) => {
+    const { id } = account();
+    const event = { type: `${field}-changed`, data: { [field]: stored }, occurredAt: month(1) };
+    await shop.shop.client.append(`old-${id}`, event);
+    await shop.shop.client.identify({ customerId: `u-${id}` });
+    await shop.shop.client.link(`old-${id}`, `u-${id}`);
+    const report = { customerId: `u-${id}`, asOf: month(2), profile: { [field]: value } };
+    expect(await warningsOf(report)).toContain('after-redaction');
+  });
+
   it('stays out if another value had replaced it', async () => {
     const { email } = account();
     const report = (number: number, illness: string) =>

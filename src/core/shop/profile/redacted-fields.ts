@@ -12,6 +12,7 @@ import {
   type StoredProfile,
   storedFact,
 } from './facts.js';
+import { showsRedaction } from './redaction-marks.js';
 import { NEVER, redactedAtMs } from './redaction-times.js';
 
 /** Something that the sender of a statement must be told about a field. */
@@ -39,9 +40,9 @@ export function withoutRedacted(
   for (const stated of valuesIn(statement).filter((one) => isNewTo(own, one))) {
     const path = pathOf(stated);
     const atMs = redactedAtMs(person, stated);
-    // The redactions of earlier releases have no time.
-    if (atMs === NEVER && !isRedacted(storedFact(own, stated))) continue;
     const known = person.map((one) => storedFact(one, stated));
+    // The redactions of earlier releases have no time.
+    if (atMs === NEVER && !known.some(showsRedaction)) continue;
     const isOlder = isDated && known.some(({ statedAtMs }) => asOfMs < statedAtMs);
     if (isDated && asOfMs <= atMs) {
       Reflect.deleteProperty(stated.kind === 'traits' ? profile.traits : profile, stated.name);

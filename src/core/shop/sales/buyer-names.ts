@@ -40,9 +40,12 @@ export function namesIn(
   return [{ name, revision, occurredAtMs, saleId }];
 }
 
-/** Whether the report's buyer gets the sale. If not, the report's name belongs to neither the buyer nor the holder. */
-export function isForNamedBuyer({ isOutdated, warnings }: SalePlan): boolean {
-  return isOutdated !== true && !warnings.includes('other-customer');
+/**
+ * Whether the report's name may be stored. If its buyer does not get the sale, it belongs to neither the buyer nor the holder.
+ * @param isNameRedacted whether a customer of the buyer's person has a redacted name
+ */
+export function takesBillingName({ isOutdated, warnings }: SalePlan, isNameRedacted: boolean): boolean {
+  return isOutdated !== true && !warnings.includes('other-customer') && !isNameRedacted;
 }
 
 /** The redaction of a billing name redacts its sale's id too, so it shows whatever has replaced the name. */

@@ -21,6 +21,7 @@ import {
 } from '../../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD, type ListRow } from '../../../../core/shop/profile/lists/list-row.js';
 import { withoutKnownAddress } from '../../../../core/shop/profile/lists/profile-difference.js';
+import { setsRedactedField } from '../../../../core/shop/profile/lists/redacted-in-history.js';
 import { withStoredValues } from '../../../../core/shop/profile/lists/redacted-values.js';
 import type { ComparedRow, RowDifference } from '../../../../core/shop/profile/lists/row-difference.js';
 import { setsTraits } from '../../../../core/shop/profile/lists/trait-difference.js';
@@ -108,7 +109,10 @@ export class ListComparison implements Comparison {
         : await this.#compareUndated(append, compared);
       for (const event of withheld) difference.skipped.push(['erased-row', event]);
       if (stillRedacted.length > 0) difference.remarks.push('redaction-stands');
-      if (replaced.length > stillRedacted.length && difference.changes.length > 0)
+      if (
+        (replaced.length > stillRedacted.length && difference.changes.length > 0) ||
+        setsRedactedField(difference, events)
+      )
         difference.remarks.push('may-undo-redaction');
       if (stream === undefined) difference.remarks.push('not-compared');
       if (compared.isTruncated) difference.remarks.push('list-history-truncated');

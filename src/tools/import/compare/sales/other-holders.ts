@@ -3,6 +3,7 @@ import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.js';
 import { hasStandIn } from '../../../../core/provisional-link-evidence.js';
+import { isRedacted } from '../../../../core/shop/profile/facts.js';
 import type { Buyer } from '../../../../core/shop/sales/order-holders.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/payment-references.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
@@ -10,7 +11,7 @@ import { searchKeysOf } from '../../../../core/shop/sales/search-keys.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
 import { mapInBatches } from '../../../../lib/async/batches.js';
-import type { ImportStore } from '../../import-store.js';
+import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { IndexLookup } from '../../resolve/index-lookup.js';
 import { readStoredFeed } from '../stored-feed.js';
@@ -101,6 +102,17 @@ export class OtherHolders {
         })),
       };
     });
+  }
+
+  /** Returns the customers whose person has a redacted name. */
+  async withRedactedName(customerIds: readonly string[]): Promise<Set<string>> {
+    // A fold that fails must not stop the import of sales.
+    const persons = await this.#personsOf(customerIds).catch(unlessRefused);
+    return new Set(
+      customerIds.filter((id) =>
+        isRedacted({ value: Object(persons?.get(id)?.state).profile?.name ?? null }),
+      ),
+    );
   }
 
   async #findPayments(keys: readonly string[]): Promise<Map<string, readonly string[]>> {

@@ -3,7 +3,7 @@
  * Each append is added to its planned stream at once, so later lines are decided as if it were stored.
  */
 import { RingfoldError } from '../../../../core/errors.js';
-import { isForNamedBuyer } from '../../../../core/shop/sales/buyer-names.js';
+import { takesBillingName } from '../../../../core/shop/sales/buyer-names.js';
 import { decide } from '../../../../core/shop/sales/decide.js';
 import {
   asOneAppend,
@@ -101,10 +101,12 @@ export class SalesBatch {
   }
 
   /** Decides on a record's billing name. Call it before `add`. */
-  addName(line: NumberedAppend, part: RecordPart): void {
+  addName(line: NumberedAppend, part: RecordPart, isNameRedacted: boolean): void {
     const plan = this.#planOf(part);
     const stream = this.#streamOf(plan.customerId);
-    const append = isForNamedBuyer(plan) ? nameAppend(line, plan.report, plan.customerId, stream) : undefined;
+    const append = takesBillingName(plan, isNameRedacted)
+      ? nameAppend(line, plan.report, plan.customerId, stream)
+      : undefined;
     if (append !== undefined) stream.plan(append);
     if (append !== line) this.#add(line, append === undefined ? [] : [append]);
   }

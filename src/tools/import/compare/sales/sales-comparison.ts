@@ -150,10 +150,17 @@ export class SalesComparison implements Comparison {
     const plan = new SalesBatch(context, planned);
     const partsByRecord = new Map(Array.from(parts, ([{ record }, part]) => [record, part]));
     const comparesNames = this.#marksNames && !context.isMasked;
+    // Only a stored customer's first name costs a read of its person, so new buyers and repeats need none.
+    const redactedIds = await this.#holders.withRedactedName(
+      lines.flatMap((line) => {
+        const stream = comparesNames && line.billedOn !== undefined && streamOf(line);
+        return stream && stream.nextRevision > 0n && stream.names.length === 0 ? line.customerId : [];
+      }),
+    );
     for (const line of lines) {
       const part = parts.get(line);
       const billed = comparesNames && line.billedOn !== undefined && partsByRecord.get(line.record);
-      if (billed) plan.addName(line, billed);
+      if (billed) plan.addName(line, billed, redactedIds.has(line.customerId));
       else if (!sales.has(line)) streamOf(line)?.plan(line);
       else if (part !== undefined) plan.add(part);
       if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
