@@ -1,5 +1,7 @@
 /** Decides who had an email address at which time. docs/reference/people.md has the rules. Addresses are in normal form. */
+
 import { UNDATED_AT_MS } from '../undated-time.js';
+import { REDACTED_EMAIL } from './profile/redaction-marks.js';
 
 /** A source has said that this was the customer's own address at that time. */
 export interface AddressStatement {
@@ -22,6 +24,8 @@ export interface AddressHistory {
   readonly periods: readonly AddressPeriod[];
   /** The sales without a vendor's customer number. An address alone may have named their buyer. */
   readonly sales: readonly Omit<AddressStatement, 'address'>[];
+  /** The times of the other sales. */
+  readonly accountSalesMs?: ReadonlySet<number>;
 }
 
 /** @param statements of one customer. The later one in the list wins a tie. */
@@ -85,6 +89,34 @@ export function presentAddresses(person: readonly AddressHistory[]): string[] {
     .filter(({ address }) => givenUpAtMs(person, address) === undefined);
   const latestMs = Math.max(...open.map(({ last }) => last.atMs));
   return open.filter(({ last }) => last.atMs === latestMs).map(({ address }) => address);
+}
+
+/**
+ * Whether the person has had another address, and this one is known only from an account's sales. Earlier releases
+ * stored a sale's contact as the buyer's own address, with the time of the sale.
+ */
+export function mayBeContact(person: readonly AddressHistory[], address: string): boolean {
+  const isOnlyOnSales = person.every((history) =>
+    periodsWith([history], address).every(({ first, last }) =>
+      [first, last].every(({ atMs }) => history.accountSalesMs?.has(atMs)),
+    ),
+  );
+  return isOnlyOnSales && person.some(({ periods }) => periods.some((period) => period.address !== address));
+}
+
+/**
+ * A redaction is no change of address. Its replacement stands for the person's only address that no statement has.
+ * @param given the person's identifiers
+ */
+export function withRedactedAddress(
+  statements: readonly AddressStatement[],
+  given: readonly string[],
+): readonly AddressStatement[] {
+  const [address, ...others] = new Set(
+    given.filter((one) => statements.every((known) => known.address !== one)),
+  );
+  if (address === undefined || others.length > 0) return statements;
+  return statements.map((one) => (one.address === REDACTED_EMAIL ? { ...one, address } : one));
 }
 
 /** Whether a linked customer first had the address after the period's end, and so may be its next owner. */

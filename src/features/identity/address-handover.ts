@@ -7,6 +7,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { isProvisional } from '../../core/provisional-link-evidence.js';
+import { untilDecided } from '../../core/retry-budget.js';
 import { givenUpAtMs, handoverAfter, takenAtMs, withStatement } from '../../core/shop/address-periods.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { isUnreachable } from '../find-customers-by-index.js';
@@ -17,8 +18,9 @@ import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, handoversOf } from './customer-identities.js';
 import { ensureIdentity } from './ensure-identity.js';
 import type { CheckedRestriction } from './identifier-claims.js';
-import { EMAIL, isSameIdentifier } from './identifiers.js';
+import { ANONYMOUS, EMAIL, isSameIdentifier, normalized } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
+import { isByContext } from './link-evidence.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { sideOf } from './provisional-links.js';
 import { findMentions } from './redact-mentions.js';
@@ -191,6 +193,7 @@ export class AddressHandover {
     const { claims } = this.#services;
     if (!(await this.#record(holders, untilMs))) return;
     await this.#vacate(holders, untilMs);
+    await this.#freeDevice(holders, untilMs);
     await claims.release(this.#address, this.#context, holders[0]!.customerId);
     if (successor === undefined) return;
     const checked = await claims.restrictionOf(this.#address, this.#context);
@@ -209,6 +212,22 @@ export class AddressHandover {
       if (present?.address === value && present.last.atMs <= untilMs)
         await this.#services.ownAddresses.vacate(holders[at]!.customerId, value, this.#context);
     }
+  }
+
+  /** Unlinks the record's device if only a guest's message since the change has led it to the former holder. */
+  async #freeDevice(holders: readonly CustomerIdentity[], untilMs: number): Promise<void> {
+    const { claims, identities, links } = this.#services;
+    const name = this.#request.identifiers.find(({ kind }) => kind === ANONYMOUS);
+    if (name === undefined) return;
+    await untilDecided('the device', this.#context, async () => {
+      const device = await claims.holder(normalized(name), this.#context);
+      const half = device?.links.find((one) =>
+        holders.some(({ customerId }) => customerId === one.customerId),
+      );
+      if (half === undefined || !isByContext(half) || half.atMs <= untilMs) return true;
+      const holder = await identities.read(half.customerId, this.#context);
+      return !areLinked(holder, device) || (await links.end(holder, device!, this.#context)) || undefined;
+    });
   }
 
   /** Stores the end of the person's period with the person, and then with the address. False if the person has changed. */

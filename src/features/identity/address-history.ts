@@ -2,7 +2,12 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
-import { type AddressHistory, type AddressStatement, periodsOf } from '../../core/shop/address-periods.js';
+import {
+  type AddressHistory,
+  type AddressStatement,
+  periodsOf,
+  withRedactedAddress,
+} from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { EMAIL_FIELD, earlierAddressKey } from '../../core/shop/profile/earlier-addresses.js';
 import { timeKeyOf } from '../../core/shop/profile/facts.js';
@@ -38,6 +43,7 @@ async function historyOf(
   if (!services.model.aggregates.some(({ type }) => type === CUSTOMER)) return { periods: [], sales: [] };
   const changes: AddressStatement[] = [];
   const sales: Times[] = [];
+  const accountSalesMs = new Set<number>();
   const standIns = new Set([customerId]);
   let firstSale: Times | undefined;
   for await (const event of services.streams.events(customerId, customerAggregate, context)) {
@@ -47,15 +53,22 @@ async function historyOf(
     else if (stored) changes.push({ address: stored.address, ...times });
     if (event.type !== STATING_EVENTS.order && event.type !== STATING_EVENTS.payment) continue;
     if (times.atMs < (firstSale?.atMs ?? Number.POSITIVE_INFINITY)) firstSale = times;
-    if (!metadataOf(event).customerNumber) sales.push(times);
+    if (metadataOf(event).customerNumber) accountSalesMs.add(times.atMs);
+    else sales.push(times);
   }
-  const stated = await withStatedTimes(services, customerId, changes, given, context);
+  const stated = await withStatedTimes(
+    services,
+    customerId,
+    withRedactedAddress(changes, given),
+    given,
+    context,
+  );
   // An address that is only the id, or has filled a gap, dates from the first sale. It replaces no stated address.
   const since = firstSale ?? { atMs: UNDATED_AT_MS, recordedAtMs: 0 };
   const unstated = [...standIns]
     .filter((address) => given.includes(address) && stated.every(({ atMs }) => since.atMs <= atMs))
     .map((address) => ({ address, ...since }));
-  return { periods: periodsOf([...unstated, ...stated]), sales };
+  return { periods: periodsOf([...unstated, ...stated]), sales, accountSalesMs };
 }
 
 /** Dates each change by its statements, because its event may have the time of the registration. Adds late statements. */

@@ -10,7 +10,7 @@ import { Semaphore } from '../../lib/async/semaphore.js';
 import { ReservedStreams } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { identity } from './aggregates.js';
-import { checkRemovalAddress } from './check-removal-address.js';
+import { checkOwnAddress } from './check-own-address.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized, PHONE } from './identifiers.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from './person-graph.js';
@@ -61,7 +61,7 @@ export async function removePerson(
   const record = new RemovalRecord(services, lastId, isRecorded, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
-  if (request.email && !isRepeat) await checkRemovalAddress(services, listed, request.email, context);
+  if (request.email && !isRepeat) await checkOwnAddress(services, listed, request.email, context);
   const suppressesSales = services.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
   const foreignIds = suppressesSales ? await settleSales?.(listed, context) : undefined;
   // Settling may have linked an imported customer.
