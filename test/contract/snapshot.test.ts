@@ -123,6 +123,7 @@ describe('a snapshot of a partition', () => {
     // Each person has an id and an address.
     expect(all.flatMap(({ events }) => events.map(({ type }) => type)).toSorted()).toEqual([
       'key-added',
+      ...Array(3).fill('scope-recorded'),
       ...Array(6).fill('suppressed'),
     ]);
     expect(all).toEqual(all.toSorted((one, other) => one.customerHash - other.customerHash));

@@ -170,6 +170,15 @@ export function handoversOf({ refusals }: CustomerIdentity, address: string): nu
   return refusals.flatMap(({ value, untilMs }) => (value === address ? (untilMs ?? []) : []));
 }
 
+/** Returns the addresses that have passed from the person to somebody else, and have not come back. */
+export function lostAddresses(person: readonly CustomerIdentity[]): string[] {
+  return person
+    .flatMap(({ refusals }) => refusals.flatMap(({ value, untilMs }) => (untilMs === undefined ? [] : value)))
+    .filter(
+      (address) => !person.some(({ identifiers }) => identifiers.some(({ value }) => value === address)),
+    );
+}
+
 export function halfOf({ links }: CustomerIdentity, otherId: string): LinkHalf | undefined {
   return links.find(({ customerId }) => customerId === otherId);
 }

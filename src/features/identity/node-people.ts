@@ -47,7 +47,7 @@ import { fieldWarning, linkedTagsWarning } from '../profiles/warnings.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
-import { type CustomerIdentity, wasRemoved } from './customer-identities.js';
+import { type CustomerIdentity, lostAddresses, wasRemoved } from './customer-identities.js';
 import { isOvertakenAtAddress, linkedStrangers, reusedAddresses } from './doubtful-links.js';
 import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
@@ -126,7 +126,11 @@ export class NodePeople implements People {
       const unconfirmedIds = new Set(unconfirmedDeviceIds(customers));
       const confirmed = customers.filter((customer) => !unconfirmedIds.has(customer.customerId));
       const profiledIds = confirmed.length < 2 ? [] : await idsWithProfile(confirmed, reading);
-      return { customerIds: confirmed.map((customer) => customer.customerId), profiledIds };
+      return {
+        customerIds: confirmed.map((customer) => customer.customerId),
+        profiledIds,
+        lostAddresses: lostAddresses(confirmed),
+      };
     });
   }
 

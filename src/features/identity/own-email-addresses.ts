@@ -11,6 +11,7 @@ import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import { DELETED_EMAIL, hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { RESTATED } from '../../core/shop/profile/change.js';
 import { EMAIL_FIELD } from '../../core/shop/profile/earlier-addresses.js';
 import { storedFact } from '../../core/shop/profile/facts.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
@@ -19,7 +20,7 @@ import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { type Change, NO_CHANGE, type Updates } from '../optimistic-updates.js';
 import { type CustomerParts, currentCustomer } from '../read-built-in-customer.js';
 import type { ReservedStreams } from '../reserved-streams.js';
-import { type CustomerIdentity, handoversOf } from './customer-identities.js';
+import { type CustomerIdentity, lostAddresses } from './customer-identities.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 
 interface Services extends CustomerParts {
@@ -77,10 +78,8 @@ export class OwnAddresses {
         isIdOwnAddress(customer.customerId, stated[at]!) ? customer : { ...customer, customerId: '' },
       ),
     );
-    const isOwn = (address: string) =>
-      customers.every((customer) => handoversOf(customer, address).length === 0) ||
-      customers.some(({ identifiers }) => identifiers.some(({ value }) => value === address));
-    return new Set([...stated.flat(), ...presented].filter(isOwn));
+    const lost = lostAddresses(customers);
+    return new Set([...stated.flat(), ...presented].filter((address) => !lost.includes(address)));
   }
 
   /** Returns the own addresses that the customer's profile has had. */
@@ -144,6 +143,17 @@ export class OwnAddresses {
       if (normalEmail(String(listed)) !== address) return NO_CHANGE;
       const events = [addressEvent(DELETED_EMAIL, eventAtMs ?? UNDATED_AT_MS)];
       return { streams: [{ aggregateType: CUSTOMER, events }] };
+    });
+  }
+
+  /** Appends the customer's address again, so that it outranks what a linked customer has stated up to `afterMs`. */
+  async renew(customerId: string, afterMs: number, context: CallContext): Promise<void> {
+    if (!hasBuiltInFields(this.#services.model.aggregate(CUSTOMER))) return;
+    await this.#update(customerId, context, (state) => {
+      const { value, eventAtMs } = storedFact({ state, times: {} }, EMAIL_FIELD);
+      if (typeof value !== 'string' || eventAtMs! > afterMs) return NO_CHANGE;
+      const event = { ...addressEvent(value, afterMs + 1), metadata: utf8Bytes(JSON.stringify(RESTATED)) };
+      return { streams: [{ aggregateType: CUSTOMER, events: [event] }] };
     });
   }
 

@@ -21,7 +21,11 @@ import {
 } from '../../core/shop/profile/decide.js';
 import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
 import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
-import { addressChangeOf } from '../../core/shop/profile/earlier-addresses.js';
+import {
+  addressChangeOf,
+  replacesAddress,
+  withoutLostAddress,
+} from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
 import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
@@ -99,6 +103,8 @@ interface DecisionInputs {
   readonly keepsAnswers: boolean;
   /** The statement, as far as the model and the cluster can store it. */
   readonly statement: ProfileStatement;
+  /** As in `ProfiledPerson`, if the statement needs them. */
+  readonly lostAddresses: readonly string[];
   /** The paths of the fields that the model or the cluster cannot store. */
   readonly unsupported: readonly string[];
   /** The person's profiles with their tag events, this customer's first. Undefined if no tags will be stored. */
@@ -110,6 +116,8 @@ export interface ProfiledPerson {
   readonly customerIds: readonly string[];
   /** The customers that have a profile so far. Empty if the person has only one customer. */
   readonly profiledIds: readonly string[];
+  /** The email addresses that have passed from the person to somebody else. */
+  readonly lostAddresses: readonly string[];
 }
 
 export interface WriterParts extends ProfileParts {
@@ -293,9 +301,11 @@ export class ProfileWriter {
     const { model, personOf } = this.#parts;
     const { streams } = this;
     let others: ReadProfile[] | undefined = isAlone ? [] : undefined;
+    let person: Promise<ProfiledPerson> | undefined;
+    const readPerson = () => (person ??= personOf({ customerId, likelyReads }, context));
     const readOthers = async () => {
       others ??= await streams.readAll(
-        (await personOf({ customerId, likelyReads }, context)).profiledIds.filter((id) => id !== customerId),
+        (await readPerson()).profiledIds.filter((id) => id !== customerId),
         context,
       );
       return others;
@@ -336,6 +346,7 @@ export class ProfileWriter {
       linked: mayUndoRedaction ? await readOthers() : linked,
       keepsAnswers,
       statement: { ...statement, profile, registeredAtMs },
+      lostAddresses: replacesAddress(own, statement) ? (await readPerson()).lostAddresses : [],
       unsupported,
       tagged,
     };
@@ -343,9 +354,10 @@ export class ProfileWriter {
 
   #decide(
     { customerId, message, metadata }: ProfileRequest,
-    { own, linked, keepsAnswers, statement: whole, unsupported, tagged }: DecisionInputs,
+    { own, linked, keepsAnswers, statement: whole, lostAddresses, unsupported, tagged }: DecisionInputs,
   ): WriterDecision & Pick<ProfileOutcome, 'notices'> {
-    const redacted = withoutRedacted(own, linked, whole);
+    const owned = withoutLostAddress(whole, lostAddresses);
+    const redacted = withoutRedacted(own, linked, owned.statement);
     const { statement, ...email } = decideEmailDeletion(own, linked, redacted.statement, {
       source: Object(metadata).source,
       canDelete: own.keepsTimes && this.streams.deletesEmails,
@@ -366,7 +378,7 @@ export class ProfileWriter {
       changesAddress: address?.isNews,
       events: [...decision.events, ...email.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
       times: { ...decision.times, ...email.times, ...consents?.times, ...tags?.times, ...address?.times },
-      notices: [...redacted.notices, ...email.notices],
+      notices: [...owned.notices, ...redacted.notices, ...email.notices],
       outdated: [
         ...decision.outdated,
         ...redacted.outdated,

@@ -27,6 +27,8 @@ const CAUSES = {
     'These fields were redacted, and this record has set them again. If it has the redacted value, delete that at its source, and redact it again',
   'email-deleted': "The source's account no longer has an email address, so this field is deleted",
   'email-kept': `An empty email address may mean "unknown" here. To delete the stored one, append email-changed with ${DELETED_EMAIL}, after any pending \`ringfold upgrade\`. This field keeps its value`,
+  'email-passed-on':
+    'The customer has given this address up, and somebody else has taken it. Correct it at the source, or link the two if they are one person. This field is left out',
   'withdrawal-stands':
     'These consents stay withdrawn, because the yes has no date of its own, and its source has not said no since the withdrawal. If the customer has agreed again, report that with `at`',
   'withdrawal-overridden':

@@ -150,6 +150,22 @@ describe('a former address that only a mail tool names', () => {
   });
 });
 
+it('keeps the new owner off the list, although a shop has never heard of the change', async () => {
+  const { ida, next, office, home } = names();
+  const id = ++count;
+  const repeat = (at: string) =>
+    connected.send(shopifyCustomer(id, office, 'subscribed', { created_at: FIRST, updated_at: at }));
+  await repeat(FIRST);
+  await state(ida, office, BEFORE);
+  await state(ida, home, CHANGE);
+  await repeat(AFTER);
+  await state(next, office, SECOND_CHANGE, { consents: { 'email-marketing': false } });
+  await repeat(LAST);
+  expect(await connected.mailed(office)).toEqual([]);
+  expect((await connected.person(ida))!.state!.profile.email).toBe(home);
+  expect(await state(ida, office, LAST)).toContain('email-passed-on');
+});
+
 it("moves an order that was entered under its buyer's former address", async () => {
   const { ida, next, office, home } = await moved();
   await state(next, office, AFTER);

@@ -1,14 +1,36 @@
-/** A statement of an email address that arrives late changes no profile, but it shows when the address has changed. */
+/** Handles statements of a former email address. A late one changes no profile, but shows when the address has changed. */
 import { normalEmail } from '../../model/normal-forms.js';
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import type { ProfileDecision, ProfileStatement } from './decide.js';
 import { hashedKey, type StatedTimes, type StoredProfile, storedFact } from './facts.js';
+import type { FieldNotice } from './redacted-fields.js';
 
 export const EMAIL_FIELD = { kind: 'contact', name: 'email' } as const;
 
 /** The key in `$profile` under which the earliest late statement of an address has its time. */
 export function earlierAddressKey(address: string): string {
   return hashedKey(`earlier address ${address}`);
+}
+
+/** Whether the customer has had an email address, and the statement would set another. */
+export function replacesAddress(
+  stored: StoredProfile,
+  { profile: { email }, asOfMs }: ProfileStatement,
+): boolean {
+  if (email === undefined) return false;
+  const { value, eventAtMs, statedAtMs } = storedFact(stored, EMAIL_FIELD);
+  return eventAtMs !== null && value !== email && asOfMs >= statedAtMs;
+}
+
+/** A source that has not heard of a change repeats the former address, even after somebody else has taken it. */
+export function withoutLostAddress(
+  statement: ProfileStatement,
+  lostAddresses: readonly string[],
+): { statement: ProfileStatement; notices: FieldNotice[] } {
+  const { email, ...profile } = statement.profile;
+  return lostAddresses.some((address) => email !== undefined && address === normalEmail(email))
+    ? { statement: { ...statement, profile }, notices: [{ code: 'email-passed-on', path: EMAIL_FIELD.name }] }
+    : { statement, notices: [] };
 }
 
 /** Returns the time to keep for a late statement, and whether the statement says anything new about a change of address. */

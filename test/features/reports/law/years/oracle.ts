@@ -82,7 +82,7 @@ function consentFaults(town: Town, journal: Journal, human: Human, { mailingList
   const isBeyondDoubt =
     decision.isDated &&
     decision.address === address &&
-    Object.values(accounts).every((one) => one.decision?.isYes);
+    Object.values(accounts).every((one) => one.decision?.isYes && one.address === address);
   return isBeyondDoubt && !mailingList.some(({ email }) => email === address)
     ? [`${FAULTS.notMailed}: ${tag}`]
     : [];

@@ -68,6 +68,8 @@ export class Town {
   readonly vacant = new Map<string, Human>();
   /** The systems that do not say when a human has decided. */
   readonly undated: readonly System[];
+  /** The system that a human with two accounts does not tell of a new address. */
+  readonly #forgotten: System | undefined;
   readonly #index: number;
   readonly #random: Prng;
   #count = 0;
@@ -78,6 +80,7 @@ export class Town {
     this.#index = index;
     this.#random = random;
     this.undated = random.pick<System[]>([[], ['shop'], ['shop'], ['shop'], ['app', 'shop']]);
+    this.#forgotten = random.pick([undefined, undefined, 'app', 'shop'] as const);
   }
 
   /** Lets one quarter pass, and returns what the systems have sent in it. */
@@ -127,7 +130,10 @@ export class Town {
     this.#nowMs += DAY_MS;
     const human: Human = { tag: `h${this.newNumber()}h`, address, accounts: {}, orderIds: [] };
     this.humans.push(human);
-    const systems = this.#random.pick<System[]>([[], ['app'], ['shop'], ['app', 'shop'], ['shop', 'app']]);
+    // A system refuses an address that one of its accounts still has.
+    const systems = this.#random
+      .pick<System[]>([[], ['app'], ['shop'], ['app', 'shop'], ['shop', 'app']])
+      .filter((system) => this.humans.every(({ accounts }) => accounts[system]?.address !== address));
     if (this.#random.chance(0.15)) this.#answer(human, 'mail-tool', true);
     if (systems.length === 0 || this.#random.chance(0.2)) this.#order(human);
     for (const system of systems) {
@@ -198,6 +204,7 @@ export class Town {
     this.vacant.set(human.address, human);
     human.address = this.#newAddress();
     for (const system of this.#random.shuffled(systemsOf(human))) {
+      if (system === this.#forgotten && systemsOf(human).length > 1) continue;
       human.accounts[system]!.address = human.address;
       this.#sendAccount(human, system);
     }
