@@ -118,6 +118,8 @@ export interface PersonRequest extends FoldedRequest {
   /** A customer id, or an identifier. */
   readonly who: string | Identifier;
   readonly aggregateType: string;
+  /** Fails with `REVISION_CONFLICT` if a removal by this email address would stop. */
+  readonly checksAddress?: boolean | undefined;
   /** Also searches for `relatedIds`, which needs all partitions. */
   readonly withRelated?: boolean | undefined;
 }

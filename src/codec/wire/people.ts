@@ -86,11 +86,12 @@ function personRequestToWire({
   who,
   aggregateType,
   withRelated,
+  checksAddress,
 }: PersonRequest): ringfold.v1.IGetPersonRequest {
   const type = aggregateTypeToWire(aggregateType);
   return typeof who === 'string'
     ? { customerId: who, aggregateType: type, withRelated }
-    : { identifier: who, aggregateType: type, withRelated };
+    : { identifier: who, aggregateType: type, withRelated, checksAddress };
 }
 
 export function whoFromWire({
@@ -107,6 +108,7 @@ function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonReq
     who: whoFromWire(message),
     aggregateType: aggregateTypeOrDefault(message.aggregateType),
     ...(message.withRelated && { withRelated: true }),
+    ...(message.checksAddress && { checksAddress: true }),
   };
 }
 

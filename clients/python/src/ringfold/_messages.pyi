@@ -817,7 +817,8 @@ class GetPersonRequest(_Message):
     identifier: Identifier
     aggregate_type: str
     with_related: bool
-    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ..., with_related: bool | None = ...) -> None: ...
+    checks_address: bool
+    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ..., with_related: bool | None = ..., checks_address: bool | None = ...) -> None: ...
 
 class GetPersonResponse(_Message):
     person_id: str
