@@ -7,8 +7,13 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { isProvisional } from '../../core/provisional-link-evidence.js';
-import { untilDecided } from '../../core/retry-budget.js';
-import { givenUpAtMs, handoverAfter, takenAtMs, withStatement } from '../../core/shop/address-periods.js';
+import {
+  givenUpAtMs,
+  handoverAfter,
+  presentAddresses,
+  takenAtMs,
+  withStatement,
+} from '../../core/shop/address-periods.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { isUnreachable } from '../find-customers-by-index.js';
 import { ANY, unchanged } from '../reserved-streams.js';
@@ -18,9 +23,8 @@ import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, handoversOf } from './customer-identities.js';
 import { ensureIdentity } from './ensure-identity.js';
 import type { CheckedRestriction } from './identifier-claims.js';
-import { ANONYMOUS, EMAIL, isSameIdentifier, normalized } from './identifiers.js';
+import { EMAIL, isSameIdentifier } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
-import { isByContext } from './link-evidence.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { sideOf } from './provisional-links.js';
 import { findMentions } from './redact-mentions.js';
@@ -192,7 +196,7 @@ export class AddressHandover {
   ): Promise<void> {
     const { claims } = this.#services;
     if (!(await this.#record(holders, untilMs))) return;
-    await this.#vacate(holders, untilMs);
+    await this.#vacate(holders);
     await this.#freeDevice(holders, untilMs);
     await claims.release(this.#address, this.#context, holders[0]!.customerId);
     if (successor === undefined) return;
@@ -202,32 +206,26 @@ export class AddressHandover {
   }
 
   /**
-   * A linked guest never hears of the change. Its profile would put the new owner on mailing lists, and take his opt-outs.
-   * A customer whose source has stated the address since the change keeps it, and shares it with him.
+   * Takes the address from the linked customers whose sources have not heard of the change. Their profiles would put the
+   * new owner on mailing lists, and attract his opt-outs.
    */
-  async #vacate(holders: readonly CustomerIdentity[], untilMs: number): Promise<void> {
+  async #vacate(holders: readonly CustomerIdentity[]): Promise<void> {
+    const { ownAddresses } = this.#services;
     const { value } = this.#address;
-    for (const [at, { periods }] of (await this.#historiesOf(holders)).entries()) {
-      const present = periods.at(-1);
-      if (present?.address === value && present.last.atMs <= untilMs)
-        await this.#services.ownAddresses.vacate(holders[at]!.customerId, value, this.#context);
-    }
-  }
-
-  /** Unlinks the record's device if only a guest's message since the change has led it to the former holder. */
-  async #freeDevice(holders: readonly CustomerIdentity[], untilMs: number): Promise<void> {
-    const { claims, identities, links } = this.#services;
-    const name = this.#request.identifiers.find(({ kind }) => kind === ANONYMOUS);
-    if (name === undefined) return;
-    await untilDecided('the device', this.#context, async () => {
-      const device = await claims.holder(normalized(name), this.#context);
-      const half = device?.links.find((one) =>
-        holders.some(({ customerId }) => customerId === one.customerId),
-      );
-      if (half === undefined || !isByContext(half) || half.atMs <= untilMs) return true;
-      const holder = await identities.read(half.customerId, this.#context);
-      return !areLinked(holder, device) || (await links.end(holder, device!, this.#context)) || undefined;
-    });
+    const histories = await this.#historiesOf(holders);
+    const withAddress = (address: string | undefined) =>
+      histories.flatMap(({ periods }, at) => {
+        const { last } = periods.at(-1) ?? {};
+        return last && last.address === address
+          ? { customerId: holders[at]!.customerId, atMs: last.atMs }
+          : [];
+      });
+    const stale = withAddress(value);
+    const staleAtMs = Math.max(...stale.map(({ atMs }) => atMs));
+    const present = withAddress(presentAddresses(histories)[0]);
+    if (present.length > 0 && present.every(({ atMs }) => atMs <= staleAtMs))
+      await ownAddresses.renew(present[0]!.customerId, staleAtMs, this.#context);
+    for (const { customerId } of stale) await ownAddresses.vacate(customerId, value, this.#context);
   }
 
   /** Stores the end of the person's period with the person, and then with the address. False if the person has changed. */
