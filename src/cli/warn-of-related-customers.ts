@@ -2,7 +2,6 @@ import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
-import { personToRemove } from '../core/person-to-remove.js';
 import {
   addressRivalry,
   type CustomerSearch,
@@ -71,20 +70,16 @@ async function checkAddressOwner(
 ): Promise<void> {
   const { kind, value } = identifierIn(who);
   if (kind !== 'email' || !looksLikeIdentifier(who)) return;
-  // The node checks the address, unless it is of an earlier release. A removal carries the address itself.
-  const isCheckedByNode = (await client.featureLevel(session.callOptions)) >= FEATURE_LEVELS.addressHandovers;
-  if (action === 'export') {
-    // Like a removal, an access report must work although a fold fails.
-    await personToRemove((aggregate) =>
-      client.person({ email: value }, { ...session.callOptions, aggregate, checkAddress: true }),
-    );
-  }
   const rivalry = await addressRivalry(searchOf(session, client), person.customers, value).catch((thrown) => {
     // Ignore a permanent error, such as a missing right. The search for related customers, which follows, reports it.
     if (RingfoldError.from(thrown).retryable) throw thrown;
   });
   if (rivalry === undefined || rivalry.otherAddresses.length === 0) return;
   const holder = `${JSON.stringify(person.id)} holds it beside ${rivalry.otherAddresses.join(', ')}`;
+  // The node checks the address of a removal, unless it is of an earlier release.
+  const isCheckedByNode =
+    action === 'remove' &&
+    (await client.featureLevel(session.callOptions)) >= FEATURE_LEVELS.addressHandovers;
   if (isCheckedByNode || rivalry.ownerIds.length === 0)
     return await session.notes.prose(printable(`The address may be a former one, or a friend's: ${holder}.`));
   const owners = rivalry.ownerIds.map((id) => JSON.stringify(id)).join(' and ');

@@ -97,8 +97,6 @@ export interface PersonOptions extends CallOptions {
 export interface PersonLookupOptions extends PersonOptions {
   /** Further parts to read in the same request. If one of them fails or is not allowed, the call fails. */
   include?: PersonIncludes;
-  /** Fails with `REVISION_CONFLICT` if a removal by this email address would stop. */
-  checkAddress?: boolean | undefined;
   /** Also searches for `relatedIds`, as before a removal. It needs all partitions. */
   related?: boolean;
 }

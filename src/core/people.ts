@@ -38,8 +38,8 @@ export interface IdentifyRequest {
   readonly asOfMs?: number | undefined;
   /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
   readonly isPassive?: boolean;
-  /** Somebody has subscribed at `asOfMs`, and so had the address then. Only the node itself sets it. */
-  readonly isSignUp?: boolean;
+  /** Somebody has used the address at `asOfMs`, although the data is passive. Only the node itself sets it. */
+  readonly isNewUse?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
   readonly isDryRun?: boolean;
   /**
@@ -118,8 +118,6 @@ export interface PersonRequest extends FoldedRequest {
   /** A customer id, or an identifier. */
   readonly who: string | Identifier;
   readonly aggregateType: string;
-  /** Fails with `REVISION_CONFLICT` if a removal by this email address would stop. */
-  readonly checksAddress?: boolean | undefined;
   /** Also searches for `relatedIds`, which needs all partitions. */
   readonly withRelated?: boolean | undefined;
 }

@@ -62,7 +62,7 @@ const IDENTIFY_OPTIONS = [
 ];
 const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
 const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
-const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related', 'checkAddress'];
+const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 
 /** The email address that has found a person, by the person's list of customers. A removal sends it to the node. */
@@ -162,7 +162,6 @@ export class PeopleClient implements Persons, IdentifierControl {
       who,
       aggregateType: aggregateType(options.aggregate),
       withRelated: options.related,
-      checksAddress: options.checkAddress,
     });
     const include = options?.include;
     if (include !== undefined) {

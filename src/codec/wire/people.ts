@@ -86,12 +86,11 @@ function personRequestToWire({
   who,
   aggregateType,
   withRelated,
-  checksAddress,
 }: PersonRequest): ringfold.v1.IGetPersonRequest {
   const type = aggregateTypeToWire(aggregateType);
   return typeof who === 'string'
     ? { customerId: who, aggregateType: type, withRelated }
-    : { identifier: who, aggregateType: type, withRelated, checksAddress };
+    : { identifier: who, aggregateType: type, withRelated };
 }
 
 export function whoFromWire({
@@ -108,7 +107,6 @@ function personRequestFromWire(message: ringfold.v1.GetPersonRequest): PersonReq
     who: whoFromWire(message),
     aggregateType: aggregateTypeOrDefault(message.aggregateType),
     ...(message.withRelated && { withRelated: true }),
-    ...(message.checksAddress && { checksAddress: true }),
   };
 }
 

@@ -3,6 +3,9 @@
 import { UNDATED_AT_MS } from '../undated-time.js';
 import { REDACTED_EMAIL } from './profile/redaction-marks.js';
 
+/** The address of a statement that has deleted the customer's address. */
+export const NO_ADDRESS = '';
+
 /** A source has said that this was the customer's own address at that time. */
 export interface AddressStatement {
   readonly address: string;
@@ -86,7 +89,7 @@ export function handoverAfter(handoversMs: readonly number[], atMs: number): num
 export function presentAddresses(person: readonly AddressHistory[]): string[] {
   const open = person
     .flatMap(({ periods }) => periods.at(-1) ?? [])
-    .filter(({ address }) => givenUpAtMs(person, address) === undefined);
+    .filter(({ address }) => address !== NO_ADDRESS && givenUpAtMs(person, address) === undefined);
   const latestMs = Math.max(...open.map(({ last }) => last.atMs));
   return open.filter(({ last }) => last.atMs === latestMs).map(({ address }) => address);
 }
@@ -101,7 +104,10 @@ export function mayBeContact(person: readonly AddressHistory[], address: string)
       [first, last].every(({ atMs }) => history.accountSalesMs?.has(atMs)),
     ),
   );
-  return isOnlyOnSales && person.some(({ periods }) => periods.some((period) => period.address !== address));
+  return (
+    isOnlyOnSales &&
+    person.some(({ periods }) => periods.some((period) => ![address, NO_ADDRESS].includes(period.address)))
+  );
 }
 
 /**
@@ -121,7 +127,11 @@ export function withRedactedAddress(
 
 /** Whether a linked customer first had the address after the period's end, and so may be its next owner. */
 export function isTakenAfter({ address, end }: AddressPeriod, other: AddressHistory): boolean {
-  return end !== undefined && (takenAtMs([other], address) ?? UNDATED_AT_MS) > changeTimeMs(end);
+  return (
+    end !== undefined &&
+    address !== NO_ADDRESS &&
+    (takenAtMs([other], address) ?? UNDATED_AT_MS) > changeTimeMs(end)
+  );
 }
 
 /** Whether the address's holder got a sale or a statement that is dated after the period's end, but arrived before it. */

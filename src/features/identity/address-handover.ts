@@ -7,6 +7,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
 import { isProvisional } from '../../core/provisional-link-evidence.js';
+import { untilDecided } from '../../core/retry-budget.js';
 import {
   givenUpAtMs,
   handoverAfter,
@@ -23,8 +24,9 @@ import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, handoversOf } from './customer-identities.js';
 import { ensureIdentity } from './ensure-identity.js';
 import type { CheckedRestriction } from './identifier-claims.js';
-import { EMAIL, isSameIdentifier } from './identifiers.js';
+import { ANONYMOUS, EMAIL, isSameIdentifier, normalized, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
+import { isByContext } from './link-evidence.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { sideOf } from './provisional-links.js';
 import { findMentions } from './redact-mentions.js';
@@ -108,9 +110,9 @@ export class AddressHandover {
     // An account that had the address at the same time as the holder is no successor.
     const sinceMs = takenAtMs(await this.#historiesOf(own), address.value);
     const successor = await this.#refusedOwner(holders);
-    const { isPassive, isSignUp } = this.#request;
+    const { isPassive, isNewUse } = this.#request;
     const isSuccessor =
-      role === 'name' ? !isPassive || isSignUp : hasLost || (sinceMs ?? this.#atMs) > untilMs;
+      role === 'name' ? !isPassive || isNewUse : hasLost || (sinceMs ?? this.#atMs) > untilMs;
     if (!isSuccessor && !successor && claimant) return { kind: 'former', holder: claimant, isLater: true };
     if (!this.#request.isDryRun) await this.#pass(holders, untilMs, successor);
     return { kind: 'passed', successor };
@@ -128,7 +130,9 @@ export class AddressHandover {
     const profiles = await Promise.all(
       side.map(({ customerId }) => this.#services.ownAddresses.inProfile(customerId, this.#context)),
     );
-    return profiles.some((profile) => profile?.address && profile.address !== this.#address.value);
+    return profiles.some(
+      (profile) => profile?.isDeleted || (profile?.address && profile.address !== this.#address.value),
+    );
   }
 
   async #givenUpAtMs(side: readonly CustomerIdentity[]): Promise<number | undefined> {
@@ -228,6 +232,22 @@ export class AddressHandover {
     for (const { customerId } of stale) await ownAddresses.vacate(customerId, value, this.#context);
   }
 
+  /** Unlinks the record's device if only a guest's message since the change has led it to the former holder. */
+  async #freeDevice(holders: readonly CustomerIdentity[], untilMs: number): Promise<void> {
+    const { claims, identities, links } = this.#services;
+    const name = this.#request.identifiers.find(({ kind }) => kind === ANONYMOUS);
+    if (name === undefined) return;
+    await untilDecided('the device', this.#context, async () => {
+      const device = await claims.holder(normalized(name), this.#context);
+      const half = device?.links.find((one) =>
+        holders.some(({ customerId }) => customerId === one.customerId),
+      );
+      if (half === undefined || !isByContext(half) || half.atMs <= untilMs) return true;
+      const holder = await identities.read(half.customerId, this.#context);
+      return !areLinked(holder, device) || (await links.end(holder, device!, this.#context)) || undefined;
+    });
+  }
+
   /** Stores the end of the person's period with the person, and then with the address. False if the person has changed. */
   async #record(side: readonly CustomerIdentity[], untilMs: number): Promise<boolean> {
     const { streams } = this.#services;
@@ -259,10 +279,14 @@ export function formerAddressOf(
     : undefined;
 }
 
-/** A new address is claimed, refused, or links its customer. So most holders need no read of their profile. */
+/**
+ * A new address is claimed, refused, or links its customer, and only a vendor's account deletes one. So most holders need
+ * no read of their profile.
+ */
 function mayHaveOtherAddress(holder: CustomerIdentity): boolean {
   return (
     claimedAddresses(holder).length > 1 ||
+    holder.identifiers.some(({ kind }) => kind !== EMAIL && kind !== PHONE) ||
     holder.refusals.some(({ kind }) => kind === EMAIL) ||
     holder.links.some((half) => !half.isAnonymous && !isProvisional(half))
   );

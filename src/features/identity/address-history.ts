@@ -5,10 +5,12 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import {
   type AddressHistory,
   type AddressStatement,
+  NO_ADDRESS,
   periodsOf,
   withRedactedAddress,
 } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
+import { DELETED_EMAIL } from '../../core/shop/customer-profile.js';
 import { EMAIL_FIELD, earlierAddressKey } from '../../core/shop/profile/earlier-addresses.js';
 import { timeKeyOf } from '../../core/shop/profile/facts.js';
 import { STATING_EVENTS } from '../../core/shop/sales/report.js';
@@ -51,6 +53,7 @@ async function historyOf(
     const stored = addressIn(event);
     if (stored?.isStandIn) standIns.add(stored.address);
     else if (stored) changes.push({ address: stored.address, ...times });
+    else if (isDeletion(event.data, times, changes)) changes.push({ address: NO_ADDRESS, ...times });
     if (event.type !== STATING_EVENTS.order && event.type !== STATING_EVENTS.payment) continue;
     if (times.atMs < (firstSale?.atMs ?? Number.POSITIVE_INFINITY)) firstSale = times;
     if (metadataOf(event).customerNumber) accountSalesMs.add(times.atMs);
@@ -69,6 +72,13 @@ async function historyOf(
     .filter((address) => given.includes(address) && stated.every(({ atMs }) => since.atMs <= atMs))
     .map((address) => ({ address, ...since }));
   return { periods: periodsOf([...unstated, ...stated]), sales, accountSalesMs };
+}
+
+/** Whether a source has deleted the address. The deletion at a handover has no time of its own, and does not count. */
+function isDeletion(data: unknown, { atMs }: Times, earlier: readonly AddressStatement[]): boolean {
+  return (
+    Object(data).email === DELETED_EMAIL && atMs > UNDATED_AT_MS && earlier.every((one) => one.atMs !== atMs)
+  );
 }
 
 /** Dates each change by its statements, because its event may have the time of the registration. Adds late statements. */

@@ -10,7 +10,7 @@ import { inOrder, isKnown } from './person-graph.js';
 import type { IdentityServices } from './services.js';
 
 /**
- * Stops a removal or an export by an email address that leads to somebody whose own address is another. The message
+ * Stops a removal by an email address that leads to somebody whose own address is another. The message
  * names no other address, because the caller may be masked.
  * @throws REVISION_CONFLICT
  */
@@ -37,7 +37,7 @@ export async function checkOwnAddress(
       ? `${JSON.stringify(doubt.customerId)} and ${JSON.stringify(doubt.holderId)}, who are linked but have different addresses`
       : `${JSON.stringify(known[0]!.customerId)}, ${clause}`;
   const message =
-    `nothing was done, because the address leads to ${cause}. Check with \`ringfold person\` and ` +
+    `nothing was removed, because the address leads to ${cause}. Check with \`ringfold person\` and ` +
     '`ringfold identifiers review` who is meant, and name that person by its id';
   throw new RingfoldError('REVISION_CONFLICT', message, { details: { reason: 'other-address' } });
 }

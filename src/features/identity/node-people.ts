@@ -47,7 +47,6 @@ import { fieldWarning, linkedTagsWarning } from '../profiles/warnings.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
-import { checkOwnAddress } from './check-own-address.js';
 import { type CustomerIdentity, lostAddresses, wasRemoved } from './customer-identities.js';
 import { isOvertakenAtAddress, linkedStrangers, reusedAddresses } from './doubtful-links.js';
 import { EarlyNameReads } from './early-name-reads.js';
@@ -344,13 +343,9 @@ export class NodePeople implements People {
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
     const person = await this.services.readings.run(caller, (reading) => this.#personIn(request, reading));
     caller.room?.claim(person.customers.reduce((sum, { state }) => sum + state.length, person.state.length));
-    const { who, withRelated, checksAddress } = request;
-    if (person === NOBODY || !(withRelated || checksAddress)) return person;
+    if (person === NOBODY || !request.withRelated) return person;
     const context = new InnerContext(caller);
     const customers = await this.identitiesOf(person.personId, context);
-    if (checksAddress && typeof who !== 'string' && who.kind === 'email')
-      await checkOwnAddress(this.services, customers, who.value, context);
-    if (!withRelated) return person;
     return { ...person, relatedIds: await relatedCustomers(this.services, customers, context) };
   }
 

@@ -95,14 +95,14 @@ export class OwnAddresses {
   async inProfile(
     customerId: string,
     context: CallContext,
-  ): Promise<Omit<ProfileAddress, 'revision'> | undefined> {
+  ): Promise<(Omit<ProfileAddress, 'revision'> & { isDeleted: boolean }) | undefined> {
     try {
       const state = await currentCustomer(this.#services, customerId, context);
       if (state === undefined) return undefined;
       // A model file may have replaced the aggregate, so the state can be anything.
       const { profile, email } = Object(state);
       const address = normalEmail(String((profile?.email ?? email) || ''));
-      return { address, isStandIn: hasStandIn(state) };
+      return { address, isStandIn: hasStandIn(state), isDeleted: hasDeletedEmail(state) };
     } catch (thrown) {
       if (['FOLD_FAILED', 'UNKNOWN_AGGREGATE'].includes(RingfoldError.from(thrown).code)) return undefined;
       throw thrown;

@@ -129,11 +129,11 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport {
 }
 
 /** A mail tool repeats a decision for years, so the decision's own time says who had the address. */
-function addressUseOf({ consents }: ProfileStatement): Pick<IdentifyRequest, 'asOfMs' | 'isSignUp'> {
+function addressUseOf({ consents }: ProfileStatement): Pick<IdentifyRequest, 'asOfMs' | 'isNewUse'> {
   const timesMs = consents.flatMap(({ atMs }) => atMs ?? []);
   if (timesMs.length === 0) return {};
   const asOfMs = Math.max(...timesMs);
-  return { asOfMs, isSignUp: consents.some(({ isGiven, atMs }) => isGiven && atMs === asOfMs) };
+  return { asOfMs, isNewUse: consents.some(({ isGiven, atMs }) => isGiven && atMs === asOfMs) };
 }
 
 function fieldCountOf(value: unknown): number {

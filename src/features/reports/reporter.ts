@@ -152,7 +152,9 @@ export class Reporter {
     if (await firstReads.isRemoved) return SUPPRESSED;
     // A payment for a removed order must not bring its payer back.
     const paysRemovedOrder = await firstReads.paysRemovedOrder;
-    const customer = paysRemovedOrder ? { ...named, isPassive: true } : named;
+    const customer = paysRemovedOrder
+      ? { ...named, isPassive: true }
+      : await withAddressUse(named, report, firstReads);
     const isPlain = profile !== undefined && !paysRemovedOrder && isPlainStatement(profile.statement, named);
     // An attempt after a removal searches anew.
     const searches = [firstReads.holders];
@@ -195,6 +197,18 @@ export class Reporter {
       await this.#writer.settler.takeFromFormerBuyers(report, context);
     return SUPPRESSED;
   }
+}
+
+/** A new order without a time of its own shows who had its address at the time of the report. An edit does not. */
+async function withAddressUse(
+  named: IdentifyRequest,
+  { lines, asOfMs }: Report,
+  { holders }: FirstReads,
+): Promise<IdentifyRequest> {
+  const { type, occurredAtMs } = lines[0]!;
+  if (type !== STATING_EVENTS.order || occurredAtMs !== undefined || named.identifiers.length === 0)
+    return named;
+  return (await holders).customerIds.length > 0 ? named : { ...named, asOfMs, isNewUse: true };
 }
 
 /**

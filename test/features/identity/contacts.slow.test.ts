@@ -325,8 +325,8 @@ describe('a number that an import without options has stored', () => {
     await store.import([stripeCharge(`ch_Sole${id}`, `cus_Sole${id}`, address('books'))]);
     await store.send(stripeCustomer(`cus_Sole${id}`, address('own')));
     expect(await store.review(address('books'))).toMatchObject([{ reason: 'different-addresses' }]);
-    const { exitCode, stderr } = await store.run('export', '--person', `email=${address('books')}`);
-    expect([exitCode, stderr]).toEqual([4, expect.stringMatching(/different\s+addresses/)]);
+    const { stderr } = await store.run('export', '--person', `email=${address('books')}`);
+    expect(stderr).toContain(address('own'));
   });
 
   it('finds nobody in another shop, nor under a contact of several accounts', async () => {

@@ -29,21 +29,21 @@ async function requestsBy(email: string): Promise<number[]> {
   return codes;
 }
 
-describe('an export or a removal by an address', () => {
+describe('a removal by an address, but not an export,', () => {
   it("stops at a gift's address that an earlier release has put into the buyer's profile", async () => {
     const { id, home, other } = names();
     await shop.send(shopifyCustomer(id, home), shopifyOrder(id, other, { id }));
     await state((await shop.idOf({ email: home }))!, other, PLACED, 'shopify');
-    expect(await requestsBy(other)).toEqual([4, 4, 4]);
+    expect(await requestsBy(other)).toEqual([0, 0, 4]);
     await shop.import([shopifyCustomer(id, home)], '--identify');
-    expect(await requestsBy(other)).toEqual([4, 4, 4]);
+    expect(await requestsBy(other)).toEqual([0, 0, 4]);
   });
 
   it("stops at a former address, and at the new one until the account's own record has it", async () => {
     const { id, home, other } = names();
     await shop.send(shopifyCustomer(id, other), shopifyOrder(id, home, { id, email: home }));
-    expect(await requestsBy(other)).toEqual([4, 4, 4]);
-    expect(await requestsBy(home)).toEqual([4, 4, 4]);
+    expect(await requestsBy(other)).toEqual([0, 0, 4]);
+    expect(await requestsBy(home)).toEqual([0, 0, 4]);
     await shop.send(shopifyCustomer(id, home, 'subscribed', { updated_at: '2025-02-01T10:00:00Z' }));
     expect(await requestsBy(home)).toEqual([0, 0, 0]);
   });
@@ -99,4 +99,33 @@ describe('the device with which a guest takes a former address', () => {
     expect((await shop.person(ida))!.customers).toHaveLength(formerHoldersCustomers);
     expect((await shop.erase(other)).customerIds).toHaveLength(3 - formerHoldersCustomers);
   });
+});
+
+describe('an address that its account has deleted', () => {
+  it('passes on, so that a later guest is another person', async () => {
+    const { id, other } = names();
+    const account = (email: string | null, at: string) =>
+      shopifyCustomer(id, email, 'subscribed', { created_at: month(1), updated_at: at });
+    await shop.send(account(other, month(1)));
+    const formerId = (await shop.idOf({ email: other }))!;
+    await shop.send(account(null, month(2)), wooOrder(id, other));
+    expect((await shop.person(formerId))!.state!.orders.placed).toBe(0);
+    expect((await shop.erase(other)).customerIds).not.toContain(formerId);
+  });
+});
+
+it('dates a new order without placedAt by its report, and leaves an edited one with its buyer', async () => {
+  const { id, ida, home, other } = names();
+  const order = (number: string, asOf: string, totalMinor: number) =>
+    shop.shop.client.report({
+      source: 'app',
+      email: other,
+      asOf,
+      order: { id: number, currency: 'EUR', totalMinor },
+    });
+  await state(ida, other, month(1));
+  await order(`a${id}`, month(2), 500);
+  await state(ida, home, month(3));
+  expect((await order(`a${id}`, month(4), 600)).customerId).toBe(ida);
+  expect((await order(`b${id}`, month(5), 700)).customerId).not.toBe(ida);
 });

@@ -817,8 +817,7 @@ class GetPersonRequest(_Message):
     identifier: Identifier
     aggregate_type: str
     with_related: bool
-    checks_address: bool
-    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ..., with_related: bool | None = ..., checks_address: bool | None = ...) -> None: ...
+    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ..., with_related: bool | None = ...) -> None: ...
 
 class GetPersonResponse(_Message):
     person_id: str
