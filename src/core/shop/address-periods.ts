@@ -137,9 +137,13 @@ export function isTakenAfter({ address, end }: AddressPeriod, other: AddressHist
 /** Whether the address's holder got a sale or a statement that is dated after the period's end, but arrived before it. */
 export function isUsedAfter({ address, first, end }: AddressPeriod, holder: AddressHistory): boolean {
   if (end === undefined) return false;
-  return [...holder.sales, ...periodsWith([holder], address).map((period) => period.first)].some(
+  const takings = periodsWith([holder], address).map((period) => period.first);
+  const heldSinceMs = Math.min(...[first, ...takings].map(({ recordedAtMs }) => recordedAtMs));
+  // The change is known only when both addresses have arrived.
+  const knownSinceMs = Math.max(first.recordedAtMs, end.recordedAtMs);
+  return [...holder.sales, ...takings].some(
     ({ atMs, recordedAtMs }) =>
-      atMs > changeTimeMs(end) && first.recordedAtMs <= recordedAtMs && recordedAtMs < end.recordedAtMs,
+      atMs > changeTimeMs(end) && heldSinceMs <= recordedAtMs && recordedAtMs < knownSinceMs,
   );
 }
 

@@ -107,8 +107,11 @@ export class AddressHandover {
       if (leftAtMs !== undefined) return await this.#recordEarlierHolder(own, leftAtMs);
       return untilMs === undefined ? CLAIMED : { kind: 'former', holder: holder! };
     }
+    const histories = await this.#historiesOf(own);
+    // A source that has only repeated a lost address does not take it back.
+    if (hasLost && histories[0]!.periods.at(-1)?.address === address.value) return { kind: 'lost' };
     // An account that had the address at the same time as the holder is no successor.
-    const sinceMs = takenAtMs(await this.#historiesOf(own), address.value);
+    const sinceMs = takenAtMs(histories, address.value);
     const successor = await this.#refusedOwner(holders);
     const { isPassive, isNewUse } = this.#request;
     const isSuccessor =

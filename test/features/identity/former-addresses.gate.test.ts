@@ -166,6 +166,30 @@ it('keeps the new owner off the list, although a shop has never heard of the cha
   expect(await state(ida, office, LAST)).toContain('email-passed-on');
 });
 
+it('does not give an address back to a shop that has only repeated it', async () => {
+  const { ida, next, office, home } = names();
+  const id = ++count;
+  const repeat = (at: string) =>
+    connected.send(shopifyCustomer(id, office, 'subscribed', { created_at: FIRST, updated_at: at }));
+  await repeat(FIRST);
+  await state(ida, office, BEFORE);
+  await state(ida, home, CHANGE);
+  await state(next, office, AFTER);
+  await state(next, `other-${home}`, SECOND_CHANGE);
+  await repeat(LAST);
+  expect(await connected.idOf({ email: office })).toBe(next);
+});
+
+it("warns when a late record shows that a linked customer has got the new owner's order", async () => {
+  const { ida, office, home } = names();
+  await connected.send(
+    shopifyCustomer(++count, office, 'subscribed', { created_at: FIRST, updated_at: FIRST }),
+  );
+  await state(ida, home, CHANGE);
+  await order(office, AFTER);
+  expect(await state(ida, office, BEFORE)).toContain('address-reused');
+});
+
 it("moves an order that was entered under its buyer's former address", async () => {
   const { ida, next, office, home } = await moved();
   await state(next, office, AFTER);

@@ -78,11 +78,14 @@ function consentFaults(town: Town, journal: Journal, human: Human, { mailingList
     return isListed && !isAnnouncedOverride(town, journal, human) ? [`${FAULTS.mailed}: ${tag}`] : [];
   }
   // An empty list must not satisfy the law. A yes is beyond doubt if it has a time, was given for the present address,
-  // and no system still says otherwise.
+  // and no system still says otherwise of the human or of that address.
+  const atAddress = town.humans
+    .flatMap((one) => Object.values(one.accounts))
+    .filter((one) => one.address === address);
   const isBeyondDoubt =
     decision.isDated &&
     decision.address === address &&
-    Object.values(accounts).every((one) => one.decision?.isYes && one.address === address);
+    [...Object.values(accounts), ...atAddress].every((one) => one.decision?.isYes && one.address === address);
   return isBeyondDoubt && !mailingList.some(({ email }) => email === address)
     ? [`${FAULTS.notMailed}: ${tag}`]
     : [];
