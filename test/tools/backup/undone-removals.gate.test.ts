@@ -108,7 +108,7 @@ describe('restore --customer after remove --person', () => {
     expect((await shop.person(id))!.state).toMatchObject({ orders: { placed: 3 } });
   });
 
-  it('brings a person back customer by customer, and names those that are missing', async () => {
+  it('brings a person back customer by customer, and names the missing ones', async () => {
     const { id } = await start();
     const payer = stripeCustomer('cus_Una', email);
     await shop.send(payer);
