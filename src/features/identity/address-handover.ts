@@ -122,6 +122,8 @@ export class AddressHandover {
   }
 
   async #sideOf(customer: CustomerIdentity): Promise<CustomerIdentity[]> {
+    // A bookkeeper's address may have a hundred provisional links, which need not be read.
+    if (!hasFirmLink(customer)) return [customer];
     return sideOf(customer, await this.#services.identities.walkKnown(customer, this.#context));
   }
 
@@ -291,6 +293,10 @@ function mayHaveOtherAddress(holder: CustomerIdentity): boolean {
     claimedAddresses(holder).length > 1 ||
     holder.identifiers.some(({ kind }) => kind !== EMAIL && kind !== PHONE) ||
     holder.refusals.some(({ kind }) => kind === EMAIL) ||
-    holder.links.some((half) => !half.isAnonymous && !isProvisional(half))
+    hasFirmLink(holder)
   );
+}
+
+function hasFirmLink({ links }: CustomerIdentity): boolean {
+  return links.some((half) => !half.isAnonymous && !isProvisional(half));
 }
