@@ -275,8 +275,8 @@ class Exchange {
     this.scheduleFlush();
   }
 
-  newTrace({ nowMs }: Arrival): RequestTrace {
-    return new RequestTrace(this.environment.clock, this.#requestId, nowMs);
+  newTrace({ nowMs }: Arrival, callId: number): RequestTrace {
+    return new RequestTrace(this.environment.clock, this.#requestId && `${this.#requestId}.${callId}`, nowMs);
   }
 
   #endTiming(open: OpenCall, answer: ExchangeAnswer): void {
@@ -423,7 +423,7 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
   }
 
   get trace(): RequestTrace {
-    this.#trace ??= this.arrival.exchange.newTrace(this.arrival);
+    this.#trace ??= this.arrival.exchange.newTrace(this.arrival, this.id);
     return this.#trace;
   }
 
