@@ -146,6 +146,8 @@ export interface Person<State = unknown> {
   orders?: PersonOrders;
   /** As in the result of `segmentsOf`. */
   hasStaleDefinitions?: true;
+  /** As in the result of `segmentsOf`. */
+  staleSegments?: readonly string[];
 }
 
 export interface PersonCustomer<State = unknown> {

@@ -103,10 +103,15 @@ export interface SegmentControl {
   preview(condition: Condition, options?: CallOptions): Promise<SegmentPreview>;
 }
 
-export type SegmentNames = readonly string[] & {
+/** Says why a person's segments may be out of date. A current answer has neither field. */
+export interface SegmentStaleness {
   /** The segments' definitions could not be read, so the node has used the last ones that it had. */
   readonly hasStaleDefinitions?: true;
-};
+  /** The segments that could not be evaluated for this person. Such a segment is listed if the person is a recorded member. */
+  readonly staleSegments?: readonly string[];
+}
+
+export type SegmentNames = readonly string[] & SegmentStaleness;
 
 export interface SegmentCalls {
   readonly segments: SegmentControl;

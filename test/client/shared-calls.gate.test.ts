@@ -215,7 +215,7 @@ it('makes calls wait for memory, and does not run those that were cancelled mean
     async getPersonSegments({ customerId }: { customerId: string }) {
       started.push(customerId);
       await released;
-      return { names: [], hasStaleDefinitions: false };
+      return { names: [], staleSegments: [], hasStaleDefinitions: false };
     },
   });
   // Reservations expire by the budget's clock, and this one stands still.

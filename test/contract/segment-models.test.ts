@@ -63,7 +63,7 @@ describe('a segment whose path is lost', () => {
     await score('ben', 1);
     await built('other', { did: 'tagged' });
     expect(await get('idle')).toMatchObject({ status: 'failed', count: 1, problem });
-    for (const ask of [() => of('ana'), () => members('idle'), () => why('idle', 'ana')])
+    for (const ask of [() => members('idle'), () => why('idle', 'ana')])
       await expect(ask()).rejects.toMatchObject({ code: 'MODEL_OUTDATED', message: problem });
     expect(await changesOf('ana', 'ben')).toEqual([[], ['backfill-entered idle: definition']]);
 
@@ -77,9 +77,10 @@ describe('a segment whose path is lost', () => {
     async (masked) => {
       const rights = { ...NO_RIGHTS, read: ['customer', 'game'], masked };
       const request = { customerId: 'ben', viewer: new Caller('mailer', rights) };
-      await expect(node.ownCalls.getPersonSegments(request, anyCall)).rejects.toThrow(
-        "no longer has 'score'",
-      );
+      expect(await node.ownCalls.getPersonSegments(request, anyCall)).toMatchObject({
+        names: ['idle'],
+        staleSegments: ['idle'],
+      });
     },
   );
 
@@ -220,7 +221,7 @@ it('the upgrade builds an earlier definition again, and protects its paths', asy
   expect((await get('eva')).status).toBe('failed');
 });
 
-it('a segment whose aggregate is gone fails the answer to its readers, and only to them', async () => {
+it('a segment whose aggregate is gone is named to its readers, and only to them', async () => {
   await append('ana', anEvent('tagged', { tag: 'vip' }));
   await built('idle', { all: [{ did: 'tagged' }, { not: atLeast(1) }] });
   await restart(createModel([customer]));
@@ -228,8 +229,8 @@ it('a segment whose aggregate is gone fails the answer to its readers, and only 
     const viewer = new Caller('mailer', { ...NO_RIGHTS, read });
     return node.ownCalls.getPersonSegments({ customerId: 'ana', viewer }, anyCall);
   };
-  await expect(askAsReaderOf('customer', 'game')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
-  expect((await askAsReaderOf('customer')).names).toEqual([]);
+  expect(await askAsReaderOf('customer', 'game')).toMatchObject({ names: ['idle'], staleSegments: ['idle'] });
+  expect(await askAsReaderOf('customer')).toMatchObject({ names: [], staleSegments: [] });
 });
 
 it('a segment that catches up tells an imported link from a real one', async () => {

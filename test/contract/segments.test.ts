@@ -181,7 +181,7 @@ describe('entering and leaving', () => {
       problem: expect.stringContaining("no aggregate 'cart'"),
     });
     await append('ana', anOrder('1'));
-    await expect(of('ana')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
+    expect(await of('ana')).toEqual(['full']);
     await node.store.deleteSegment({ name: 'full' }, anyCall);
     expect(await of('ana')).toEqual([]);
   });

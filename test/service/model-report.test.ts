@@ -119,7 +119,7 @@ it('status names a failed segment until it is deleted', async () => {
   await node(0).store.defineSegment({ name: 'keen', condition }, anyCall);
   await restart(NEW_MODEL, 0, 1, 2);
   await cluster.until(async () => (await findings()).join().includes('0, 1, 2'), 'all know the segment');
-  expect(await findings()).toEqual(lines(/^warning: segment 'keen' has failed .*count/));
+  expect(await findings()).toEqual(lines(/^problem: segment 'keen' has failed .*count/));
   expect(await metrics(2)).toContain('ringfold_failed_segments 1');
   await node(0).store.deleteSegment({ name: 'keen' }, anyCall);
   await cluster.until(async () => (await findings()).length === 0, 'all have forgotten the segment');

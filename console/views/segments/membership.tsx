@@ -31,9 +31,11 @@ export function Membership({ person }: { person: LoadedPerson }) {
   const loaded = useResource(customerId, { load: () => loadSegments(customerId) });
   useLayoutEffect(loaded.reload, [person]);
   const [showsOthers, setShowsOthers] = useState(false);
-  const { all = [], own = [] } = loaded.value ?? {};
+  const { all = [], own = [], stale = [] } = loaded.value ?? {};
   // A failed segment cannot say who its members are, so it is never hidden among the others.
-  const others = all.filter(({ name, status }) => !own.includes(name) && status !== 'failed');
+  const others = all.filter(
+    ({ name, status }) => !own.includes(name) && !stale.includes(name) && status !== 'failed',
+  );
   const shown = [...all.filter((segment) => !others.includes(segment)), ...(showsOthers ? others : [])];
   if (all.length === 0 && loaded.error === undefined) return null;
   return (
@@ -60,7 +62,7 @@ export function Membership({ person }: { person: LoadedPerson }) {
             <a class={own.includes(name) ? undefined : 'muted'} href={linkTo('segments', name)}>
               {name}
             </a>
-            {status === 'failed' ? (
+            {status === 'failed' || stale.includes(name) ? (
               <span class="badge problem">Failed</span>
             ) : (
               <WhyButton
@@ -72,20 +74,26 @@ export function Membership({ person }: { person: LoadedPerson }) {
           </li>
         ))}
       </ul>
+      {stale.map((name) => (
+        <p key={name} class="muted">
+          “{name}” is stale: it cannot be evaluated for this person, who is{' '}
+          {own.includes(name) ? 'a member as last recorded' : 'not listed as a member'}.
+        </p>
+      ))}
     </Card>
   );
 }
 
-async function loadSegments(
-  customerId: string,
-): Promise<{ all: readonly Segment[]; own: readonly string[] }> {
-  const { segments: all } = await ask<SegmentList>('segments');
-  const working = all.filter(({ status }) => status !== 'failed').map(({ name }) => name);
-  if (working.length === all.length)
-    return { all, own: (await ask<SegmentNames>(`${customerPath(customerId)}/segments`)).segments };
-  // The node refuses to list a person's segments while one has failed, but it still answers for each of the others.
-  const answers = await Promise.all(working.map((name) => askWhy(name, customerId)));
-  return { all, own: working.filter((_, at) => answers[at]!.isMember) };
+async function loadSegments(customerId: string) {
+  const [{ segments: listed }, { segments: own, staleSegments: stale = [] }] = await Promise.all([
+    ask<SegmentList>('segments'),
+    ask<SegmentNames>(`${customerPath(customerId)}/segments`),
+  ]);
+  // A restricted account's list omits failed segments.
+  const unlisted = [...new Set([...own, ...stale])].filter(
+    (name) => !listed.some((one) => one.name === name),
+  );
+  return { all: [...listed, ...unlisted.map((name) => ({ name, status: 'failed' }))], own, stale };
 }
 
 function askWhy(name: string, customerId: string): Promise<SegmentExplanation> {

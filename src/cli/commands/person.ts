@@ -9,7 +9,7 @@ import { customersTable, linksTable, ordersText } from '../output/person-text.js
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
-import { STALE_DEFINITIONS_NOTE } from '../stale-definitions.js';
+import { stalenessNotes } from '../stale-segments.js';
 
 interface PersonCommandOptions {
   aggregate: string;
@@ -49,7 +49,7 @@ async function showPerson(
   const include =
     (aggregates ?? segments ?? orders) === undefined ? undefined : { aggregates, segments, orders };
   const person = await session.withClient((client) => findPerson(session, client, who, aggregate, include));
-  if (person?.hasStaleDefinitions) await session.notes.prose(STALE_DEFINITIONS_NOTE);
+  for (const note of stalenessNotes(person ?? {})) await session.notes.prose(note);
   if (session.settings.json)
     await session.out.line(
       JSON.stringify({ status: person === undefined ? 'not_found' : 'found', aggregate, ...person }),

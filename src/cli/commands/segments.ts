@@ -12,7 +12,7 @@ import type { Session } from '../../tools/terminal/session.js';
 import { RowList } from '../output/row-list.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
-import { STALE_DEFINITIONS_NOTE } from '../stale-definitions.js';
+import { stalenessNotes } from '../stale-segments.js';
 
 const CONDITION = 'a JSON file with the condition, - for stdin, or the JSON itself';
 const BUILD_POLL_MS = 250;
@@ -180,9 +180,10 @@ async function segmentsOf(session: Session, _: object, customerId: string): Prom
     return names.length > 0 || (await client.person(customerId, callOptions)) ? names : undefined;
   });
   if (segments === undefined) return await nobody(session, customerId);
-  const { hasStaleDefinitions } = segments;
-  if (hasStaleDefinitions) await notes.prose(STALE_DEFINITIONS_NOTE);
-  if (settings.json) await out.line(JSON.stringify({ customerId, segments, hasStaleDefinitions }));
+  const { staleSegments, hasStaleDefinitions } = segments;
+  for (const note of stalenessNotes(segments)) await notes.prose(note);
+  if (settings.json)
+    await out.line(JSON.stringify({ customerId, segments, staleSegments, hasStaleDefinitions }));
   else if (segments.length > 0) await out.line(segments.join('\n'));
   else await notes.prose(printable(`${customerId} is in no segment`));
   return EXIT.ok;

@@ -131,11 +131,11 @@ function failedSegments(members: Members, name: NameNodes): Finding[] {
     statusOf(view).failedSegments.map((segment) => ({ view, ...segment })),
   );
   return [...groupBy(reports, (report) => report.name)].map(([segment, parts]) => ({
-    severity: 'warning',
+    severity: 'problem',
     kind: 'segment_failed',
     message:
-      `segment '${segment}' has failed on ${name(parts.map(({ view }) => view))}, so nobody enters or leaves it there: ` +
-      `${parts[0]!.reason}. Define it again, or delete it`,
+      `segment '${segment}' has failed on ${name(parts.map(({ view }) => view))}, so its memberships there are stale: ` +
+      `${parts[0]!.reason}. Define it again, run \`ringfold segments delete ${segment}\`, or go back to the earlier model`,
   }));
 }
 

@@ -28,9 +28,9 @@ export function requestedParts(include: PersonIncludes): Omit<OverviewRequest, '
 }
 
 export function includedParts(
-  { aggregates, segments, hasStaleDefinitions, orders }: PersonOverview,
+  { aggregates, segments, staleSegments, hasStaleDefinitions, orders }: PersonOverview,
   include: PersonIncludes,
-): Pick<Person, keyof PersonIncludes | 'hasStaleDefinitions'> {
+): Pick<Person, keyof PersonIncludes | 'staleSegments' | 'hasStaleDefinitions'> {
   const parsed = (state: Uint8Array) => (state.length === 0 ? undefined : parsedJson(state, 'a state'));
   const entries = aggregates.map(({ aggregateType, state, customers }) => [
     aggregateType,
@@ -39,6 +39,7 @@ export function includedParts(
   return {
     ...(include.aggregates && { aggregates: Object.fromEntries(entries) }),
     ...(include.segments && { segments }),
+    ...(staleSegments.length > 0 && { staleSegments }),
     ...(hasStaleDefinitions && { hasStaleDefinitions }),
     ...(orders && {
       orders: {

@@ -113,13 +113,17 @@ export class SegmentClient implements SegmentControl {
     const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
       CALLS.getPersonSegments.requestSerialize({ customerId: checkedId(customerId) }),
     );
-    const { names, hasStaleDefinitions } = await callShared(
+    const { names, staleSegments, hasStaleDefinitions } = await callShared(
       this.nodes,
       'getPersonSegments',
       checked,
       customerId,
     );
-    return hasStaleDefinitions ? Object.assign(names, { hasStaleDefinitions }) : names;
+    if (!hasStaleDefinitions && staleSegments.length === 0) return names;
+    return Object.assign([...names], {
+      ...(hasStaleDefinitions && { hasStaleDefinitions }),
+      ...(staleSegments.length > 0 && { staleSegments }),
+    });
   }
 }
 

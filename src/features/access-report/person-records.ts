@@ -10,6 +10,7 @@ import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved-names.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { counted } from '../../lib/text/printable.js';
 import type { Reading } from '../reading/reading.js';
+import type { PersonSegments } from '../segments/person-segments.js';
 import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
 
 type OfCustomer<Item> = Item & { readonly customerId: string };
@@ -26,7 +27,7 @@ export interface PersonRecords extends StoredRecords {
   /** The person's state for each aggregate that has events. */
   readonly states: ReadonlyMap<string, Person | undefined>;
   readonly orders: readonly ListedOrder[] | undefined;
-  readonly segments: readonly string[] | undefined;
+  readonly segments: PersonSegments | undefined;
   readonly consumers: readonly OfCustomer<ConsumerState>[] | undefined;
   /** The reason for each part that could not be read. */
   readonly failures: ReadonlyMap<string, string>;
@@ -84,9 +85,12 @@ export class RecordsReader {
     };
   }
 
-  async #segments(customerId: string): Promise<readonly string[]> {
-    const { names, hasStaleDefinitions } = await this.#calls.getPersonSegments({ customerId }, this.#reading);
-    if (!hasStaleDefinitions) return names;
+  async #segments(customerId: string): Promise<PersonSegments> {
+    const { hasStaleDefinitions, ...segments } = await this.#calls.getPersonSegments(
+      { customerId },
+      this.#reading,
+    );
+    if (!hasStaleDefinitions) return segments;
     throw new RingfoldError('UNAVAILABLE', "the partition with the segments' definitions is down; try again");
   }
 

@@ -34,7 +34,14 @@ async function overviewIn(calls: Calls, request: OverviewRequest, context: Readi
   const { aggregateTypes, withSegments, orderLimit } = request;
   const person = await calls.getPerson(request.person, context);
   if (person.personId === '')
-    return { person, aggregates: [], segments: [], hasStaleDefinitions: false, orders: undefined };
+    return {
+      person,
+      aggregates: [],
+      segments: [],
+      staleSegments: [],
+      hasStaleDefinitions: false,
+      orders: undefined,
+    };
   // Prefer the requested customer's id to the person's id. Segments ignore presumed links, so for them the two ids may
   // be different persons.
   const who = typeof request.person.who === 'string' ? request.person.who : person.personId;
@@ -46,12 +53,12 @@ async function overviewIn(calls: Calls, request: OverviewRequest, context: Readi
     const page = await calls.listOrders({ who, limit: Math.max(limit, 1), pageToken: '' }, context);
     return { ...page, orders: page.orders.slice(0, limit), copies: [], nextPageToken: '' };
   };
-  const [aggregates, { names: segments, hasStaleDefinitions }, orders] = await Promise.all([
+  const [aggregates, { names: segments, staleSegments, hasStaleDefinitions }, orders] = await Promise.all([
     Promise.all([...new Set(aggregateTypes)].map(readAggregate)),
-    withSegments ? readSegments() : { names: [], hasStaleDefinitions: false },
+    withSegments ? readSegments() : { names: [], staleSegments: [], hasStaleDefinitions: false },
     orderLimit === undefined ? undefined : readOrders(orderLimit),
   ]);
-  return { person, aggregates, segments, hasStaleDefinitions, orders };
+  return { person, aggregates, segments, staleSegments, hasStaleDefinitions, orders };
 }
 
 function included(aggregateType: string, { state, customers }: Person): IncludedAggregate {

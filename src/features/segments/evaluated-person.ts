@@ -3,6 +3,7 @@ import { isAsStored } from '../identity/presumed-links.js';
 import type { Reading } from '../reading/reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
+import { decide, type PartialPredicate, unknownIfFailed, workingPartsOf } from './partial-predicate.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
 import type { Predicate } from './predicate.js';
 
@@ -52,5 +53,17 @@ export class EvaluatedPerson {
     this.#presumed ??= this.#readPresumed();
     const presumed = await this.#presumed;
     return presumed === undefined ? verdict : await evaluate(predicate, view(presumed));
+  }
+
+  /** As `verdict`, for a condition with failing parts. Undefined if the working parts do not decide it. */
+  async decide(predicate: PartialPredicate): Promise<boolean | undefined> {
+    const holds = await decide(predicate, this.facts);
+    if (holds === false || !workingPartsOf(predicate).some(namesConsent)) return holds;
+    this.#presumed ??= this.#readPresumed();
+    const holdsIfLinked = await this.#presumed.then(
+      (presumed) => presumed === undefined || decide(predicate, presumed),
+      unknownIfFailed,
+    );
+    return holdsIfLinked && holds;
   }
 }

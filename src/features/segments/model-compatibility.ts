@@ -1,13 +1,16 @@
 /** Whether a stored definition still fits a model. A path that is gone would read as absent for everybody. */
+import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
+import type { Condition } from '../../core/segments.js';
 import { shorten } from '../../lib/text/shorten.js';
 import type { InitialPath, StoredDefinition } from './aggregates.js';
 import { checkEventPaths } from './check-paths.js';
 import { valuesAt } from './comparison.js';
+import type { PartialPredicate } from './partial-predicate.js';
 import {
   invalidCondition,
   type LeafPredicate,
@@ -27,6 +30,8 @@ export interface Fit {
   readonly predicate: Predicate | RingfoldError;
   /** The predicate even if it has lost a path. It still shows which rights the segment needs. */
   readonly parsed: Predicate | RingfoldError;
+  /** The predicate with a placeholder for each single condition that does not fit. */
+  readonly partial: PartialPredicate;
 }
 
 /** @param earlier shows which paths existed, if the definition has not recorded them */
@@ -37,15 +42,48 @@ export function fitOf(
   featureLevel?: number,
 ): Fit {
   const { name, condition, initialPaths } = definition;
-  let parsed: Predicate;
+  const check = (json: string): Omit<Fit, 'partial'> => {
+    let parsed: Predicate;
+    try {
+      parsed = parsePredicate(json, model, featureLevel);
+    } catch (thrown) {
+      const error = unfit(name, RingfoldError.from(thrown).message);
+      return { predicate: error, parsed: error };
+    }
+    const paths = initialPaths?.filter((path) => readsPath(parsed, path)) ?? initialPathsOf(parsed, earlier);
+    const reason = lostPathOf(paths, model) ?? lostValueOf(parsed);
+    return { predicate: reason === undefined ? parsed : unfit(name, reason), parsed };
+  };
+  const { predicate, parsed } = check(condition);
+  const partial =
+    predicate instanceof RingfoldError ? partialOf(condition, (json) => check(json).predicate) : predicate;
+  return { predicate, parsed, partial };
+}
+
+function partialOf(json: string, parse: (json: string) => Fit['predicate']): PartialPredicate {
+  const partOf = (condition: Condition): PartialPredicate => {
+    if ('all' in condition) return { kind: 'all', parts: condition.all.map(partOf) };
+    if ('any' in condition) return { kind: 'any', parts: condition.any.map(partOf) };
+    if ('not' in condition) return { kind: 'not', parts: [partOf(condition.not)] };
+    const predicate = parse(JSON.stringify(condition));
+    if (!(predicate instanceof RingfoldError)) return predicate;
+    return { kind: 'unfit', aggregateType: ('aggregate' in condition && condition.aggregate) || CUSTOMER };
+  };
   try {
-    parsed = parsePredicate(condition, model, featureLevel);
-  } catch (thrown) {
-    const error = unfit(name, RingfoldError.from(thrown).message);
-    return { predicate: error, parsed: error };
+    return partOf(JSON.parse(json));
+  } catch {
+    // An edited export can bring a malformed condition, which must not fail the other definitions.
+    return { kind: 'unfit', aggregateType: CUSTOMER };
   }
-  const reason = lostPathOf(initialPaths ?? initialPathsOf(parsed, earlier), model) ?? lostValueOf(parsed);
-  return { predicate: reason === undefined ? parsed : unfit(name, reason), parsed };
+}
+
+function readsPath(predicate: Predicate, { aggregate, path }: InitialPath): boolean {
+  return leavesOf(predicate).some(
+    (leaf) =>
+      leaf.kind === 'state' &&
+      leaf.aggregate.type === aggregate &&
+      path.every((field, at) => field === leaf.path[at]),
+  );
 }
 
 /** Why the segment would fail under the model. Undefined if it would not. */

@@ -35,10 +35,11 @@ import { DefinitionsLease } from './definitions-lease.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { isDataFailure, type PersonFacts } from './person-facts.js';
+import { personSegments } from './person-segments.js';
 import { asksIfKnown, nearest, type Predicate, parsePredicate } from './predicate.js';
 import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
 import type { ReconcileParts } from './reconcile-memberships.js';
-import { readsAggregatesOf, refusalOf } from './rights.js';
+import { isAnsweredTo, refusalOf } from './rights.js';
 import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
@@ -198,21 +199,12 @@ export class NodeSegments {
       const leased = this.#lease.isInUse ? await this.#lease.in(reading) : undefined;
       const all = leased?.definitions.segments ?? (await this.all(reading));
       const hasStaleDefinitions = leased?.isStale === true;
-      // A failed segment must fail the call for a restricted caller too. Omitting it would say that the person is not in it.
-      const segments = all.filter(({ parsed, condition }) =>
-        parsed instanceof RingfoldError
-          ? readsAggregatesOf(request.viewer, JSON.parse(condition))
-          : !refusalOf(request.viewer, parsed),
-      );
-      if (segments.length === 0) return { names: [], hasStaleDefinitions };
+      const { viewer } = request;
+      const segments = all.filter((segment) => isAnsweredTo(viewer, segment));
+      if (segments.length === 0) return { names: [], staleSegments: [], hasStaleDefinitions };
       const person = await readPerson();
-      if (!person.hasEvents) return { names: [], hasStaleDefinitions };
-      const predicates = segments.map(predicateOf);
-      const names: string[] = [];
-      for (const [at, predicate] of predicates.entries())
-        if ((await withoutDetails(request, () => person.verdict(predicate)))?.holds)
-          names.push(segments[at]!.name);
-      return { names, hasStaleDefinitions };
+      const { names, staleSegments } = await personSegments(this.parts.services, person, segments, viewer);
+      return { names, staleSegments, hasStaleDefinitions };
     });
   }
 

@@ -48,6 +48,11 @@ export function isDataFailure(thrown: unknown): boolean {
   return ['REQUEST_TOO_LARGE', 'FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code);
 }
 
+/** Errors that fail one segment for one person. The owner of one of its customers may also lack an aggregate. */
+export function isEvaluationFailure(thrown: unknown): boolean {
+  return isDataFailure(thrown) || RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE';
+}
+
 /** Bounds the events that one person costs, and lets other calls run between their batches. */
 class ReadBudget {
   spentEvents = 0;

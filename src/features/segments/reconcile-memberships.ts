@@ -22,7 +22,7 @@ import { causeOf } from './backfill-causes.js';
 import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import { cacheEvaluation, validEvaluation } from './evaluation-cache.js';
-import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
+import { type FactSources, isEvaluationFailure, PersonFacts } from './person-facts.js';
 import type { Predicate } from './predicate.js';
 import type { ScannedFacts } from './scanned-facts.js';
 
@@ -316,8 +316,7 @@ class Reconciliation {
       await this.planChanges(segment, predicate, verdict?.holds ?? false, buildOf);
       if (verdict !== undefined) this.checkAgainAt(verdict.untilMs);
     } catch (thrown) {
-      // The owner of a linked customer may lack an aggregate. That must not hold up the other segments.
-      if (!isDataFailure(thrown) && RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
+      if (!isEvaluationFailure(thrown)) throw thrown;
       this.keep(name);
       this.streams[0]!.wanted.failed.push(name);
       this.checkAgainAt(this.facts.nowMs + RETRY_FAILED_MS);

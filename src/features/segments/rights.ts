@@ -4,9 +4,11 @@ import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ValuePath } from '../../core/model/json-value.js';
 import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js';
+import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
-import type { Condition } from '../../core/segments.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
+import type { Fit } from './model-compatibility.js';
+import { unfitPartsOf, workingPartsOf } from './partial-predicate.js';
 import { asksIfKnown, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 const AMOUNT_PATHS = [['total'], ['amount']];
@@ -35,13 +37,21 @@ export function refusalOf(
   return undefined;
 }
 
-/** Whether the caller may read every aggregate that a stored condition names. This needs no model. */
-export function readsAggregatesOf(viewer: Caller | undefined, condition: Condition): boolean {
-  const reads = (part: Condition) => readsAggregatesOf(viewer, part);
-  if ('all' in condition) return condition.all.every(reads);
-  if ('any' in condition) return condition.any.every(reads);
-  if ('not' in condition) return reads(condition.not);
-  return viewer?.has('read', ('aggregate' in condition && condition.aggregate) || CUSTOMER) ?? true;
+/** Whether a person's segments cover this one for the caller. Omitting a failed one would say that the person is not in it. */
+export function isAnsweredTo(viewer: Caller | undefined, { parsed, partial }: Fit): boolean {
+  if (!(parsed instanceof RingfoldError)) return !refusalOf(viewer, parsed);
+  return (
+    workingPartsOf(partial).every((part) => !refusalOf(viewer, part)) &&
+    unfitPartsOf(partial).every(({ aggregateType }) => viewer?.has('read', aggregateType) ?? true)
+  );
+}
+
+/** False if the membership may reveal a masked value. The model cannot say whether a field that it has lost was masked. */
+export function seesRecordedMembership(viewer: Caller | undefined, { partial }: Fit, model: Model): boolean {
+  if (!viewer?.rights.masked) return true;
+  return unfitPartsOf(partial).every(({ aggregateType }) =>
+    model.aggregates.some(({ type, masks }) => type === aggregateType && masks === undefined),
+  );
 }
 
 function maskedPathOf(leaf: LeafPredicate): ValuePath | undefined {

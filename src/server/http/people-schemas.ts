@@ -76,6 +76,7 @@ export const Person = named(
       .optional()
       .describe('Only with `include`.'),
     segments: names.optional().describe('Only with `segments`.'),
+    staleSegments: names.optional().describe('As in `SegmentNames`.'),
     hasStaleDefinitions: z.boolean().optional().describe('As in `SegmentNames`.'),
     orders: z
       .object({

@@ -50,6 +50,11 @@ export const SegmentNames = named(
   'SegmentNames',
   z.object({
     segments: names,
+    staleSegments: names
+      .optional()
+      .describe(
+        'The segments that could not be evaluated for this person. `segments` has such a segment if the person is a recorded member.',
+      ),
     hasStaleDefinitions: z
       .boolean()
       .optional()

@@ -65,6 +65,9 @@ export const person = tool({
     const { links: _, ...parts } = found;
     return {
       lacks,
+      warning:
+        found.staleSegments &&
+        'The `staleSegments` could not be evaluated, so `segments` may be out of date for them.',
       untrusted: Object.fromEntries(
         Object.entries(parts).map(([name, part]) => [name, brief(part, STATE_LENGTH_MAX)]),
       ),

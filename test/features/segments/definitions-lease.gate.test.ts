@@ -11,7 +11,7 @@ import { anAppend, anOrder } from '../../support/store-requests.js';
 
 const name = 'buyers';
 const ordered = (gte: number) => ({ state: 'orders.placed', gte });
-const current = (...names: string[]) => ({ names, hasStaleDefinitions: false });
+const current = (...names: string[]) => ({ names, staleSegments: [], hasStaleDefinitions: false });
 
 /** A buyer outside the definitions' partition. The reader leads nothing, so no job of its own reads the definitions. */
 async function shop(confirmEveryRead = false) {
@@ -90,7 +90,7 @@ it('while the definitions are down, only a person and its segments are answered,
   await takeDown();
   await store.append(anAppend(customerId, [anOrder('2')]), anyCall);
   const startMs = cluster.clock.monotonicMs();
-  expect(await ask()).toEqual({ names: [name], hasStaleDefinitions: true });
+  expect(await ask()).toEqual({ names: [name], staleSegments: [], hasStaleDefinitions: true });
   const request = {
     person: { who: customerId, aggregateType: 'customer' },
     aggregateTypes: [],
@@ -98,6 +98,7 @@ it('while the definitions are down, only a person and its segments are answered,
   };
   expect(await store.getPersonOverview(request, anyCall)).toMatchObject({
     segments: [name],
+    staleSegments: [],
     hasStaleDefinitions: true,
   });
   expect(cluster.clock.monotonicMs() - startMs).toBeLessThan(1100);
@@ -119,7 +120,7 @@ it('a node fails without the definitions if it has read none, or none since a re
   await askOwner();
   await takeDown();
   await expect(ask()).rejects.toMatchObject({ retryable: true });
-  expect(await askOwner()).toEqual({ names: [], hasStaleDefinitions: true });
+  expect(await askOwner()).toEqual({ names: [], staleSegments: [], hasStaleDefinitions: true });
   const { catalog } = owner.engine;
   const restored = { ...catalog.record, restore: { restoreId: 'another' } } as typeof catalog.record;
   vi.spyOn(catalog, 'record', 'get').mockReturnValue(restored);

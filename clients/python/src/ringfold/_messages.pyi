@@ -858,7 +858,8 @@ class GetPersonOverviewResponse(_Message):
     segments: Sequence[str]
     orders: ListOrdersResponse
     has_stale_definitions: bool
-    def __init__(self, *, person: GetPersonResponse | None = ..., aggregates: Sequence[GetPersonOverviewResponse.Aggregate] | None = ..., segments: Sequence[str] | None = ..., orders: ListOrdersResponse | None = ..., has_stale_definitions: bool | None = ...) -> None: ...
+    stale_segments: Sequence[str]
+    def __init__(self, *, person: GetPersonResponse | None = ..., aggregates: Sequence[GetPersonOverviewResponse.Aggregate] | None = ..., segments: Sequence[str] | None = ..., orders: ListOrdersResponse | None = ..., has_stale_definitions: bool | None = ..., stale_segments: Sequence[str] | None = ...) -> None: ...
 
 class GetAccessReportRequest(_Message):
     customer_id: str
@@ -1003,7 +1004,8 @@ class GetPersonSegmentsRequest(_Message):
 class GetPersonSegmentsResponse(_Message):
     names: Sequence[str]
     has_stale_definitions: bool
-    def __init__(self, *, names: Sequence[str] | None = ..., has_stale_definitions: bool | None = ...) -> None: ...
+    stale_segments: Sequence[str]
+    def __init__(self, *, names: Sequence[str] | None = ..., has_stale_definitions: bool | None = ..., stale_segments: Sequence[str] | None = ...) -> None: ...
 
 class ExplainSegmentRequest(_Message):
     name: str

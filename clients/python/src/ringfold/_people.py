@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any, Literal
 
@@ -104,7 +104,7 @@ class Person:
 
     `state` is the fold over all their events; None if there are none, or the aggregate is not merged.
     `aggregates`, `segments` and `orders` are None unless they were included.
-    `has_stale_definitions` is as in the result of `segments.of`.
+    `has_stale_definitions` and `stale_segments` are as in the result of `segments.of`.
     """
 
     id: str
@@ -116,6 +116,7 @@ class Person:
     segments: list[str] | None = None
     orders: PersonOrders | None = None
     has_stale_definitions: bool = False
+    stale_segments: list[str] = field(default_factory=list)
 
 
 def identifiers(given: Mapping[str, str | None]) -> list[pb.Identifier]:
@@ -188,6 +189,7 @@ def overview(response: pb.GetPersonOverviewResponse, include: Include) -> Person
         segments=list(response.segments) if include.segments else None,
         orders=None if include.orders is None else person_orders(response.orders),
         has_stale_definitions=response.has_stale_definitions,
+        stale_segments=list(response.stale_segments),
     )
 
 

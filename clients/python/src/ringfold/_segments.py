@@ -2,7 +2,7 @@
 
 import asyncio
 import json
-from collections.abc import AsyncGenerator
+from collections.abc import AsyncGenerator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Literal, TypeAlias
@@ -31,9 +31,11 @@ class SegmentNames(list[str]):
     """A person's segments.
 
     `has_stale_definitions`: the definitions could not be read, so the node has used its last ones.
+    `stale_segments`: the segments that could not be evaluated. The recorded membership counts for them.
     """
 
     has_stale_definitions: bool = False
+    stale_segments: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,6 +198,7 @@ class Segments:
         response = pb.GetPersonSegmentsResponse.FromString(answer)
         names = SegmentNames(response.names)
         names.has_stale_definitions = response.has_stale_definitions
+        names.stale_segments = list(response.stale_segments)
         return names
 
     async def why(

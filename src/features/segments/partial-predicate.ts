@@ -1,0 +1,54 @@
+/** Evaluates a condition of which some parts fail, in Kleene's three-valued logic. `undefined` is the unknown result. */
+import { evaluate, type Facts } from './evaluate.js';
+import { isEvaluationFailure } from './person-facts.js';
+import type { GroupPredicate, Predicate } from './predicate.js';
+
+/** A single condition that does not fit the model. */
+export interface UnfitPredicate {
+  readonly kind: 'unfit';
+  /** The model may lack this aggregate. */
+  readonly aggregateType: string;
+}
+
+type SinglePredicate = Exclude<Predicate, GroupPredicate> | UnfitPredicate;
+
+export type PartialPredicate =
+  | SinglePredicate
+  | { readonly kind: GroupPredicate['kind']; readonly parts: readonly PartialPredicate[] };
+
+export function workingPartsOf(predicate: PartialPredicate): Predicate[] {
+  return singlePartsOf(predicate).filter((part) => part.kind !== 'unfit');
+}
+
+export function unfitPartsOf(predicate: PartialPredicate): UnfitPredicate[] {
+  return singlePartsOf(predicate).filter((part) => part.kind === 'unfit');
+}
+
+function singlePartsOf(predicate: PartialPredicate): SinglePredicate[] {
+  return 'parts' in predicate ? predicate.parts.flatMap(singlePartsOf) : [predicate];
+}
+
+/** Whether the condition holds. Undefined if that depends on a part that is unfit, or that fails on these facts. */
+export async function decide(predicate: PartialPredicate, facts: Facts): Promise<boolean | undefined> {
+  if (predicate.kind === 'unfit') return undefined;
+  if (!('parts' in predicate)) return (await evaluate(predicate, facts).catch(unknownIfFailed))?.holds;
+  if (predicate.kind === 'not') {
+    const holds = await decide(predicate.parts[0]!, facts);
+    return holds === undefined ? undefined : !holds;
+  }
+  // One part with this result settles the group.
+  const decisive = predicate.kind === 'any';
+  let isUnknown = false;
+  for (const part of predicate.parts) {
+    const holds = await decide(part, facts);
+    if (holds === decisive) return decisive;
+    isUnknown ||= holds === undefined;
+  }
+  return isUnknown ? undefined : !decisive;
+}
+
+/** Rethrows an outage or a deadline, because the caller can get a current answer by trying again. */
+export function unknownIfFailed(thrown: unknown): undefined {
+  if (!isEvaluationFailure(thrown)) throw thrown;
+  return undefined;
+}

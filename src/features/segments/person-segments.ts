@@ -1,0 +1,55 @@
+/** Lists one person's segments. A segment that cannot be evaluated never fails the list. */
+import type { Caller } from '../../core/access/caller.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import type { IdentityServices } from '../identity/services.js';
+import type { Definition } from './definitions.js';
+import type { EvaluatedPerson } from './evaluated-person.js';
+import { unfitPartsOf, unknownIfFailed } from './partial-predicate.js';
+import { seesRecordedMembership } from './rights.js';
+
+export interface PersonSegments {
+  readonly names: readonly string[];
+  /** The segments for which `names` follows the recorded membership. */
+  readonly staleSegments: readonly string[];
+}
+
+export async function personSegments(
+  services: IdentityServices,
+  person: EvaluatedPerson,
+  segments: readonly Definition[],
+  viewer: Caller | undefined,
+): Promise<PersonSegments> {
+  const { model } = services;
+  const wasMember = async (segment: Definition) =>
+    seesRecordedMembership(viewer, segment, model) && (await isRecordedMember(services, person, segment));
+  const names: string[] = [];
+  const staleSegments: string[] = [];
+  for (const segment of segments) {
+    const { name, predicate, partial } = segment;
+    // A member seems to have no events if the model has lost its only aggregate.
+    if (!person.hasEvents && !(namesLostAggregate(segment, model) && (await wasMember(segment)))) continue;
+    const verdict =
+      predicate instanceof RingfoldError ? undefined : await person.verdict(predicate).catch(unknownIfFailed);
+    const holds = verdict?.holds ?? (await person.decide(partial));
+    if (holds === undefined) staleSegments.push(name);
+    if (holds ?? (await wasMember(segment))) names.push(name);
+  }
+  return { names, staleSegments };
+}
+
+function namesLostAggregate({ partial }: Definition, { aggregates }: Model): boolean {
+  return unfitPartsOf(partial).some((part) => !aggregates.some(({ type }) => type === part.aggregateType));
+}
+
+async function isRecordedMember(
+  { streams }: IdentityServices,
+  { facts }: EvaluatedPerson,
+  { name, createdRevision }: Definition,
+): Promise<boolean> {
+  const found = await Promise.all(
+    facts.customers.map(({ customerId }) => streams.get(customerId, segmentEvents, facts.reading)),
+  );
+  return found.some((one) => one?.state.own.includes(name) && createdRevision <= one.state.revision);
+}
