@@ -10,6 +10,8 @@ import { EXCHANGE } from './exchange.js';
 export const ERROR_TRAILER = 'ringfold-error-bin';
 /** The name of the header with the id of the cluster that a call is meant for. */
 export const CLUSTER_HEADER = 'ringfold-cluster-id';
+/** The name of the header with the id under which a node logs a request. */
+export const REQUEST_ID_HEADER = 'x-request-id';
 /** What a node of another cluster answers, with UNAVAILABLE. */
 export const OTHER_CLUSTER = 'this node belongs to another cluster';
 

@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
 import picocolors from 'picocolors';
-import { RingfoldError } from '../core/errors.js';
+import { type CallOrigin, describeOrigin, originOf, RingfoldError } from '../core/errors.js';
 import { withManualPaths } from '../lib/system/manual-paths.js';
 import { printable, printableLines } from '../lib/text/printable.js';
 import { wrapWords } from '../lib/text/wrap-words.js';
@@ -91,7 +91,7 @@ function writeJson(stream: OutputStream, error: RingfoldError, exitCode: number,
   const message = withManualPaths(error.message);
   const hint = withManualPaths(hintOf(error, style));
   const shown = { code, message, ...(hint !== '' && { hint }), retryable, exitCode, details };
-  stream.write(`${printable(JSON.stringify({ error: shown }))}\n`);
+  stream.write(`${printable(JSON.stringify({ error: { ...shown, ...requestToFollow(error) } }))}\n`);
 }
 
 function writeText(stream: OutputStream, error: RingfoldError, style: ErrorStyle): void {
@@ -104,7 +104,16 @@ function writeText(stream: OutputStream, error: RingfoldError, style: ErrorStyle
   for (const line of rest) stream.write(`${INDENT}${paragraph(line)}\n`);
   const hint = withManualPaths(hintOf(error, style));
   if (hint !== '') stream.write(`${colours.dim('hint:')}  ${paragraph(printableLines(hint))}\n`);
+  const origin = requestToFollow(error);
+  if (origin !== undefined)
+    stream.write(`${colours.dim('call:')}  ${paragraph(printable(describeOrigin(origin)))}\n`);
   if (style.verbose) stream.write(`${printableLines(traceOf(error))}\n`);
+}
+
+/** Returns the failed request if the node's log may say more than the error does. */
+function requestToFollow(error: RingfoldError): CallOrigin | undefined {
+  const isUnexplained = error.retryable || error.code === 'INTERNAL';
+  return isUnexplained && error.details.neverSent !== true ? originOf(error) : undefined;
 }
 
 function traceOf(error: Error): string {

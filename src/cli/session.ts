@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { Command } from 'commander';
 import picocolors from 'picocolors';
 import type { TlsOptions } from '../client/types.js';
-import { RingfoldError } from '../core/errors.js';
+import { originOf, RingfoldError } from '../core/errors.js';
 import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import { NoteWriter } from '../tools/terminal/note-writer.js';
@@ -90,5 +90,9 @@ export function setAction<Options, Words extends unknown[] = []>(
 function withNotes(thrown: unknown, notes: string | undefined): unknown {
   if (notes === undefined) return thrown;
   const { code, message, details, cause } = RingfoldError.from(thrown);
-  return new RingfoldError(code, message, { cause, details: { ...details, notes } });
+  return new RingfoldError(code, message, {
+    cause,
+    details: { ...details, notes },
+    origin: originOf(thrown),
+  });
 }

@@ -67,16 +67,12 @@ import type {
 } from './query-types.js';
 import type { Order, Report, ReportResult } from './report-types.js';
 import type { SegmentNames } from './segment-types.js';
+import { traced, tracedStream } from './tracing/call-trace.js';
+import { outsideTrace } from './tracing/open-telemetry.js';
 import { type CallBounds, callBounds } from './transport/call-bounds.js';
 import type { ClusterConnections } from './transport/cluster-connections.js';
 import { hedged } from './transport/hedge.js';
-import {
-  type CheckedRequest,
-  callAt,
-  callNode,
-  callOwner,
-  exchangeWithOwner,
-} from './transport/owner-calls.js';
+import { type CheckedRequest, callNode, callOwner, exchangeWithOwner } from './transport/owner-calls.js';
 import { withRetries } from './transport/retry.js';
 import type {
   AppendCheck,
@@ -202,7 +198,7 @@ export class RingfoldClient implements Client {
 
   async checkAppends(items: readonly AppendItem[], options: CallOptions = {}): Promise<AppendCheck[]> {
     const bounds = this.boundsOf(options, CALL_OPTIONS, () => checkArray(items, 'items'));
-    return checkAppends(this.nodes, items, bounds);
+    return traced('checkAppends', bounds, () => checkAppends(this.nodes, items, bounds), items.length);
   }
 
   get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
@@ -226,9 +222,8 @@ export class RingfoldClient implements Client {
     const { nodes } = this;
     const ask = (within: CallBounds) =>
       exchangeWithOwner(nodes, customerId, 'get', request, within, nodes.routeToReplica(customerId));
-    return withRetries(nodes, bounds, () =>
-      hedgeAfterMs === undefined ? ask(bounds) : hedged(hedgeAfterMs, bounds, ask),
-    );
+    const attempt = () => (hedgeAfterMs === undefined ? ask(bounds) : hedged(hedgeAfterMs, bounds, ask));
+    return traced('get', bounds, () => withRetries(nodes, bounds, attempt));
   }
 
   async getMany<State = unknown>(
@@ -351,8 +346,8 @@ export class RingfoldClient implements Client {
   consume(name: string, handler: EventHandler): Consumer;
   consume(name: string, options: ConsumeOptions, handler: EventHandler): Consumer;
   consume(name: string, ...[options, handler]: [EventHandler] | [ConsumeOptions, EventHandler]): Consumer {
-    if (typeof options === 'function') return new EventConsumer(this.nodes, name, {}, options);
-    return new EventConsumer(this.nodes, name, options, handler!);
+    if (typeof options === 'function') return this.consume(name, {}, options);
+    return outsideTrace(() => new EventConsumer(this.nodes, name, options, handler!));
   }
 
   histories(options: HistoriesOptions = {}): AsyncIterable<CustomerHistory> {
@@ -362,7 +357,8 @@ export class RingfoldClient implements Client {
       if (customerId !== undefined) checkCustomerId(customerId);
       return callBounds(options, Number.POSITIVE_INFINITY);
     });
-    return readHistories(this.nodes, customerId, bounds, this.deadlineMs);
+    const histories = readHistories(this.nodes, customerId, bounds, this.deadlineMs);
+    return tracedStream(CUSTOMER_STORE_SERVICE.export, bounds, histories);
   }
 
   async restore(histories: readonly CustomerHistory[], options: CallOptions = {}): Promise<RestoreOutcome[]> {
@@ -381,13 +377,10 @@ export class RingfoldClient implements Client {
   async remove(customerId: string, options: RemoveOptions = {}): Promise<RemoveResult> {
     const { nodes, deadlineMs } = this;
     const { remove } = CUSTOMER_STORE_SERVICE;
-    const { request, bounds } = checkRequest(options, REMOVE_OPTIONS, deadlineMs, () =>
+    const checked = checkRequest(options, REMOVE_OPTIONS, deadlineMs, () =>
       remove.requestSerialize(removeRequest(customerId, options)),
     );
-    await withRetries(nodes, bounds, () => nodes.checkConnection(customerId, bounds));
-    return callRemoval(nodes, bounds, () =>
-      callAt(nodes, nodes.routeTo(customerId).connection, remove, request, bounds),
-    );
+    return callRemoval(nodes, customerId, remove, checked);
   }
 
   redact(...given: Parameters<Client['redact']>): Promise<RedactResult> {

@@ -55,11 +55,20 @@ export type ErrorCode = keyof typeof ERROR_CODES;
 
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 
+/** Identifies a client's request. `RingfoldError` explains the fields. */
+export interface CallOrigin {
+  readonly call: string;
+  readonly node: string;
+  readonly requestId?: string;
+}
+
 export interface RingfoldErrorOptions {
   /** Values for programs, by name; they travel to the client as strings. */
   details?: ErrorDetails;
   retryAfterMs?: number;
   cause?: unknown;
+  /** The request that has failed. If the option is left out, it is the request of the cause. */
+  origin?: CallOrigin | undefined;
 }
 
 /** The one class of errors a user meets. `message` says what was wrong, where, and what to do. */
@@ -69,12 +78,19 @@ export class RingfoldError extends Error {
   readonly details: ErrorDetails;
   /** When to retry at the earliest; 0 when unknown. */
   readonly retryAfterMs: number;
+  /** The call's name in the node's log, such as `Get`. Only a client sets it, once it has chosen a node. */
+  declare readonly call?: string;
+  /** The address of the node that the client has asked. */
+  declare readonly node?: string;
+  /** The request's id in the node's log. Absent if the request was still queued in the client. */
+  declare readonly requestId?: string;
 
   constructor(code: ErrorCode, message: string, options: RingfoldErrorOptions = {}) {
     super(withoutTokens(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.details = detailsWithoutTokens(options.details ?? {});
     this.retryAfterMs = options.retryAfterMs ?? 0;
+    Object.assign(this, 'origin' in options ? options.origin : originOf(options.cause));
   }
 
   get retryable(): boolean {
@@ -84,7 +100,7 @@ export class RingfoldError extends Error {
   /** Includes `message`, which `JSON.stringify` would leave out of an error. */
   toJSON(): object {
     const { name, code, message, retryable, retryAfterMs, details } = this;
-    return { name, code, message, retryable, retryAfterMs, details };
+    return { name, code, message, retryable, retryAfterMs, details, ...originOf(this) };
   }
 
   /**
@@ -93,7 +109,7 @@ export class RingfoldError extends Error {
    */
   static from(thrown: unknown): RingfoldError {
     if (thrown instanceof RingfoldError) return thrown;
-    if (isOfAnotherCopy(thrown)) return new RingfoldError(thrown.code, thrown.message, thrown);
+    if (isOfAnyCopy(thrown)) return withOrigin(thrown, originOf(thrown));
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return new RingfoldError('INTERNAL', `unexpected failure: ${reason}`, { cause: thrown });
   }
@@ -107,6 +123,24 @@ export function invalidConfiguration(message: string): RingfoldError {
   return new RingfoldError('INVALID_CONFIGURATION', message);
 }
 
+/** Returns the request in which a client has met this error. */
+export function originOf(thrown: unknown): CallOrigin | undefined {
+  if (!isOfAnyCopy(thrown)) return undefined;
+  const { call, node, requestId } = thrown;
+  if (call === undefined || node === undefined) return undefined;
+  return { call, node, ...(requestId !== undefined && { requestId }) };
+}
+
+/** Returns a copy, because one error may end many calls. */
+export function withOrigin(error: RingfoldError, origin: CallOrigin | undefined): RingfoldError {
+  const { code, message, details, retryAfterMs, cause } = error;
+  return new RingfoldError(code, message, { details, retryAfterMs, cause, origin });
+}
+
+export function describeOrigin({ call, node, requestId }: CallOrigin): string {
+  return `${call} at ${node}${requestId === undefined ? '' : `, request id ${requestId}`}`;
+}
+
 function detailsWithoutTokens(details: ErrorDetails): ErrorDetails {
   return Object.fromEntries(
     Object.entries(details).map(([name, value]) => [
@@ -116,7 +150,7 @@ function detailsWithoutTokens(details: ErrorDetails): ErrorDetails {
   );
 }
 
-function isOfAnotherCopy(thrown: unknown): thrown is RingfoldError {
+function isOfAnyCopy(thrown: unknown): thrown is RingfoldError {
   return thrown instanceof Error && thrown.name === 'RingfoldError' && isErrorCode(Object(thrown).code);
 }
 

@@ -103,7 +103,7 @@ it('sends a burst in several messages', async () => {
 });
 
 describe('a call that was given up', () => {
-  it('keeps its id until the node has answered it, so that nobody else takes the answer', async () => {
+  it('shares its id with no later call, so that nobody else takes its answer or its line in the log', async () => {
     const end = new AbortController();
     const givenUp = get(end.signal).catch(({ code }) => code);
     await waitUntil(() => nodeSides[0]?.ids.length === 1, 'it is sent');
@@ -120,7 +120,7 @@ describe('a call that was given up', () => {
     // Both are answered: their ids are free.
     const third = get();
     await waitUntil(() => nodeSides[0]?.ids.length === 3, 'the third one is sent');
-    expect([first, second]).toContain(nodeSides[0]!.ids[2]);
+    expect([first, second]).not.toContain(nodeSides[0]!.ids[2]);
     nodeSides[0]!.answer(nodeSides[0]!.ids[2]!, 'of the third');
     expect(await third).toBe('of the third');
   });

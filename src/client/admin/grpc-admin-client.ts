@@ -33,8 +33,9 @@ import type {
 } from '../admin-types.js';
 import { CALL_OPTIONS, checkRequest } from '../calls/check-request.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
+import { traced, tracedStream } from '../tracing/call-trace.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
-import type { Connection } from '../transport/connection.js';
+import type { CalledMethod, Connection } from '../transport/connection.js';
 import { isTransient, withRetries } from '../transport/retry.js';
 import { unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
@@ -208,7 +209,7 @@ export class GrpcAdminClient implements AdminClient {
     known = CALL_OPTIONS,
   ): Promise<Response> {
     const { bounds, attempt } = this.prepare(method, options, request, known);
-    return withRetries(this.connection, bounds, attempt);
+    return traced(method, bounds, () => withRetries(this.connection, bounds, attempt));
   }
 
   /** Streams stored data. It retries only before the first item. */
@@ -219,12 +220,21 @@ export class GrpcAdminClient implements AdminClient {
     known: readonly string[],
     mayRepeat: (error: RingfoldError) => boolean,
   ): AsyncGenerator<Item, void, undefined> {
-    const { connection, deadlineMs } = this;
     const { bounds, encoded } = checkedArguments(() => {
       checkOptionNames(options, known);
       const encoded = method.requestSerialize(request());
       return { encoded, bounds: callBounds(options, Number.POSITIVE_INFINITY) };
     });
+    yield* tracedStream(method, bounds, this.#items(method, encoded, bounds, mayRepeat));
+  }
+
+  async *#items<Item>(
+    method: CalledMethod<Item>,
+    encoded: Buffer,
+    bounds: CallBounds,
+    mayRepeat: (error: RingfoldError) => boolean,
+  ): AsyncGenerator<Item, void, undefined> {
+    const { connection, deadlineMs } = this;
     const breaks = new StreamBreaks(connection, bounds);
     for (let hasBegun = false; ; ) {
       try {
@@ -263,14 +273,16 @@ export class GrpcAdminClient implements AdminClient {
   ): Promise<readonly Account[]> {
     const { bounds, attempt } = this.prepare(CONTROL_CALLS.changeAccess, options, change, known);
     const { listMembers } = CONTROL_CALLS;
-    return changeAccess(change(), newToken, {
-      send: () => withRetries(this.connection, bounds, attempt),
-      list: (token) => this.listAccounts(bounds, token),
-      members: () =>
-        withRetries(this.connection, bounds, () =>
-          this.connection.unary(listMembers, listMembers.requestSerialize(NOTHING), bounds),
-        ),
-    });
+    return traced(CONTROL_CALLS.changeAccess, bounds, () =>
+      changeAccess(change(), newToken, {
+        send: () => withRetries(this.connection, bounds, attempt),
+        list: (token) => this.listAccounts(bounds, token),
+        members: () =>
+          withRetries(this.connection, bounds, () =>
+            this.connection.unary(listMembers, listMembers.requestSerialize(NOTHING), bounds),
+          ),
+      }),
+    );
   }
 
   private async listAccounts(bounds: CallBounds, token?: string): Promise<readonly Account[]> {
@@ -290,7 +302,7 @@ export class GrpcAdminClient implements AdminClient {
       checkOptionNames(options, CALL_OPTIONS);
       return callBounds(options, Number.POSITIVE_INFINITY);
     });
-    return watch(this.connection, method, bounds, this.deadlineMs);
+    return tracedStream(method, bounds, watch(this.connection, method, bounds, this.deadlineMs));
   }
 }
 

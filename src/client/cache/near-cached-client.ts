@@ -8,6 +8,7 @@ import { CALL_OPTIONS, checkRequest } from '../calls/check-request.js';
 import { getRequest } from '../calls/lookup-request.js';
 import { lookup } from '../calls/results.js';
 import { RingfoldClient } from '../ringfold-client.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections, Route } from '../transport/cluster-connections.js';
 import type { Connection } from '../transport/connection.js';
@@ -162,7 +163,7 @@ export class NearCachedClient extends RingfoldClient {
       CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options)),
     );
     const attempt = () => this.askOwner(customerId, aggregate, request, bounds);
-    return (await withRetries(nodes, bounds, attempt)) as Lookup<State>;
+    return (await traced('get', bounds, () => withRetries(nodes, bounds, attempt))) as Lookup<State>;
   }
 
   /** Like `exchangeWithOwner`, but caches the answer. */

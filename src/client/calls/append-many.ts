@@ -5,6 +5,7 @@ import { checkRequestSize } from '../../codec/wire/checks.js';
 import type { AppendResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkedArguments, checkOptionNames } from '../check-arguments.js';
+import { traced } from '../tracing/call-trace.js';
 import { type BatchItem, batchesOf, isTransientFailure, sendBatch } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -56,7 +57,8 @@ export async function appendMany(
     for (const batch of batchesOf(encodedItems(items, lane, fail))) await sendBatch(call, batch);
   };
   const places = groupByOwner(nodes, Array.from(items, customerIdOf));
-  await Promise.all(places.flatMap((owned) => lanesOf(items, owned)).map(sendLane));
+  const lanes = places.flatMap((owned) => lanesOf(items, owned));
+  await traced(call.method, bounds, () => Promise.all(lanes.map(sendLane)), items.length);
   return outcomes;
 }
 

@@ -2,6 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ReadableModel, ReadableModelRequest } from '../../core/readable-model.js';
 import type { RouteUpdate } from '../../core/routes.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callNode } from '../transport/owner-calls.js';
@@ -36,7 +37,7 @@ function askRoutes<Fact>(
 ): Promise<Fact> {
   const { watchRoutes } = CUSTOMER_STORE_SERVICE;
   const request = watchRoutes.requestSerialize({});
-  return withRetries(nodes, bounds, async () => {
+  const attempt = async () => {
     const connection = nodes.any();
     try {
       for await (const update of connection.serverStream(watchRoutes, request, bounds)) {
@@ -48,5 +49,6 @@ function askRoutes<Fact>(
       nodes.recordFailure(connection, RingfoldError.from(thrown));
       throw thrown;
     }
-  });
+  };
+  return traced(watchRoutes, bounds, () => withRetries(nodes, bounds, attempt));
 }

@@ -123,7 +123,7 @@ export class QueryClient {
     bounds: CallBounds,
   ): Promise<ExchangeResults[Kind]> {
     const { nodes } = this;
-    const within = { signal: bounds.signal, deadlineAtMs: this.deadlineOfPage(bounds) };
+    const within = { ...bounds, deadlineAtMs: this.deadlineOfPage(bounds) };
     // A query for one key uses the multiplexed stream, because a separate gRPC call would cost more than the query.
     if (keys.equals !== undefined) return callShared(nodes, kind, { request, bounds: within });
     return callNode(nodes, method, { request, bounds: within });

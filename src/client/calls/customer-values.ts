@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { utf8Text } from '../../lib/binary/bytes.js';
 import { parseKeepingDigits } from '../../lib/json/exact-json.js';
 import { checkOneOf, checkText, reasonOf } from '../check-arguments.js';
+import { traced } from '../tracing/call-trace.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callOwner, exchangeWithOwner } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
@@ -164,11 +165,12 @@ export class CustomerValues implements Values {
         ...freshness(wanted),
       });
     });
-    const result = await withRetries(nodes, bounds, () => {
+    const attempt = () => {
       const isLinearizable = freshness(wanted).consistency === 'linearizable';
       const route = isLinearizable ? nodes.routeTo(customerId) : nodes.routeToReplica(customerId);
       return exchangeWithOwner(nodes, customerId, 'getValues', request, bounds, route);
-    });
+    };
+    const result = await traced('getValues', bounds, () => withRetries(nodes, bounds, attempt));
     session?.record(result.sessionToken);
     return result;
   }

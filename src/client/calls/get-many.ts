@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { checkedArguments } from '../check-arguments.js';
+import { traced } from '../tracing/call-trace.js';
 import { type BatchItem, batchesOf, sendBatch, transientItems } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -58,7 +59,7 @@ export async function getMany<State>(
   };
   // An id that is not a string fails later, so any node will do.
   const texts = Array.from(customerIds, (id: unknown) => (typeof id === 'string' ? id : ''));
-  await Promise.all(groupByOwner(nodes, texts).map(lookUp));
+  await traced(call.method, bounds, () => Promise.all(groupByOwner(nodes, texts).map(lookUp)), texts.length);
   return outcomes;
 }
 

@@ -4,6 +4,7 @@ import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js'
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callAt } from '../transport/owner-calls.js';
@@ -54,7 +55,7 @@ export async function restoreHistories(
   const { restore } = CUSTOMER_STORE_SERVICE;
   const outcomes = new Array<RestoreOutcome>(histories.length);
   let places = [...histories.keys()];
-  await withRetries(nodes, bounds, async () => {
+  const attempt = async () => {
     const request = restore.requestSerialize(places.map((at) => histories[at]!));
     checkRequestSize(request, LIMITS.restoreBytesMax);
     const results = await callAt(nodes, nodes.any(), restore, request, bounds);
@@ -62,7 +63,9 @@ export async function restoreHistories(
     places = places.filter((at) => failedTransiently(outcomes[at]!));
     const failure = places.map((at) => outcomes[at]!).find(failedTransiently);
     if (failure !== undefined) throw failure;
-  }).catch((thrown: unknown) => {
+  };
+  const send = () => withRetries(nodes, bounds, attempt);
+  await traced(restore, bounds, send, histories.length).catch((thrown: unknown) => {
     // Throw only if no attempt was answered. Otherwise each failed history reports its error in its own outcome.
     if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined)) throw thrown;
   });

@@ -29,11 +29,12 @@ import type {
   Persons,
   Unlinked,
 } from '../people-types.js';
+import { tracedStream } from '../tracing/call-trace.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { callAt, callOwner } from '../transport/owner-calls.js';
+import type { CalledMethod } from '../transport/connection.js';
+import { callOwner } from '../transport/owner-calls.js';
 import type { ResponseStream } from '../transport/response-stream.js';
-import { withRetries } from '../transport/retry.js';
 import { callShared } from '../transport/shared-calls.js';
 import { unlessSilent } from '../transport/silence-timeout.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
@@ -212,8 +213,7 @@ export class PeopleClient implements Persons, IdentifierControl {
     person: Pick<Person, 'id' | 'customers'>,
     options: CallOptions = {},
   ): Promise<domain.RemovePersonResult> {
-    const { nodes } = this;
-    const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () => {
+    const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () => {
       checkArray(person?.customers, "the person's customers");
       return CALLS.removePerson.requestSerialize({
         customerId: checkedId(person.id),
@@ -222,11 +222,8 @@ export class PeopleClient implements Persons, IdentifierControl {
         email: LOOKUP_ADDRESSES.get(person.customers),
       });
     });
-    await withRetries(nodes, bounds, () => nodes.checkConnection(person.id, bounds));
     try {
-      return await callRemoval(nodes, bounds, () =>
-        callAt(nodes, nodes.routeTo(person.id).connection, CALLS.removePerson, request, bounds),
-      );
+      return await callRemoval(this.nodes, person.id, CALLS.removePerson, checked);
     } finally {
       for (const { customerId } of person.customers) this.onRemoval(customerId);
     }
@@ -267,18 +264,26 @@ export class PeopleClient implements Persons, IdentifierControl {
     );
   }
 
-  /** These streams have no position to resume from, so they are repeated only before their first answer. */
-  private async *stream<Request, Response>(
+  private stream<Request, Response>(
     method: Method<Request, Request, Response>,
     options: CallOptions,
     known: readonly string[],
     requestOf: () => Request,
   ): AsyncIterable<Response> {
-    const { nodes, deadlineMs } = this;
     const [request, bounds] = checkedArguments((): [Buffer, CallBounds] => {
       checkOptionNames(options, known);
       return [method.requestSerialize(requestOf()), callBounds(options, Number.POSITIVE_INFINITY)];
     });
+    return tracedStream(method, bounds, this.#responses(method, request, bounds));
+  }
+
+  /** These streams have no position to resume from, so they are repeated only before their first answer. */
+  async *#responses<Response>(
+    method: CalledMethod<Response>,
+    request: Buffer,
+    bounds: CallBounds,
+  ): AsyncGenerator<Response, void, undefined> {
+    const { nodes, deadlineMs } = this;
     const breaks = new StreamBreaks(nodes, bounds);
     for (let hasBegun = false; ; ) {
       const connection = nodes.any();

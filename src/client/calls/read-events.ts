@@ -1,7 +1,9 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type * as domain from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { originOf, RingfoldError } from '../../core/errors.js';
+import { tracedStream } from '../tracing/call-trace.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import { withCallerStack } from '../transport/call-origin.js';
 import type { ClusterConnections, Route } from '../transport/cluster-connections.js';
 import { tryShared } from '../transport/shared-calls.js';
 import { SilentNode, unlessSilent } from '../transport/silence-timeout.js';
@@ -23,9 +25,10 @@ export class StreamReading implements EventReading {
   private readonly events: AsyncGenerator<RecordedEvent, void, undefined>;
 
   constructor(...[nodes, request, bounds, patienceMs]: Parameters<typeof readEvents>) {
-    this.events = readEvents(nodes, request, bounds, patienceMs, (lastRevision) => {
+    const events = readEvents(nodes, request, bounds, patienceMs, (lastRevision) => {
       this.lastRevision ??= lastRevision === undefined ? undefined : BigInt(lastRevision);
     });
+    this.events = tracedStream('read', bounds, events);
   }
 
   [Symbol.asyncIterator](): AsyncIterator<RecordedEvent> {
@@ -63,7 +66,7 @@ export async function* readEvents(
       // Record a failure only if the route is unchanged. A read that was cancelled for a new owner says nothing about
       // this node.
       if (nodes.routeTo(customerId).connection === connection) nodes.recordFailure(connection, error);
-      if (error instanceof SilentNode) throw error;
+      if (error instanceof SilentNode) throw withCallerStack(error);
       await breaks.wait(error, patienceMs);
     }
   }
@@ -104,13 +107,13 @@ async function readShort(
   bounds: CallBounds,
   patienceMs: number,
 ): Promise<domain.ReadBatch | undefined> {
-  const patience = callBounds({ signal: bounds.signal, deadlineMs: patienceMs }, patienceMs);
-  const within = patience.deadlineAtMs < bounds.deadlineAtMs ? patience : bounds;
+  const { deadlineAtMs } = callBounds({}, patienceMs);
+  const within = deadlineAtMs < bounds.deadlineAtMs ? { ...bounds, deadlineAtMs } : bounds;
   try {
     return await tryShared(route, 'read', customerId, request, within);
   } catch (thrown) {
-    const isSilent = within === patience && RingfoldError.from(thrown).code === 'DEADLINE_EXCEEDED';
-    throw isSilent ? new SilentNode(route.connection.address, patienceMs) : thrown;
+    const isSilent = within !== bounds && RingfoldError.from(thrown).code === 'DEADLINE_EXCEEDED';
+    throw isSilent ? new SilentNode(route.connection.address, patienceMs, originOf(thrown)) : thrown;
   }
 }
 

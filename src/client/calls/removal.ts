@@ -1,10 +1,15 @@
 import { checkAggregateType, checkCustomerId } from '../../core/check-names.js';
 import type { RemoveRequest } from '../../core/customer-store.js';
-import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { type ErrorCode, RingfoldError, withOrigin } from '../../core/errors.js';
 import { checkText, invalid, revisionNumber } from '../check-arguments.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
+import { callName, withCallerStack } from '../transport/call-origin.js';
 import type { Pauses } from '../transport/calls-under-way.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import type { CalledMethod } from '../transport/connection.js';
 import { provesNotExecuted } from '../transport/error-mapping.js';
+import { type CheckedRequest, callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
 import type { RemoveOptions } from '../types.js';
 
@@ -20,13 +25,34 @@ const OUTCOME_UNKNOWN: ReadonlySet<ErrorCode> = new Set([
   'INTERNAL',
 ]);
 
+/** Sends a removal to the customer's owner, once the connection has proved to be alive. @throws RingfoldError */
+export function callRemoval<Result>(
+  nodes: ClusterConnections,
+  customerId: string,
+  method: CalledMethod<Result>,
+  { request, bounds }: CheckedRequest,
+): Promise<Result> {
+  const check = () =>
+    nodes.checkConnection(customerId, bounds).catch((error: RingfoldError) => {
+      // The error names the caller's call instead of the health check.
+      throw error.node === undefined
+        ? error
+        : withOrigin(error, { call: callName(method), node: error.node });
+    });
+  const attempt = () => callAt(nodes, nodes.routeTo(customerId).connection, method, request, bounds);
+  return traced(method, bounds, async () => {
+    await withRetries(nodes, bounds, check);
+    return await sendAtMostOnce(nodes, bounds, attempt);
+  });
+}
+
 /**
  * Retries only if the removal was certainly not executed. It is not idempotent: if its answer was lost and the customer
  * has registered again, a retry would remove the new data.
  *
  * @throws the attempt's error, whose message says so if the outcome is unknown
  */
-export async function callRemoval<Result>(
+async function sendAtMostOnce<Result>(
   pauses: Pauses,
   bounds: CallBounds,
   attempt: () => Promise<Result>,
@@ -47,7 +73,7 @@ export async function callRemoval<Result>(
     return await withRetries(pauses, bounds, attemptOnce, provesNotExecuted);
   } catch (thrown) {
     // An earlier attempt's error would wrongly suggest that nothing was done.
-    throw unknownOutcome ?? thrown;
+    throw unknownOutcome === undefined ? thrown : withCallerStack(unknownOutcome);
   }
 }
 

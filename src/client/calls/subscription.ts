@@ -4,6 +4,7 @@ import { checkAsksForRemovals } from '../../codec/wire/subscribe.js';
 import type { SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkArray, checkOptionNames, invalid, shown } from '../check-arguments.js';
+import { tracedStream } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import type { Connection } from '../transport/connection.js';
@@ -64,7 +65,7 @@ export class GrpcSubscription implements Subscription<Item> {
     this.breaks = new StreamBreaks(nodes, this.bounds);
     this.received = request.start.kind === 'checkpoint' ? request.start.checkpoint : '';
     this.responses = this.ask();
-    this.items = this.follow();
+    this.items = tracedStream(CUSTOMER_STORE_SERVICE.subscribe, bounds, this.follow());
   }
 
   get checkpoint(): string {

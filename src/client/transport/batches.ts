@@ -62,8 +62,13 @@ export async function sendBatch<Result>(call: BatchCall<Result>, batch: readonly
     }
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
-    for (const item of left) call.settle(item, error);
+    for (const item of left) settle(call, item, error);
   }
+}
+
+function settle<Result>(call: BatchCall<Result>, item: BatchItem, result: OrError<Result>): void {
+  if (result instanceof RingfoldError) call.bounds.trace?.span?.fail(result);
+  call.settle(item, result);
 }
 
 /** One attempt. It counts as failed if no item made progress. */
@@ -88,7 +93,7 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
       reason ??= result;
       retryAfterMs = Math.max(retryAfterMs, result.retryAfterMs);
     } else {
-      call.settle(item, result);
+      settle(call, item, result);
     }
   }
   if (reason !== undefined && left.length === items.length) throw reason;

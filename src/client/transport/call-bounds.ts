@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { invalid, shown } from '../check-arguments.js';
+import { activeTrace, type CallTrace } from '../tracing/call-trace.js';
 import { ON_RETRY, type WatchedOptions } from './watch-retries.js';
 
 /**
@@ -15,6 +16,8 @@ export interface CallBounds {
   deadlineAtMs: number;
   /** Called before the call, or a part of it, is sent again. */
   onRetry?: () => void;
+  /** Set if the application has made the call and records traces. */
+  trace?: CallTrace;
 }
 
 /** @throws INVALID_ARGUMENT */
@@ -25,7 +28,12 @@ export function callBounds(options: WatchedOptions, defaultDeadlineMs: number): 
     throw invalid(`signal must be an AbortSignal, not ${shown(signal)}`);
   }
   const boundedMs = deadlineMs > DEADLINE_MS_MAX ? Number.POSITIVE_INFINITY : deadlineMs;
-  return { signal, deadlineAtMs: performance.now() + boundedMs, onRetry: options[ON_RETRY] };
+  return {
+    signal,
+    deadlineAtMs: performance.now() + boundedMs,
+    onRetry: options[ON_RETRY],
+    trace: activeTrace(),
+  };
 }
 
 /** @throws INVALID_ARGUMENT unless it is a number above 0 */
@@ -44,6 +52,8 @@ export function endOf(bounds: CallBounds): RingfoldError | undefined {
   if (bounds.signal?.aborted === true) {
     return new RingfoldError('CANCELLED', 'the call was cancelled by its signal', {
       cause: bounds.signal.reason,
+      // The reason may be the error of another call.
+      origin: undefined,
     });
   }
   if (remainingMs(bounds) <= 0) {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   type CallCredentials,
   type CallOptions,
@@ -14,10 +15,12 @@ import {
 import { CLUSTER_HEADER, OTHER_CLUSTER } from '../../api/customer-store-service.js';
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
-import { RingfoldError } from '../../core/errors.js';
+import { type CallOrigin, RingfoldError, withOrigin } from '../../core/errors.js';
 import { promised, type Reply } from '../../lib/async/reply.js';
 import { formatHostPort, type HostPort } from '../../lib/network/host-port.js';
+import { withoutSpans } from '../tracing/open-telemetry.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
+import { callName, withRequestId } from './call-origin.js';
 import { CallsUnderWay, closedError, type Pauses } from './calls-under-way.js';
 import { CHANNEL_OPTIONS } from './channel-options.js';
 import { atAnnouncedAddress, errorFromStatus } from './error-mapping.js';
@@ -114,7 +117,7 @@ export class Connection implements Pauses {
   /** Resolves with true once connected, and with false if the attempt fails or the connection is closed. */
   async connect(): Promise<boolean> {
     const channel = this.client.getChannel();
-    let state = channel.getConnectivityState(true);
+    let state = withoutSpans(() => channel.getConnectivityState(true));
     while (state !== connectivityState.READY) {
       const before = state;
       await new Promise((resolve) =>
@@ -130,7 +133,7 @@ export class Connection implements Pauses {
   /** Resolves when the node answers anything over this connection. @throws RingfoldError */
   async checkHealth(bounds: CallBounds, customerId?: string): Promise<void> {
     try {
-      await this.unary(HEALTH_CHECK, Buffer.alloc(0), bounds, customerId);
+      await this.unary(HEALTH_CHECK, Buffer.alloc(0), { ...bounds, trace: undefined }, customerId);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       // A server without a health service has answered too.
@@ -149,20 +152,21 @@ export class Connection implements Pauses {
     customerId?: string,
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      this.throwIfEnded(bounds);
-      const call = this.clientForCall().makeUnaryRequest(
-        method.path,
-        asEncoded,
-        method.responseDeserialize,
-        request,
-        this.headers(),
-        // A health check tests only the connection, so it does not wait for the choice of the cluster.
-        { ...grpcDeadline(bounds), ...(method !== HEALTH_CHECK && this.holdOptions()) },
-        (error: ServiceError | null, response?: Response) => {
-          release(error?.code);
-          if (error === null) resolve(response as Response);
-          else reject(this.failureOf(error, bounds));
-        },
+      const origin = this.#newRequest(method, bounds);
+      const headers = withRequestId(this.headers(), origin.requestId);
+      // A health check tests only the connection, so it does not wait for the choice of the cluster.
+      const options = { ...grpcDeadline(bounds), ...(method !== HEALTH_CHECK && this.holdOptions()) };
+      const settle = (failure: ServiceError | null, response?: Response) => {
+        release(failure?.code);
+        const error = failure && withOrigin(this.failureOf(failure, bounds), origin);
+        bounds.trace?.span?.recordRequest(origin, error?.code);
+        if (error === null) resolve(withItemOrigins(response as Response, origin));
+        else reject(error);
+      };
+      const { path, responseDeserialize } = method;
+      const client = this.clientForCall();
+      const call = withoutSpans(() =>
+        client.makeUnaryRequest(path, asEncoded, responseDeserialize, request, headers, options, settle),
       );
       const release = this.trackCall(call, bounds, customerId);
     });
@@ -187,7 +191,7 @@ export class Connection implements Pauses {
   ): void {
     const { closedBy } = this.underWay;
     if (closedBy !== undefined) {
-      reply.reject(closedBy);
+      reply.reject(withOrigin(closedBy, { call: callName(request.kind), node: this.address }));
       return;
     }
     this.exchanges ??= this.newExchanges();
@@ -204,17 +208,28 @@ export class Connection implements Pauses {
     bounds: CallBounds,
     customerId?: string,
   ): ResponseStream<Response> {
-    this.throwIfEnded(bounds);
-    const call = this.clientForCall().makeServerStreamRequest(
-      method.path,
-      asEncoded,
-      method.responseDeserialize,
-      request,
-      this.headers(),
-      { ...grpcDeadline(bounds), ...this.holdOptions() },
+    const origin = this.#newRequest(method, bounds);
+    const headers = withRequestId(this.headers(), origin.requestId);
+    const options = { ...grpcDeadline(bounds), ...this.holdOptions() };
+    const { path, responseDeserialize } = method;
+    const client = this.clientForCall();
+    const call = withoutSpans(() =>
+      client.makeServerStreamRequest(path, asEncoded, responseDeserialize, request, headers, options),
     );
-    const release = this.trackCall(call, bounds, customerId);
-    return new ResponseStream(call, (failure) => this.failureOf(failure, bounds), release);
+    return new ResponseStream(
+      call,
+      (failure) => withOrigin(this.failureOf(failure, bounds), origin),
+      this.trackCall(call, bounds, customerId),
+      (error) => bounds.trace?.span?.recordRequest(origin, error?.code),
+    );
+  }
+
+  /** Names a request outside the multiplexed stream. @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED */
+  #newRequest(method: CalledMethod<unknown>, bounds: CallBounds): Required<CallOrigin> {
+    const unsent = { call: callName(method), node: this.address };
+    const end = this.underWay.closedBy ?? endOf(bounds);
+    if (end !== undefined) throw withOrigin(end, unsent);
+    return { ...unsent, requestId: randomUUID() };
   }
 
   pause(delayMs: number, bounds: CallBounds): Promise<void> {
@@ -356,6 +371,7 @@ export class Connection implements Pauses {
       streamCache,
       this.headers,
       () => this.holdOptions(),
+      this.address,
     );
   }
 
@@ -379,6 +395,14 @@ export class Connection implements Pauses {
     if (failure.details !== OTHER_CLUSTER || this.guard === undefined) return error;
     return this.guard.recordRefusal(this.address, error);
   }
+}
+
+/** The answer to a batch is a list, with an error for each item that has failed. */
+function withItemOrigins<Response>(response: Response, origin: CallOrigin): Response {
+  if (!Array.isArray(response)) return response;
+  return response.map((item) =>
+    item instanceof RingfoldError ? withOrigin(item, origin) : item,
+  ) as Response;
 }
 
 /** Converts the deadline to wall-clock time, which grpc-js uses. */

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,
   type Client,
@@ -13,13 +14,15 @@ import {
   type ExchangeKind,
   type ExchangeResults,
 } from '../../api/exchange.js';
-import { RingfoldError } from '../../core/errors.js';
+import { type CallOrigin, RingfoldError, withOrigin } from '../../core/errors.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import type { Reply } from '../../lib/async/reply.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
-import { SlotTable } from '../../lib/collections/slot-table.js';
+import { ChurningMap } from '../../lib/collections/churning-map.js';
+import { withoutSpans } from '../tracing/open-telemetry.js';
 import { AnswerSlices } from './answer-slices.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
+import { callName, withRequestId } from './call-origin.js';
 
 /**
  * Equals the number that a node accepts on one stream.
@@ -140,6 +143,8 @@ class Call implements EncodedCall {
 }
 
 const NOT_SENT = 0;
+/** Ids begin again after this one, so that they stay small integers in V8. */
+const CALL_ID_MAX = 2 ** 30 - 1;
 
 /**
  * Carries many calls over one stream to one node. The calls of one turn of the event loop share messages. The
@@ -153,11 +158,12 @@ export class ExchangeStream {
   private readonly cache: StreamCache | undefined;
   private stream: Stream | undefined;
   private queue: Call[] = [];
-  /**
-   * The sent calls, at index `id - 1`. An abandoned call stays until it is answered, so that no other call gets its
-   * answer.
-   */
-  private sent = new SlotTable<Call>();
+  readonly #address: string;
+  /** The request id of the latest stream. A node logs a call as `<this id>.<the call's id>`. */
+  #streamId = '';
+  #lastCallId = NOT_SENT;
+  /** The sent calls by id. An abandoned call stays until it is answered, because the node still counts it. */
+  private sent = new ChurningMap<number, Call>();
   private cancelled: number[] = [];
   private readonly answers = new AnswerSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
     // The delivered answers may have made room for queued calls.
@@ -180,7 +186,9 @@ export class ExchangeStream {
     cache?: StreamCache,
     headers = () => new Metadata(),
     callOptions = (): CallOptions => ({}),
+    address = '',
   ) {
+    this.#address = address;
     this.callOptions = callOptions;
     this.headers = headers;
     this.client = client;
@@ -202,7 +210,7 @@ export class ExchangeStream {
     const isFull = this.waitingCount >= EXCHANGE_QUEUE_MAX || this.requestBytes + length > EXCHANGE_BYTES_MAX;
     const refusal = endOf(bounds) ?? (isFull ? queueFull() : undefined);
     if (refusal !== undefined) {
-      reply.reject(refusal);
+      reply.reject(withOrigin(refusal, this.#originOf(request.kind, NOT_SENT)));
       return;
     }
     const call = new Call(request, bounds, reply);
@@ -252,7 +260,7 @@ export class ExchangeStream {
     this.answers.drain();
     for (const call of [...this.sent.values(), ...this.queue]) {
       if (call.isOver || !isConcerned(call)) continue;
-      this.cancel(call).reject(error());
+      this.cancel(call, error());
     }
   }
 
@@ -319,7 +327,8 @@ export class ExchangeStream {
       if (call.isOver) continue;
       if (taken.length > 0 && sizeBytes + call.request.length > FRAME_BYTES_MAX) break;
       sizeBytes += call.request.length;
-      call.id = this.sent.add(call) + 1;
+      call.id = this.#nextCallId();
+      this.sent.set(call.id, call);
       call.deadlineMs = deadlineOf(call.bounds, nowMs);
       this.liveSentCount++;
       taken.push(call);
@@ -328,15 +337,31 @@ export class ExchangeStream {
     return taken;
   }
 
+  /** Counts on instead of reusing a free id, because the id identifies the call in the node's log. */
+  #nextCallId(): number {
+    do this.#lastCallId = (this.#lastCallId % CALL_ID_MAX) + 1;
+    while (this.sent.has(this.#lastCallId));
+    return this.#lastCallId;
+  }
+
+  #originOf(kind: ExchangeKind, id: number): CallOrigin {
+    const unsent = { call: callName(kind), node: this.#address };
+    return id === NOT_SENT ? unsent : { ...unsent, requestId: `${this.#streamId}.${id}` };
+  }
+
   private opened(): Stream {
     if (this.stream !== undefined) return this.stream;
     const { path, requestSerialize, responseDeserialize } = EXCHANGE;
-    const stream: Stream = this.client.makeBidiStreamRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      this.headers(),
-      this.callOptions(),
+    this.#streamId = randomUUID();
+    const headers = withRequestId(this.headers(), this.#streamId);
+    const stream: Stream = withoutSpans(() =>
+      this.client.makeBidiStreamRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        headers,
+        this.callOptions(),
+      ),
     );
     this.stream = stream;
     stream.on('data', (answers: readonly ExchangeAnswer[]) => this.take(stream, answers));
@@ -364,14 +389,25 @@ export class ExchangeStream {
   private deliver(answer: ExchangeAnswer): void {
     // `take` has already reported ended watches to the cache.
     if (answer.kind === 'ended') return;
-    const call = this.sent.remove(answer.id - 1);
+    const call = this.sent.get(answer.id);
+    this.sent.delete(answer.id);
     if (call === undefined || call.isOver) return;
-    const reply = this.forget(call);
-    if (answer.kind === 'error') reply.reject(answer.error);
-    else if (answer.kind === call.kind) reply.resolve(answer.result);
+    if (answer.kind === 'error') this.#reject(call, answer.error);
+    else if (answer.kind === call.kind) this.#resolve(call, answer.result);
     else if (call.kind === 'watch' && answer.kind === 'get')
-      reply.resolve({ found: answer.result, epoch: 0 });
-    else reply.reject(new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
+      this.#resolve(call, { found: answer.result, epoch: 0 });
+    else this.#reject(call, new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
+  }
+
+  #resolve(call: Call, result: ExchangeResults[ExchangeKind]): void {
+    call.bounds.trace?.span?.recordRequest(this.#originOf(call.kind, call.id));
+    this.forget(call).resolve(result);
+  }
+
+  #reject(call: Call, error: RingfoldError): void {
+    const origin = this.#originOf(call.kind, call.id);
+    call.bounds.trace?.span?.recordRequest(origin, error.code);
+    this.forget(call).reject(withOrigin(error, origin));
   }
 
   private broken(stream: Stream, status: StatusObject): void {
@@ -384,7 +420,8 @@ export class ExchangeStream {
   private dropStream(): Stream | undefined {
     const { stream } = this;
     this.stream = undefined;
-    this.sent = new SlotTable();
+    this.sent = new ChurningMap();
+    this.#lastCallId = NOT_SENT;
     this.cancelled = [];
     this.answers.clear();
     this.untakenFrames = 0;
@@ -397,26 +434,26 @@ export class ExchangeStream {
     this.dropStream();
     this.stopTimer();
     this.queue = [];
-    for (const call of calls) if (!call.isOver) this.forget(call).reject(error);
+    for (const call of calls) if (!call.isOver) this.#reject(call, error);
   }
 
   private giveUp(call: Call): void {
     if (call.isOver) return;
-    this.cancel(call).reject(
+    this.cancel(
+      call,
       endOf(call.bounds) ?? new RingfoldError('DEADLINE_EXCEEDED', 'no answer before the deadline'),
     );
   }
 
-  /** Like `forget`, and the node is asked to drop the call. */
-  private cancel(call: Call): CallReply {
-    const reply = this.forget(call);
+  /** Fails a call, and asks the node to drop it. */
+  private cancel(call: Call, error: RingfoldError): void {
+    this.#reject(call, error);
     if (call.id !== NOT_SENT) {
       this.cancelled.push(call.id);
       this.scheduleFlush();
     } else if (this.queue.length > 2 * this.waitingCount + QUEUE_SLACK) {
       this.queue = this.queue.filter(({ isOver }) => !isOver);
     }
-    return reply;
   }
 
   /** Ends a call. Returns its reply, which must be answered. */

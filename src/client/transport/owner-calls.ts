@@ -1,6 +1,7 @@
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
-import { type Reply, relay } from '../../lib/async/reply.js';
+import type { Reply } from '../../lib/async/reply.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
@@ -19,7 +20,16 @@ export interface CheckedRequest {
  * @param publish converts the node's result to the caller's
  * @throws RingfoldError
  */
-export function callOwner<Kind extends ExchangeKind, Result>(
+export const callOwner: typeof sendToOwner = (nodes, customerId, kind, checked, publish) =>
+  checked.bounds.trace === undefined
+    ? sendToOwner(nodes, customerId, kind, checked, publish)
+    : sendInSpan(nodes, customerId, kind, checked, publish);
+
+/** A function of its own, so that a call without a trace allocates nothing for the closure. */
+const sendInSpan: typeof sendToOwner = (nodes, customerId, kind, checked, publish) =>
+  traced(kind, checked.bounds, () => sendToOwner(nodes, customerId, kind, checked, publish));
+
+function sendToOwner<Kind extends ExchangeKind, Result>(
   nodes: ClusterConnections,
   customerId: string,
   kind: Kind,
@@ -40,7 +50,7 @@ class FirstAttempt<Kind extends ExchangeKind, Result> implements Reply<ExchangeR
   private readonly bounds: CallBounds;
   private readonly route: Route;
   private readonly publish: (result: ExchangeResults[Kind]) => Result;
-  private readonly caller: Reply<Result>;
+  private readonly caller: Reply<Result | Promise<Result>>;
 
   constructor(
     nodes: ClusterConnections,
@@ -48,7 +58,7 @@ class FirstAttempt<Kind extends ExchangeKind, Result> implements Reply<ExchangeR
     bounds: CallBounds,
     route: Route,
     publish: (result: ExchangeResults[Kind]) => Result,
-    caller: Reply<Result>,
+    caller: Reply<Result | Promise<Result>>,
   ) {
     this.nodes = nodes;
     this.call = call;
@@ -74,7 +84,8 @@ class FirstAttempt<Kind extends ExchangeKind, Result> implements Reply<ExchangeR
       .catch((thrown) => askNamedOwner(thrown, nodes, call, bounds, route))
       .catch((thrown) => retryAfter(thrown, nodes, bounds, attempt))
       .then(this.publish);
-    relay(later, this.caller);
+    // Resolving with the promise lets an error's stack lead to the caller.
+    this.caller.resolve(later);
   }
 }
 
@@ -132,10 +143,11 @@ export function callNode<Response>(
   { request, bounds }: CheckedRequest,
   { routingKey, followsOwner }: Destination = {},
 ): Promise<Response> {
-  return withRetries(nodes, bounds, () => {
+  const attempt = () => {
     const connection = routingKey === undefined ? nodes.any() : nodes.routeTo(routingKey).connection;
     return callAt(nodes, connection, method, request, bounds, followsOwner ? routingKey : undefined);
-  });
+  };
+  return traced(method, bounds, () => withRetries(nodes, bounds, attempt));
 }
 
 /**

@@ -1,5 +1,6 @@
-import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { type ErrorCode, originOf, RingfoldError, withOrigin } from '../../core/errors.js';
 import { type CallBounds, remainingMs } from './call-bounds.js';
+import { withCallerStack } from './call-origin.js';
 import type { Pauses } from './calls-under-way.js';
 
 const BACKOFF_MS_MIN = 25;
@@ -44,9 +45,9 @@ export async function retryAfter<Result>(
   let thrown = firstThrown;
   let reason: RingfoldError | undefined;
   for (let failures = 1; ; failures++) {
-    const error = RingfoldError.from(thrown);
-    if (error.code === 'DEADLINE_EXCEEDED' && reason !== undefined) throw gaveUp(reason, failures - 1);
-    if (!mayRepeat(error)) throw error;
+    const error = afterAttempt(RingfoldError.from(thrown), reason);
+    if (error.code === 'DEADLINE_EXCEEDED' && reason !== undefined) throw gaveUp(reason, failures - 1, error);
+    if (!mayRepeat(error)) throw withCallerStack(error);
     reason = error;
     const delayMs = retryDelayMs(failures, error.retryAfterMs);
     if (delayMs >= remainingMs(bounds)) throw gaveUp(error, failures);
@@ -69,8 +70,15 @@ export function retryDelayMs(failures: number, retryAfterMs: number, random = Ma
   return Math.max(retryAfterMs, backoffMs * (0.5 + random() / 2));
 }
 
-function gaveUp(reason: RingfoldError, failures: number): RingfoldError {
+/** A call that ends between two attempts, or before the next one is sent, names the request that failed before. */
+function afterAttempt(error: RingfoldError, previous: RingfoldError | undefined): RingfoldError {
+  if (error.requestId !== undefined || previous?.requestId === undefined) return error;
+  return withOrigin(error, originOf(previous));
+}
+
+function gaveUp(reason: RingfoldError, failures: number, last = reason): RingfoldError {
   const { retryAfterMs, details } = reason;
   const message = `${reason.message} (gave up at the deadline; it failed ${failures} times)`;
-  return new RingfoldError(reason.code, message, { cause: reason, retryAfterMs, details });
+  const options = { cause: reason, retryAfterMs, details, origin: originOf(last) };
+  return withCallerStack(new RingfoldError(reason.code, message, options));
 }

@@ -1,4 +1,5 @@
 /** Calls that share the multiplexed stream if the node allows it, and are separate gRPC calls otherwise. */
+
 import {
   EXCHANGED_CALLS,
   type ExchangeResults,
@@ -6,6 +7,7 @@ import {
   UNKNOWN_CALL,
 } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
+import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
@@ -37,7 +39,7 @@ export function callShared<Kind extends UnaryRead>(
   customerId?: string,
 ): Promise<ExchangeResults[Kind]> {
   const method = EXCHANGED_CALLS[kind] as CalledMethod<ExchangeResults[Kind]>;
-  return withRetries(nodes, bounds, async () => {
+  const attempt = async () => {
     const route =
       customerId === undefined ? { connection: nodes.any(), isPassedOn: true } : nodes.routeTo(customerId);
     const { connection } = route;
@@ -53,7 +55,8 @@ export function callShared<Kind extends UnaryRead>(
         nodes.recordFailure(connection, RingfoldError.from(thrown));
       throw thrown;
     }
-  });
+  };
+  return traced(kind, bounds, () => withRetries(nodes, bounds, attempt));
 }
 
 /**

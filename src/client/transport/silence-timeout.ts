@@ -1,4 +1,5 @@
-import { RingfoldError } from '../../core/errors.js';
+import { type CallOrigin, originOf, RingfoldError } from '../../core/errors.js';
+import { withCallerStack } from './call-origin.js';
 import type { ResponseStream } from './response-stream.js';
 
 /** The longest delay of a timer. */
@@ -6,9 +7,10 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** A node that accepts a call and sends nothing. It hangs, or was cut off. */
 export class SilentNode extends RingfoldError {
-  constructor(address: string, silenceMs: number) {
+  constructor(address: string, silenceMs: number, origin: CallOrigin | undefined) {
     super('UNAVAILABLE', `the node at ${address} has not said anything for ${Math.round(silenceMs)} ms`, {
       details: { address, grpcStatus: 'CANCELLED' },
+      origin,
     });
   }
 }
@@ -23,14 +25,14 @@ export async function* unlessSilent<Response>(
   address: string,
   silenceMsMax: () => number,
 ): AsyncGenerator<Response, void, undefined> {
-  let silence: SilentNode | undefined;
+  let silenceMs: number | undefined;
   let timer: NodeJS.Timeout | undefined;
   let doubt: NodeJS.Immediate | undefined;
   const listen = () => {
     const maxMs = silenceMsMax();
     if (maxMs > TIMER_MS_MAX) return;
     const giveUp = () => {
-      silence = new SilentNode(address, maxMs);
+      silenceMs = maxMs;
       responses.cancel();
     };
     // Messages that arrived while this process was busy are read first, because then the node was not silent.
@@ -50,7 +52,8 @@ export async function* unlessSilent<Response>(
       listen();
     }
   } catch (thrown) {
-    throw silence ?? thrown;
+    if (silenceMs === undefined) throw thrown;
+    throw withCallerStack(new SilentNode(address, silenceMs, originOf(thrown)));
   } finally {
     stopListening();
   }

@@ -1,5 +1,6 @@
-import type { RingfoldError } from '../../core/errors.js';
+import { originOf, type RingfoldError, withOrigin } from '../../core/errors.js';
 import { type CallBounds, remainingMs } from './call-bounds.js';
+import { withCallerStack } from './call-origin.js';
 import type { Pauses } from './calls-under-way.js';
 import { isTransient, retryDelayMs } from './retry.js';
 
@@ -31,14 +32,16 @@ export class StreamBreaks {
    * @throws the error itself if it is final or the patience has run out; otherwise why the call was ended
    */
   async wait(error: RingfoldError, patienceMs: number): Promise<void> {
-    if (!isTransient(error)) throw error;
+    if (!isTransient(error)) throw withCallerStack(error);
     if (this.failures === 0) this.failingSinceMs = performance.now();
     this.failures++;
     const delayMs = retryDelayMs(this.failures, error.retryAfterMs);
     const patienceLeftMs = patienceMs - (performance.now() - this.failingSinceMs);
-    if (delayMs >= Math.min(patienceLeftMs, remainingMs(this.bounds))) throw error;
+    if (delayMs >= Math.min(patienceLeftMs, remainingMs(this.bounds))) throw withCallerStack(error);
     this.warnIfCutOff(error);
-    await this.pauses.pause(delayMs, this.bounds);
+    await this.pauses.pause(delayMs, this.bounds).catch((end: RingfoldError) => {
+      throw withCallerStack(withOrigin(end, originOf(error)));
+    });
   }
 
   /** A stream may retry for ever, so only a warning can tell why it is silent. */

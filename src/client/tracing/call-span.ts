@@ -1,0 +1,69 @@
+import type { Attributes, Context, Span, SpanKind, SpanStatusCode, Tracer } from '@opentelemetry/api';
+import { type CallOrigin, type ErrorCode, originOf, RingfoldError } from '../../core/errors.js';
+import { parseHostPort } from '../../lib/network/host-port.js';
+
+const CLIENT: SpanKind.CLIENT = 2;
+const ERROR: SpanStatusCode.ERROR = 2;
+/** @limit client Requests that one span lists as events. `ringfold.request.count` counts all of them. */
+const SPAN_EVENTS_MAX = 32;
+
+interface EndedRequest {
+  readonly origin: CallOrigin;
+  readonly code: ErrorCode | undefined;
+  readonly endedAtMs: number;
+}
+
+/**
+ * The span of one call, by OpenTelemetry's conventions for databases. It records neither arguments nor error messages,
+ * because both may name a customer.
+ */
+export class CallSpan {
+  readonly #span: Span;
+  readonly #requests: EndedRequest[] = [];
+  #requestCount = 0;
+  /** The last request that succeeded, or else the first one. */
+  #decisive: CallOrigin | undefined;
+  #failure: RingfoldError | undefined;
+
+  constructor(tracer: Tracer, parent: Context | undefined, call: string, itemCount = 1) {
+    const attributes = {
+      'db.system.name': 'ringfold',
+      'db.operation.name': call,
+      ...(itemCount > 1 && { 'db.operation.batch.size': itemCount }),
+    };
+    this.#span = tracer.startSpan(call, { kind: CLIENT, attributes }, parent);
+  }
+
+  /** Records the end of a request. Retries, hedges and the parts of a batch are requests of one call. */
+  recordRequest(origin: CallOrigin, code?: ErrorCode): void {
+    if (code === undefined || this.#decisive === undefined) this.#decisive = origin;
+    if (++this.#requestCount <= SPAN_EVENTS_MAX) this.#requests.push({ origin, code, endedAtMs: Date.now() });
+  }
+
+  /** Marks the call as failed. In a batch, the first failure counts. */
+  fail(thrown: unknown): void {
+    this.#failure ??= RingfoldError.from(thrown);
+  }
+
+  end(): void {
+    const span = this.#span;
+    const failure = this.#failure;
+    span.setAttributes(attributesOf(originOf(failure) ?? this.#decisive, failure?.code));
+    if (failure !== undefined) span.setStatus({ code: ERROR });
+    if (this.#requestCount > 1) {
+      span.setAttribute('ringfold.request.count', this.#requestCount);
+      for (const { origin, code, endedAtMs } of this.#requests)
+        span.addEvent('ringfold.request', attributesOf(origin, code), endedAtMs);
+    }
+    span.end();
+  }
+}
+
+function attributesOf(origin: CallOrigin | undefined, code: ErrorCode | undefined): Attributes {
+  const server = origin && parseHostPort(origin.node);
+  return {
+    ...(server && { 'server.address': server.host, 'server.port': server.port }),
+    ...(origin?.requestId && { 'ringfold.request.id': origin.requestId }),
+    ...(code && { 'error.type': code, 'db.response.status_code': code }),
+  };
+}

@@ -1,0 +1,39 @@
+/**
+ * Finds the application's OpenTelemetry SDK without loading a package. All copies of `@opentelemetry/api` 1.x share one
+ * global registry, and the client reads it too. A copy of its own would ignore an SDK that an older copy has
+ * registered. See docs/internals/decisions/0091-request-ids-and-spans.md.
+ */
+import type { Context, ContextManager, Tracer, TracerProvider } from '@opentelemetry/api';
+
+const REGISTRY = Symbol.for('opentelemetry.js.api.1');
+const ACTIVE_SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
+const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
+
+const globals = globalThis as { [REGISTRY]?: { trace?: TracerProvider; context?: ContextManager } };
+
+/** Returns undefined while no SDK is registered. */
+export function registeredTracer(): Tracer | undefined {
+  return globals[REGISTRY]?.trace?.getTracer('ringfold');
+}
+
+export function activeContext(): Context | undefined {
+  return globals[REGISTRY]?.context?.active();
+}
+
+/** Starts work that outlives its caller, so that its spans do not join the caller's trace. */
+export function outsideTrace<Result>(start: () => Result): Result {
+  return inContext((active) => active.deleteValue(ACTIVE_SPAN), start);
+}
+
+/**
+ * Hides work from the instrumentations of gRPC and sockets. They would attach a shared stream to its first caller's
+ * trace, and record error messages, which may name a customer.
+ */
+export function withoutSpans<Result>(start: () => Result): Result {
+  return inContext((active) => active.setValue(SUPPRESS_TRACING, true), start);
+}
+
+function inContext<Result>(change: (active: Context) => Context, start: () => Result): Result {
+  const contexts = globals[REGISTRY]?.context;
+  return contexts === undefined ? start() : contexts.with(change(contexts.active()), start);
+}
