@@ -155,6 +155,9 @@ interface Rules<Request, Response, Result> {
    * A step that runs for all callers. It checks rights that depend on the answer, or on single items of the request.
    */
   readonly filter?: Filter<Request, Result>;
+  /** The stream stays open until its caller leaves, so it counts as answered at its first response. */
+  readonly isEndless?: boolean;
+  /** A metric of the store's work, which also counts the inner steps of other calls. Ports count every call without it. */
   readonly metric?: CallMetric<Response>;
   /** The number of the call's field in `ExchangeCall`, if the multiplexed stream carries it. There, a scan has one response. */
   readonly exchangeField?: number;
@@ -216,13 +219,17 @@ export function table<Definitions extends Record<string, { kind: CallKind; right
   definitions: Definitions,
 ): Table<Definitions> {
   const rows = rowsOf(definitions).map(([name, definition]) => {
-    const methodName = name[0]!.toUpperCase() + name.slice(1);
+    const methodName = methodNameOf(name);
     const isStream = STREAM_KINDS.includes(definition.kind);
     assert(!isStream || definition.needs === undefined, 'only calls with a single answer have needs');
     const path = `/${serviceName}/${methodName}`;
     return [name, { ...definition, ...method(path, definition.codec, isStream), methodName }];
   });
   return Object.fromEntries(rows);
+}
+
+export function methodNameOf(callName: string): string {
+  return callName[0]!.toUpperCase() + callName.slice(1);
 }
 
 /** Lists a table for a loop, which treats all requests and answers alike. */

@@ -24,7 +24,7 @@ export type Calls = HandlersOf<typeof CALLS>;
 
 /**
  * The handler of a call that is made of other calls. `calls` belongs to the dispatcher that runs it, so each of them has
- * its own right, mask, line in the read log and metric.
+ * its own right, mask and line in the read log.
  */
 export interface Composite<Request = unknown, Response = unknown> {
   readonly compose: (calls: Calls, request: Request, context: CallContext) => Promise<Response>;

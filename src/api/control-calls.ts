@@ -53,8 +53,8 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
         return next(request, context);
       },
   }),
-  watchTopology: call({ kind: 'stream', codec: watchTopologyCodec, ...FOR_OPERATORS }),
-  watchMembers: call({ kind: 'stream', codec: watchMembersCodec, ...FOR_OPERATORS }),
+  watchTopology: call({ kind: 'stream', isEndless: true, codec: watchTopologyCodec, ...FOR_OPERATORS }),
+  watchMembers: call({ kind: 'stream', isEndless: true, codec: watchMembersCodec, ...FOR_OPERATORS }),
   transferLeader: call({ kind: 'command', codec: transferLeaderCodec, ...FOR_OPERATORS }),
   drain: call({ kind: 'command', codec: drainCodec, ...FOR_OPERATORS }),
   undrain: call({ kind: 'command', codec: drainCodec, ...FOR_OPERATORS }),

@@ -176,6 +176,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   subscribe: call({
     kind: 'subscription',
+    isEndless: true,
     readsPartitions: true,
     codec: subscribeCodec,
     route: 'any_node',
@@ -281,6 +282,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   watchRoutes: call({
     kind: 'stream',
+    isEndless: true,
     codec: callCodec(
       EMPTY,
       plain(v1.WatchRoutesResponse, { featureLevel: ABSENT_IF_EMPTY, isDemo: ABSENT_IF_EMPTY }),

@@ -11,7 +11,7 @@ export type PeerRequest =
   /** A command for the cluster group. Answered by a ClusterProposalAnswer. */
   | { kind: 'proposal'; command: Uint8Array; isForwarded: boolean }
   /** A call of the customer store, answered as the method is. */
-  | { kind: 'customer_call'; method: string; request: Uint8Array; principal: string }
+  | { kind: 'customer_call'; method: string; request: Uint8Array; principal: string; requestId?: string }
   /** Answered by an IdentityAnswer. */
   | { kind: 'identity' }
   /** The answer is empty. */
@@ -30,12 +30,13 @@ export function decodePeerRequest(bytes: Uint8Array): PeerRequest {
     return { kind: 'proposal', command: command ?? NO_BYTES, isForwarded: isForwarded ?? false };
   }
   if (customerCall != null) {
-    const { method, request, principal } = customerCall;
+    const { method, request, principal, requestId } = customerCall;
     return {
       kind: 'customer_call',
       method: method ?? '',
       request: request ?? NO_BYTES,
       principal: principal ?? '',
+      requestId: requestId || undefined,
     };
   }
   if (identity != null) return { kind: 'identity' };
@@ -51,8 +52,8 @@ function toMessage(request: PeerRequest): ringfold.internal.IPeerRequest {
     case 'proposal':
       return { proposal: { command: request.command, isForwarded: request.isForwarded } };
     case 'customer_call': {
-      const { method, request: body, principal } = request;
-      return { customerCall: { method, request: body, principal } };
+      const { method, request: body, principal, requestId } = request;
+      return { customerCall: { method, request: body, principal, requestId } };
     }
     case 'identity':
       return { identity: {} };

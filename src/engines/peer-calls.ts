@@ -9,6 +9,7 @@ interface IncomingCall {
   method: string;
   request: Uint8Array;
   principal: string;
+  requestId?: string;
 }
 
 /** Calls between nodes by method name, over a peer transport. This is the calling half of `Peers`, for any engine. */
@@ -23,8 +24,8 @@ export class PeerCalls {
   }
 
   call(nodeId: string, method: string, request: Uint8Array, options: NodeCallOptions): Promise<Uint8Array> {
-    const { principal, deadlineMs, signal, isBulk } = options;
-    const encoded = encodePeerRequest({ kind: 'customer_call', method, request, principal });
+    const { principal, deadlineMs, signal, isBulk, requestId } = options;
+    const encoded = encodePeerRequest({ kind: 'customer_call', method, request, principal, requestId });
     return this.transport.call({ nodeId }, encoded, { deadlineMs, signal, isBulk });
   }
 
@@ -53,9 +54,12 @@ export class PeerCalls {
     this.checkCaller = check;
   }
 
-  async answer({ method, request, principal }: IncomingCall, context: PeerCallContext): Promise<Uint8Array> {
+  async answer(
+    { method, request, principal, requestId }: IncomingCall,
+    context: PeerCallContext,
+  ): Promise<Uint8Array> {
     this.checkCaller(principal);
-    const answer = await handlerOf(this.handlers, method)(request, principal, context);
+    const answer = await handlerOf(this.handlers, method)(request, principal, context, requestId);
     // Check the caller again: while the call waited, a restore may have finished and added accounts.
     this.checkCaller(principal);
     return answer;

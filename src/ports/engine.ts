@@ -154,12 +154,15 @@ export interface Peers {
 export interface NodeCallOptions extends PeerCallOptions {
   /** The caller that this node has admitted. Empty for the cluster's own work. */
   principal: string;
+  /** Lets the other node log a slow call under its caller's id. Streams do not carry it. */
+  requestId?: string;
 }
 
 export type PeerHandler<Answer> = (
   request: Uint8Array,
   principal: string,
   context: PeerCallContext,
+  requestId?: string,
 ) => Answer;
 
 /**

@@ -14,8 +14,14 @@ const LOOKUP_SECONDS = [
 const WRITE_SECONDS = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002, 0.003, 0.005, 0.01, 0.02, 0.03, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10,
 ];
+/** Histogram buckets for all calls, from a cached lookup to a call that waits for an election. */
+const CALL_SECONDS = [
+  0.000_025, 0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
+  10, 30,
+];
 const BATCH_BYTES = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216];
 
+const CALL = { call: 'name, such as `GetPerson`' };
 const CERTIFICATE = { option: '`--tls-cert`, or `--tls-ca` for its authority that expires last' };
 const ADMISSION_QUEUE = { queue: '`reports`, `webhooks` or `tracking`' };
 const ERROR_CODE = 'an error code';
@@ -97,6 +103,24 @@ export const NODE_METRICS = {
     'ringfold_failed_segments',
     "Segments whose conditions do not fit this node's model.",
   ),
+
+  calls: counter(
+    'ringfold_calls_total',
+    'Calls that callers have made, by any protocol, without their inner steps.',
+    {
+      ...CALL,
+      port: '`grpc`, `control` (gRPC), `http` or `tracking`',
+      result: `\`ok\`, or ${ERROR_CODE}`,
+    },
+  ),
+  callSeconds: {
+    ...histogram(
+      'ringfold_call_duration_seconds',
+      'Time from the arrival of a call to its answer, or to the first response of a stream.',
+      CALL_SECONDS,
+    ),
+    labels: CALL,
+  },
 
   appends: counter('ringfold_appends_total', 'Completed appends and value writes, by result.', {
     result: `\`appended\`, \`repeated\` (known append id), or ${ERROR_CODE}`,

@@ -86,17 +86,10 @@ export class TimeSlice {
     return await Promise.all(results);
   }
 
-  /** Runs the steps of a fold. The request's trace counts them as folding. */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
-    const trace = this.#context?.trace;
-    trace?.begin('folding');
-    try {
-      for (let step = steps.next(); ; step = steps.next()) {
-        if (step.done) return step.value;
-        if (this.isOver) await this.next();
-      }
-    } finally {
-      trace?.end('folding');
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done) return step.value;
+      if (this.isOver) await this.next();
     }
   }
 }

@@ -2,15 +2,15 @@ import type { Gate } from '../core/access/authentication-gate.js';
 import type { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import type { SlowRequests } from '../service/slow-requests.js';
+import type { Monitoring } from './call-monitor.js';
 
 export interface CallEnvironment {
   clock: Clock;
   logger: Logger;
   openCalls: OpenCalls;
   gate: Gate;
-  /** Default: the port logs no slow requests. */
-  slowRequests?: SlowRequests;
+  /** Default: the port neither counts nor logs its calls. */
+  monitoring?: Monitoring;
 }
 
 type End = (reason: RingfoldError) => void;

@@ -43,7 +43,10 @@ const SERIES: Record<CallMetric<unknown>['name'], Series> = {
   },
 };
 
-/** Counts calls by result and measures their time. It neither changes nor delays an answer. */
+/**
+ * Meters the store's appends, lookups and reads, also when they are steps of another call. It neither changes nor delays
+ * an answer. server/call-monitor.ts counts the calls that callers make.
+ */
 export class CallMeters {
   private readonly clock: Clock;
   private readonly meters: ReadonlyMap<string, Meter>;

@@ -337,8 +337,9 @@ export class RingfoldNode {
       catalog,
       router: undefined,
     });
-    this.slowRequests = new SlowRequests(clock, parts.logger, settings.slowMs ?? Number.POSITIVE_INFINITY);
-    serveForwardedCalls(peers, { ...this.slowRequests.forPeers(unrouted), readCustomer }, clock);
+    const { slowMs = Number.POSITIVE_INFINITY } = settings;
+    this.slowRequests = new SlowRequests(clock, logger, slowMs, { model: parts.model, routes });
+    serveForwardedCalls(peers, { ...unrouted.calls, readCustomer }, clock, this.slowRequests);
     const routed = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,

@@ -34,7 +34,7 @@ export type HttpServices = Pick<
   | 'budget'
   | 'connectionBudget'
   | 'engine'
-  | 'slowRequests'
+  | 'monitoring'
   | 'sessions'
 > &
   Omit<ControlPlane, 'diagnose'>;

@@ -271,6 +271,7 @@ async function startServers(
     tls,
     budget: new MemoryBudget(systemClock, logger),
     connectionBudget,
+    monitoring: { metrics, slowRequests, clock: systemClock },
   };
   const operators = config.unlock ? { gate: UNLOCKED_GATE, dispatcher: trusted } : { dispatcher };
   if (config.unlock) logger.warn({}, '--unlock: anybody on this machine can use the control port');
@@ -279,7 +280,6 @@ async function startServers(
       ...common,
       dispatcher,
       watches,
-      slowRequests,
       catalog: engine.catalog,
       listen: config.listen,
     });
@@ -303,7 +303,6 @@ async function startServers(
         ...common,
         ...parts,
         metrics,
-        slowRequests,
         deliveryParts: node.deliveryParts,
         hasSegments: node.deliveryParts.hasSegments,
         secretSources: { environment: process.env, directory: config.webhookSecrets },
@@ -323,7 +322,6 @@ async function startServers(
       calls: dispatcher.calls,
       engine,
       metrics,
-      slowRequests,
       admission: control.admission,
       sessions: node.sessions,
     };

@@ -46,6 +46,9 @@ it('logs an HTTP request by its route, with the id of its answer and nothing els
       port: 'http',
       call: 'GET /v1/customers/{id}',
       requestId: headers['x-request-id'],
+      aggregate: 'game',
+      partition: atLeast(0),
+      foldedEvents: 1,
       durationMs: atLeast(500),
       waitingMs: atLeast(0),
       readingMs: atLeast(1),
@@ -60,7 +63,7 @@ it("logs the client's lookups, appends and reads", async () => {
   await shop.client.append('bob', [{ type: 'played', data: {} }], { aggregate: 'game' });
   await collect(shop.client.read('bob', { aggregate: 'game' }));
   await collect(shop.client.read('bob', { aggregate: 'game', limit: 1 }));
-  expect(log.requests).toMatchObject([
+  expect(log.requests.filter(({ call }) => call !== 'WatchRoutes')).toMatchObject([
     { port: 'grpc', call: 'Get', foldingMs: atLeast(500) },
     { call: 'Append', replicatingMs: atLeast(1) },
     { call: 'Read', readingMs: atLeast(1) },

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
-import { RingfoldError } from '../../src/core/errors.js';
+import type { ErrorCode } from '../../src/core/errors.js';
 import { createModel, customer } from '../../src/core/model/index.js';
 import { RequestTrace } from '../../src/lib/async/request-trace.js';
 import { SlowRequests } from '../../src/service/slow-requests.js';
@@ -28,17 +28,17 @@ it('counts overlapping and unfinished steps once', () => {
   });
 });
 
-it('logs ten slow requests in ten seconds, counts the rest, and quotes no error', async () => {
+it('logs ten slow requests in ten seconds, and counts the rest', async () => {
   const [clock, log] = [new ManualClock(), new SlowLog()];
   const slow = new SlowRequests(clock, log, 50);
-  const end = (tookMs: number, failure?: unknown) =>
-    slow.ended('grpc', 'Get', new RequestTrace(clock, undefined, clock.monotonicMs() - tookMs), failure);
+  const end = (tookMs: number, code?: ErrorCode) =>
+    slow.ended('grpc', 'Get', new RequestTrace(clock, undefined, clock.monotonicMs() - tookMs), code);
   end(50);
   expect(log.requests).toEqual([]);
   for (let count = 0; count < 13; count++) end(51);
   expect(log.requests).toHaveLength(10);
   await clock.advance(10_000);
-  end(51, new RingfoldError('FOLD_FAILED', 'customer "ada"'));
+  end(51, 'FOLD_FAILED');
   end(51);
   const [first] = log.requests;
   expect(log.requests.slice(10)).toEqual([{ ...first, code: 'FOLD_FAILED', skipped: 3 }, first]);

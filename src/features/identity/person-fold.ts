@@ -1,9 +1,11 @@
 /** Folds a person's history, and records what decides whether later events can continue the result. */
+
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
+import { type RequestTrace, traceFold } from '../../lib/async/request-trace.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { CountedHistory } from './counted-history.js';
 import { IDENTITY_LIMITS } from './limits.js';
@@ -32,6 +34,7 @@ interface FoldedStream {
 export async function foldPerson(
   counted: CountedHistory,
   aggregate: Aggregate,
+  trace: RequestTrace | undefined,
   earlier?: PersonFold,
 ): Promise<PersonFold> {
   const { history } = counted;
@@ -40,13 +43,21 @@ export async function foldPerson(
     [...streams].map(([customerId, { latestCountedMs }]) => ({ customerId, occurredAtMs: latestCountedMs })),
   );
   let state = earlier === undefined ? aggregate.initial : parseJsonBytes(earlier.state);
-  await history.visit((stored) => {
+  let foldCount = 0;
+  const add = (stored: RecordedEvent) => {
     const stream = record(streams, stored);
     for (const event of counted.eventsFor(stored)) {
       stream.latestCountedMs = Math.max(stream.latestCountedMs, event.occurredAtMs);
       state = aggregate.fold(state, comparable(foldedEvent(event)));
+      foldCount++;
     }
-  });
+  };
+  await traceFold(
+    trace,
+    aggregate.type,
+    () => history.visit(add),
+    () => foldCount,
+  );
   const bytes = ENCODER.encode(JSON.stringify(state));
   if (bytes.length > LIMITS.stateBytesMax) {
     const message = `the person's state of '${aggregate.type}' has more than ${LIMITS.stateBytesMax} bytes: let the model keep less`;

@@ -18,6 +18,7 @@ import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
 import type { ActivityState } from '../../core/shop/activity.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
+import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
@@ -144,9 +145,9 @@ export class PersonHistories {
       throw noPersonState(aggregate);
     return await this.#withHistory(upTo(found, aggregate), reading, async (history) => {
       const counted = await countedOf(history, customers, closedIdsOf(found, aggregate), aggregate);
-      const { value, places } = await new TimeSlice(clock, 'person', reading).run(
-        eventsBehind(new PartialFold(aggregate, await parseAll(counted, aggregate), request.path)),
-      );
+      const fold = new PartialFold(aggregate, await parseAll(counted, aggregate), request.path);
+      const search = () => new TimeSlice(clock, 'person', reading).run(eventsBehind(fold));
+      const { value, places } = await traceFold(reading.trace, aggregate.type, search, () => fold.foldCount);
       const behind = new Set(places);
       const events: RecordedEvent[] = [];
       let [place, sizeBytes] = [0, 0];
@@ -228,6 +229,7 @@ export class PersonHistories {
       const { state, ...merge } = await foldPerson(
         await countedOf(history, customers, closedIds, aggregate),
         aggregate,
+        reading.trace,
       );
       const folded = { basis, state, stateVersion, merge: { ...merge, heads, closedIds } };
       cache?.keep(folded);
@@ -262,7 +264,7 @@ export class PersonHistories {
       const added = await MergedHistory.ifShort(this.#services.clock, request, reading);
       if (added === undefined || !(await canContinue(fold, added))) return undefined;
       const counted = await countedOf(added, customers, closedIds, aggregate);
-      const { state, ...merge } = await foldPerson(counted, aggregate, fold);
+      const { state, ...merge } = await foldPerson(counted, aggregate, reading.trace, fold);
       return { ...earlier, state, merge: { ...merge, heads, closedIds } };
     });
   }

@@ -10,6 +10,13 @@ export type RequestTimes = Record<`${'duration' | 'waiting' | Phase}Ms`, number>
 export class RequestTrace {
   readonly id: string | undefined;
   readonly startedAtMs: number;
+  /** The decoded request, from which the log takes the aggregate and the partition if nothing was folded. */
+  request: unknown;
+  /** The first partition that the request has written to on this node. */
+  writtenPartition: number | undefined;
+  /** The events of all folds together. */
+  foldedEvents = 0;
+  slowestFold: TracedFold | undefined;
   readonly #clock: { monotonicMs(): number };
   #countedUntilMs: number;
   #readingSteps = 0;
@@ -33,6 +40,26 @@ export class RequestTrace {
 
   end(phase: Phase, nowMs = this.#clock.monotonicMs()): void {
     this.#addSteps(phase, -1, nowMs);
+  }
+
+  /** Begins a step of replicating. */
+  beginWrite(partition: number, nowMs: number): void {
+    this.writtenPartition ??= partition;
+    this.begin('replicating', nowMs);
+  }
+
+  /** Begins a step of a fold. The steps of one fold must not overlap. */
+  beginFold(fold: TracedFold): void {
+    this.begin('folding');
+    fold.beganAtMs = this.#countedUntilMs;
+    this.slowestFold ??= fold;
+  }
+
+  endFold(fold: TracedFold, eventCount: number): void {
+    this.end('folding');
+    this.foldedEvents += eventCount;
+    fold.durationMs += this.#countedUntilMs - fold.beganAtMs;
+    if (fold.durationMs > this.slowestFold!.durationMs) this.slowestFold = fold;
   }
 
   /** Counts a step from now until `work` settles. */
@@ -66,5 +93,35 @@ export class RequestTrace {
     if (this.#foldingSteps > 0) this.#foldingMs += elapsedMs;
     else if (this.#readingSteps > 0) this.#readingMs += elapsedMs;
     else if (this.#replicatingSteps > 0) this.#replicatingMs += elapsedMs;
+  }
+}
+
+/** One fold of a request. It holds no state and no customer id, because the trace may outlive it. */
+export class TracedFold {
+  readonly aggregate: string;
+  /** Undefined if the fold does not know it, or spans several. */
+  readonly partition: number | undefined;
+  durationMs = 0;
+  beganAtMs = 0;
+
+  constructor(aggregate: string, partition?: number) {
+    this.aggregate = aggregate;
+    this.partition = partition;
+  }
+}
+
+/** Traces a whole fold as one step, including its pauses. */
+export async function traceFold<Result>(
+  trace: RequestTrace | undefined,
+  aggregate: string,
+  work: () => Promise<Result>,
+  eventCount: () => number,
+): Promise<Result> {
+  const fold = new TracedFold(aggregate);
+  trace?.beginFold(fold);
+  try {
+    return await work();
+  } finally {
+    trace?.endFold(fold, eventCount());
   }
 }

@@ -14,6 +14,7 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { eventsBehind, nothingToExplain } from '../../core/model/explain-value.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
+import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
@@ -56,7 +57,8 @@ export async function explainValue(
       folded,
       request.path,
     );
-    const { value, places } = await slices.run(eventsBehind(fold));
+    const search = () => slices.run(eventsBehind(fold));
+    const { value, places } = await traceFold(context.trace, aggregate.type, search, () => fold.foldCount);
     const behind = places.map((place) => newestShape(events[place]!, aggregate));
     checkSize(behind);
     return {

@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
-import type { RequestTrace } from '../../lib/async/request-trace.js';
+import { type RequestTrace, TracedFold } from '../../lib/async/request-trace.js';
 import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { PartitionStorage, Row } from '../../ports/storage.js';
@@ -49,6 +49,7 @@ export class StreamFold {
   private readonly from: FoldedState | undefined;
   private recordedAtMs: number;
   readonly trace: RequestTrace | undefined;
+  readonly #traced: TracedFold;
   readonly slice: TimeSlice;
   nextRevision: number;
   foldedEvents = 0;
@@ -59,7 +60,7 @@ export class StreamFold {
   #fetched: Row[] = [];
 
   constructor(
-    source: { storage: PartitionStorage; keys: SlotKeys; clock: Clock },
+    source: { number: number; storage: PartitionStorage; keys: SlotKeys; clock: Clock },
     address: CustomerAddress,
     aggregate: Aggregate,
     start: FoldStart,
@@ -67,6 +68,7 @@ export class StreamFold {
     trace?: RequestTrace,
   ) {
     this.trace = trace;
+    this.#traced = new TracedFold(aggregate.type, source.number);
     this.slice = new TimeSlice(source.clock, 'fold');
     this.storage = source.storage;
     this.keys = source.keys;
@@ -127,13 +129,13 @@ export class StreamFold {
   /** The state so far, encoded. */
   result(): FoldedState {
     if (this.foldedEvents === 0 && this.from !== undefined) return this.from;
-    this.trace?.begin('folding');
+    this.trace?.beginFold(this.#traced);
     try {
       const state = encodeState(this.state, this.aggregate.type, this.address.customerId);
       const { stateVersion } = this.aggregate;
       return { revision: this.nextRevision - 1, stateVersion, recordedAtMs: this.recordedAtMs, state };
     } finally {
-      this.trace?.end('folding');
+      this.trace?.endFold(this.#traced, 0);
     }
   }
 
@@ -154,11 +156,12 @@ export class StreamFold {
   }
 
   #foldCommit(commit: Commit): boolean {
-    this.trace?.begin('folding');
+    const foldedBefore = this.foldedEvents;
+    this.trace?.beginFold(this.#traced);
     try {
       return this.add(commit);
     } finally {
-      this.trace?.end('folding');
+      this.trace?.endFold(this.#traced, this.foldedEvents - foldedBefore);
     }
   }
 

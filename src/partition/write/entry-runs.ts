@@ -125,7 +125,7 @@ export class EntryRuns {
     const { clock } = this.copy;
     const proposedAtMs = clock.monotonicMs();
     this.copy.countWrites(run.length);
-    for (const { call } of run) call.context.trace?.begin('replicating', proposedAtMs);
+    for (const { call } of run) call.context.trace?.beginWrite(this.copy.number, proposedAtMs);
     void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
       const appliedAtMs = clock.monotonicMs();
       for (const { call } of run) call.context.trace?.end('replicating', appliedAtMs);

@@ -1,4 +1,7 @@
 /** The gRPC methods that carry a list of calls. Each call is dispatched by itself, and may fail by itself. */
+
+import type { AnyCall } from '../../api/call.js';
+import { DATA_CALLS } from '../../api/data-calls.js';
 import type { OrError } from '../../codec/method.js';
 import type {
   AppendRequest,
@@ -19,6 +22,7 @@ import type { Logger } from '../../ports/logger.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import type { CallEnvironment } from '../call-environment.js';
+import { monitorOf } from '../call-monitor.js';
 import { CommandOrder } from './command-order.js';
 import { unary } from './unary.js';
 
@@ -36,23 +40,28 @@ interface BatchEnvironment {
 
 export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
   const batch = { dispatcher, logger: environment.logger, clock: environment.clock };
-  return {
-    appendBatch: unary(
-      environment,
-      { methodName: 'AppendBatch', kind: 'command' },
-      (appends: OrError<AppendRequest>[], context) => appendBatch(batch, appends, context),
-    ),
-    batchGet: unary(
-      environment,
-      { methodName: 'BatchGet', kind: 'lookup' },
-      (gets: OrError<GetRequest>[], context) => batchGet(batch, gets, context),
-    ),
-    restore: unary(
-      environment,
-      { methodName: 'Restore', kind: 'command' },
-      (histories: CustomerHistory[], context) => restoreAll(batch, histories, context),
-    ),
+  const bind = <Item>(
+    logName: string,
+    { methodName, kind }: Pick<AnyCall, 'methodName' | 'kind'>,
+    run: (batch: BatchEnvironment, items: readonly Item[], context: CallContext) => Promise<unknown[]>,
+  ) => {
+    const monitor = monitorOf(environment.monitoring, 'grpc', { methodName, logName });
+    return unary(environment, { kind, failuresIn }, monitor, (items: Item[], context) =>
+      run(batch, items, context),
+    );
   };
+  return {
+    appendBatch: bind('AppendBatch', DATA_CALLS.append, appendBatch),
+    batchGet: bind('BatchGet', DATA_CALLS.get, batchGet),
+    restore: bind('Restore', DATA_CALLS.restore, restoreAll),
+  };
+}
+
+/** A lookup that did not fit the answer has not failed. It is counted when the caller sends it again. */
+function failuresIn(outcomes: unknown[]): unknown[] {
+  return outcomes
+    .filter((outcome) => outcome !== ANSWER_IS_FULL)
+    .map((outcome) => (outcome instanceof RingfoldError ? outcome : undefined));
 }
 
 /** Returns one outcome per append, in order. */
@@ -147,10 +156,10 @@ export async function batchGet(
     for (const result of await Promise.all(outcomes)) {
       const isFirst = stateBytes === 0;
       stateBytes += stateBytesOf(result);
-      results.push(isFirst || stateBytes <= BATCH_GET_STATE_BYTES_MAX ? result : answerIsFull());
+      results.push(isFirst || stateBytes <= BATCH_GET_STATE_BYTES_MAX ? result : ANSWER_IS_FULL);
     }
   }
-  while (results.length < gets.length) results.push(answerIsFull());
+  while (results.length < gets.length) results.push(ANSWER_IS_FULL);
   return results;
 }
 
@@ -158,13 +167,11 @@ function stateBytesOf(result: OrError<GetResult>): number {
   return !(result instanceof RingfoldError) && result.status === 'found' ? result.state.length : 0;
 }
 
-function answerIsFull(): RingfoldError {
-  return new RingfoldError(
-    'RESOURCE_EXHAUSTED',
-    `the states before this one fill the answer (${BATCH_GET_STATE_BYTES_MAX} bytes); look this one up in another batch`,
-    { details: { stateBytesMax: BATCH_GET_STATE_BYTES_MAX } },
-  );
-}
+const ANSWER_IS_FULL = new RingfoldError(
+  'RESOURCE_EXHAUSTED',
+  `the states before this one fill the answer (${BATCH_GET_STATE_BYTES_MAX} bytes); look this one up in another batch`,
+  { details: { stateBytesMax: BATCH_GET_STATE_BYTES_MAX } },
+);
 
 /**
  * Restores the chunks of histories concurrently, except where `splitIntoRuns` separates them. A chunk with events names

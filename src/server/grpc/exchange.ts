@@ -14,6 +14,7 @@ import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import type { CallEnvironment } from '../call-environment.js';
+import { type CallMonitor, monitorOf } from '../call-monitor.js';
 import { errorToStatus } from '../error-mapping.js';
 import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
 import { Backlog } from './backlog.js';
@@ -60,9 +61,16 @@ interface ExchangeEnvironment extends CallEnvironment {
   watches?: StateWatches;
 }
 
+/** A monitor for each kind of call. A failure that belongs to no known call counts as `refused`. */
+type Monitors = ReadonlyMap<ExchangeCall['kind'], CallMonitor | undefined>;
+
 /** A grpc-js handler that answers many calls over one stream. */
 export function exchange(environment: ExchangeEnvironment): (stream: Stream) => void {
-  return (stream) => new Exchange(stream, environment).run();
+  const calls = { ...EXCHANGED_CALLS, watch: EXCHANGED_CALLS.get, refused: { methodName: 'Exchange' } };
+  const monitors = new Map(
+    Object.entries(calls).map(([kind, call]) => [kind, monitorOf(environment.monitoring, 'grpc', call)]),
+  ) as Monitors;
+  return (stream) => new Exchange(stream, environment, monitors).run();
 }
 
 /** One client's stream: its calls, and their answers on the way back. */
@@ -89,11 +97,13 @@ class Exchange {
   private isOver = false;
   private onFinished: () => void = () => undefined;
   readonly #requestId: string | undefined;
+  readonly #monitors: Monitors;
 
-  constructor(stream: Stream, environment: ExchangeEnvironment) {
+  constructor(stream: Stream, environment: ExchangeEnvironment, monitors: Monitors) {
     this.stream = stream;
     this.environment = environment;
-    this.#requestId = environment.slowRequests && requestIdOf(stream);
+    this.#requestId = requestIdOf(stream);
+    this.#monitors = monitors;
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;
     this.backlog = new Backlog(environment.clock, 'Exchange', () => {
@@ -163,7 +173,7 @@ class Exchange {
     const room = Math.max(0, EXCHANGE_CALLS_MAX - waitingCount);
     // A cancelled call may still be queued, so repeat the cancellations after the queued calls have started.
     if (room > 0 && cancelled.length > 0) this.backlog.add([cancelled], () => this.cancel(cancelled), 1);
-    for (const { id } of calls.slice(room)) this.refuse(id, TOO_MANY);
+    for (const call of calls.slice(room)) this.refuse(call, TOO_MANY);
     return calls.slice(0, room);
   }
 
@@ -172,7 +182,7 @@ class Exchange {
     this.addWorking(ids.length * ANSWER_OVERHEAD_BYTES);
     const refuse = (id: number) => {
       this.addWorking(-ANSWER_OVERHEAD_BYTES);
-      this.refuse(id, TOO_MANY);
+      this.refuse({ id, kind: 'refused' }, TOO_MANY);
     };
     this.backlog.add(ids, refuse, ids.length);
   }
@@ -202,7 +212,7 @@ class Exchange {
     const refusal = call.kind === 'refused' ? call.error : this.refusalOfCall(call.id);
     if (refusal !== undefined) {
       this.addWorking(-arrival.callBytes);
-      this.refuse(call.id, refusal);
+      this.refuse(call, refusal);
       return;
     }
     const open = new OpenCall(call as RunnableCall, arrival);
@@ -264,13 +274,13 @@ class Exchange {
   settle(open: OpenCall, answer: ExchangeAnswer): void {
     const hasWaited = open.state === 'waiting';
     open.state = 'answered';
-    // A cached lookup meets neither condition, so it needs no trace and no reading of the clock.
-    if (hasWaited || open.hasTrace) this.#endTiming(open, answer);
-    if (this.isOver) return;
-    this.addWorking(-open.arrival.callBytes);
-    this.answer(answer);
+    if (!this.isOver) this.addWorking(-open.arrival.callBytes);
+    const sent = this.isOver ? answer : this.answer(answer);
+    this.#monitors
+      .get(open.kind)
+      ?.end(open.arrival.nowMs, open, sent.kind === 'error' ? sent.error : undefined);
     // An immediate answer leaves at the end of its step.
-    if (!hasWaited) return;
+    if (!hasWaited || this.isOver) return;
     this.calls.delete(answer.id);
     this.scheduleFlush();
   }
@@ -279,34 +289,26 @@ class Exchange {
     return new RequestTrace(this.environment.clock, this.#requestId && `${this.#requestId}.${callId}`, nowMs);
   }
 
-  #endTiming(open: OpenCall, answer: ExchangeAnswer): void {
-    const { kind } = open;
-    if (kind === 'confirm') return;
-    const { methodName } = EXCHANGED_CALLS[kind === 'watch' ? 'get' : kind];
-    const failure = answer.kind === 'error' ? answer.error : undefined;
-    this.environment.slowRequests?.ended('grpc', methodName, open.trace, failure);
-  }
-
   errorAnswer(id: number, thrown: unknown): ExchangeAnswer {
     return { id, kind: 'error', error: failureOf(thrown, this.environment.logger) };
   }
 
-  private refuse(id: number, thrown: unknown): void {
+  private refuse({ id, kind }: Pick<ExchangeCall, 'id' | 'kind'>, thrown: unknown): void {
+    this.#monitors.get(kind)?.endUntimed(thrown);
     this.answer(this.errorAnswer(id, thrown));
   }
 
-  private answer(answer: ExchangeAnswer): void {
+  /** Returns the answer that is sent, which is a refusal if there is no room for this one. */
+  private answer(answer: ExchangeAnswer): ExchangeAnswer {
     const sizeBytes = sizeBytesOf(answer);
     // Only the answer to a read is larger than the overhead. Refusing it is safe, because a read can be repeated.
     const refusal = sizeBytes > ANSWER_OVERHEAD_BYTES ? this.refusalOf(sizeBytes) : undefined;
-    if (refusal !== undefined) {
-      this.answer({ id: answer.id, kind: 'error', error: refusal });
-      return;
-    }
+    if (refusal !== undefined) return this.answer({ id: answer.id, kind: 'error', error: refusal });
     if (this.answers.length > 0 && this.answersBytes + sizeBytes > FRAME_BYTES_MAX) this.sendFrame();
     this.answers.push(answer);
     this.answersBytes += sizeBytes;
     this.memory.addPending(sizeBytes);
+    return answer;
   }
 
   private refusalOf(sizeBytes: number): RingfoldError | undefined {
@@ -369,6 +371,7 @@ class Exchange {
 
   private fail(thrown: unknown): void {
     if (this.isOver) return;
+    this.#monitors.get('refused')?.endUntimed(thrown);
     this.sendFrame();
     this.stream.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
     this.finish();
@@ -405,9 +408,10 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
   state: 'starting' | 'waiting' | 'answered' = 'starting';
   private readonly id: number;
   readonly kind: ExchangeKind;
+  readonly #request: unknown;
   #trace: RequestTrace | undefined;
 
-  constructor({ id, kind, deadlineMs, passOn }: RunnableCall, arrival: Arrival) {
+  constructor({ id, kind, deadlineMs, passOn, request }: RunnableCall, arrival: Arrival) {
     super();
     this.principal = arrival.principal;
     this.deadlineMs = deadlineMs === 0 ? Number.POSITIVE_INFINITY : arrival.nowMs + deadlineMs;
@@ -416,6 +420,7 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
     this.arrival = arrival;
     this.id = id;
     this.kind = kind;
+    this.#request = request;
   }
 
   get cancellation(): Cancellation {
@@ -423,12 +428,10 @@ class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
   }
 
   get trace(): RequestTrace {
-    this.#trace ??= this.arrival.exchange.newTrace(this.arrival, this.id);
+    if (this.#trace !== undefined) return this.#trace;
+    this.#trace = this.arrival.exchange.newTrace(this.arrival, this.id);
+    this.#trace.request = this.#request;
     return this.#trace;
-  }
-
-  get hasTrace(): boolean {
-    return this.#trace !== undefined;
   }
 
   resolve(result: unknown): void {

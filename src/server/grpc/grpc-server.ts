@@ -4,6 +4,7 @@
  * node's memory budget (../memory-budget.ts). A batch or the multiplexed stream only carries calls, and each of those
  * is authorized by itself.
  */
+
 import { type ServiceError, status } from '@grpc/grpc-js';
 import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
 import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../api/control-calls.js';
@@ -12,8 +13,10 @@ import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from '../../api/data-calls.js
 import type { StateWatches } from '../../core/state-watch.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Dispatcher } from '../../service/dispatch.js';
+import type { PortName } from '../../service/slow-requests.js';
 import { Admission, type AdmissionLimits, CONTROL_LIMITS } from '../admission.js';
 import type { CallEnvironment } from '../call-environment.js';
+import { monitorOf } from '../call-monitor.js';
 import { batchHandlers } from './batch-calls.js';
 import type { CallMetadata } from './call-context.js';
 import { exchange } from './exchange.js';
@@ -23,7 +26,7 @@ import { type Respond, unary } from './unary.js';
 
 export type { GrpcServer } from './plane.js';
 
-export interface GrpcServerOptions extends ListenOptions, Pick<CallEnvironment, 'slowRequests'> {
+export interface GrpcServerOptions extends ListenOptions {
   dispatcher: Dispatcher;
   /** Reports changes of states to clients that cache them. Default: nothing is watched. */
   watches?: StateWatches;
@@ -52,13 +55,12 @@ export function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer>
     purpose: 'clients',
     serviceName: CUSTOMER_STORE_SERVICE_NAME,
     service: CUSTOMER_STORE_SERVICE,
-    handlers(common) {
-      const environment = { ...common, slowRequests: options.slowRequests };
+    handlers(environment) {
       const handlers = {
         ...Object.fromEntries(
           rowsOf(DATA_CALLS).map(([name, call]) => [
             name,
-            bind(call, dispatcher.calls[name] as Handler, environment),
+            bind(call, dispatcher.calls[name] as Handler, environment, 'grpc'),
           ]),
         ),
         ...batchHandlers(dispatcher, environment),
@@ -90,17 +92,18 @@ export async function startControlServer(options: ControlServerOptions): Promise
       Object.fromEntries(
         rowsOf(CONTROL_CALLS).map(([name, call]) => [
           name,
-          bind(call, admitted(call, dispatcher.calls[name] as Handler, admission), environment),
+          bind(call, admitted(call, dispatcher.calls[name] as Handler, admission), environment, 'control'),
         ]),
       ),
   };
   return { ...(await startPlane(plane, options)), admission };
 }
 
-function bind(call: AnyCall, handler: Handler, environment: CallEnvironment) {
+function bind(call: AnyCall, handler: Handler, environment: CallEnvironment, port: PortName) {
+  const monitor = monitorOf(environment.monitoring, port, call);
   return call.responseStream
-    ? serverStream(environment, call, handler as Handler<unknown, AsyncIterable<unknown>>)
-    : unary(environment, call, handler);
+    ? serverStream(environment, call, monitor, handler as Handler<unknown, AsyncIterable<unknown>>)
+    : unary(environment, call, monitor, handler);
 }
 
 function admitted({ responseStream }: AnyCall, handler: Handler, admission: Admission): Handler {

@@ -36,7 +36,7 @@ const SILENT_MS = 400;
 const POLL_INTERVAL_MS = 50;
 
 /** The options that both planes share. */
-export interface ListenOptions {
+export interface ListenOptions extends Pick<CallEnvironment, 'monitoring'> {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
   logger: Logger;
@@ -90,7 +90,7 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   const server = new Server({ ...GRPC_SERVER_OPTIONS, interceptors: [meter] });
   const openCalls = new OpenCalls();
   const service = withEncodedRequests(plane.service);
-  const handlers = plane.handlers({ logger, clock, openCalls, gate });
+  const handlers = plane.handlers({ logger, clock, openCalls, gate, monitoring: options.monitoring });
   server.addService(service, handlers);
   answerDirectly(server, { service, handlers, memoryOf, clock, logger });
   renewConnections(server);

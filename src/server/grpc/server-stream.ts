@@ -2,8 +2,10 @@ import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { AnyCall } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { CallEnvironment } from '../call-environment.js';
+import { type CallMonitor, MonitoredStream } from '../call-monitor.js';
 import { errorToStatus } from '../error-mapping.js';
 import { StreamPace } from '../stream-pace.js';
 import { admit, holdStream, requestIdOf, takeRequest, type WatchedCall, watchCall } from './call-context.js';
@@ -11,15 +13,16 @@ import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
-type Method = Pick<AnyCall, 'methodName' | 'kind'>;
+type Method = Pick<AnyCall, 'kind' | 'isEndless'>;
 
 /** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(
   environment: CallEnvironment,
   method: Method,
+  monitor: CallMonitor | undefined,
   open: (request: Request, context: CallContext) => AsyncIterable<Response>,
 ): (call: Call<Request, Response>) => void {
-  return (call) => void new StreamAnswer(call, environment, open).run(method);
+  return (call) => void new StreamAnswer(call, environment, open).run(method, monitor);
 }
 
 /** The answer to one streaming call. However the call ends, the handler's iterator is closed. */
@@ -31,7 +34,7 @@ class StreamAnswer<Request, Response> {
   private isOver = false;
   private stopWaiting: (() => void) | undefined;
   private forget: () => void = () => undefined;
-  #endTiming: ((failure?: unknown) => void) | undefined;
+  #monitored: MonitoredStream | undefined;
 
   constructor(
     call: Call<Request, Response>,
@@ -44,23 +47,31 @@ class StreamAnswer<Request, Response> {
   }
 
   /** Never rejects. */
-  async run({ methodName, kind }: Method): Promise<void> {
+  async run({ kind, isEndless }: Method, monitor: CallMonitor | undefined): Promise<void> {
+    const trace = new RequestTrace(this.environment.clock, requestIdOf(this.call));
     let watched: WatchedCall | undefined;
     try {
       watched = watchCall(this.call, admit(this.call, this.environment.gate), this.environment.clock);
       const { context } = watched;
-      if (kind === 'scan') this.#startTiming(methodName, context);
+      context.trace = trace;
+      this.#monitored = new MonitoredStream(monitor, trace.startedAtMs, context, isEndless);
       this.forget = holdStream(this.call, this.environment, (reason) => this.fail(reason));
-      context.signal.addEventListener('abort', () => this.finish());
+      context.signal.addEventListener('abort', () => {
+        this.#monitored?.end(callerCancelled());
+        this.finish();
+      });
       const { memory } = meterOf(this.call);
       memory.isSubscription = kind === 'subscription';
       const [request, requestBytes] = takeRequest(this.call);
+      trace.request = request;
       // A stream keeps its request until the caller ends it.
       memory.addPending(requestBytes);
       this.iterator = this.open(request, context)[Symbol.asyncIterator]();
       await this.sendAll(this.iterator, new StreamPace(memory, this.environment.clock, kind !== 'stream'));
       if (!this.isOver) this.call.end();
+      this.#monitored.end();
     } catch (thrown) {
+      if (this.#monitored === undefined) monitor?.endUntimed(thrown);
       this.fail(thrown);
     } finally {
       watched?.answered();
@@ -68,23 +79,11 @@ class StreamAnswer<Request, Response> {
     }
   }
 
-  /** Times the call until its first response. After that, the caller sets the pace. */
-  #startTiming(methodName: string, context: CallContext): void {
-    const { slowRequests, clock } = this.environment;
-    if (slowRequests === undefined) return;
-    const trace = new RequestTrace(clock, requestIdOf(this.call));
-    context.trace = trace;
-    this.#endTiming = (failure) => {
-      this.#endTiming = undefined;
-      slowRequests.ended('grpc', methodName, trace, failure);
-    };
-  }
-
   private async sendAll(iterator: AsyncIterator<Response>, pace: StreamPace): Promise<void> {
     while (!this.isOver) {
       const { done, value } = await pace.next(iterator);
-      this.#endTiming?.();
       if (done || this.isOver) return;
+      this.#monitored?.respond();
       await pace.hold(value);
       if (this.isOver) return;
       await this.send(value);
@@ -105,7 +104,7 @@ class StreamAnswer<Request, Response> {
   }
 
   private fail(thrown: unknown): void {
-    this.#endTiming?.(thrown);
+    this.#monitored?.end(thrown);
     if (this.isOver) return;
     this.call.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
     this.finish();

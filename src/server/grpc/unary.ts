@@ -8,6 +8,7 @@ import { failureOf } from '../../ports/call-failure.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
 import { beforeCoding } from '../before-coding.js';
 import type { CallEnvironment } from '../call-environment.js';
+import type { CallMonitor } from '../call-monitor.js';
 import { errorToStatus } from '../error-mapping.js';
 import { type CallMemory, NO_ROOM } from '../memory-budget.js';
 import {
@@ -36,14 +37,19 @@ export interface Failure {
 export type Respond = (failure: Failure | null, response?: unknown) => void;
 export type UnaryHandler<Request> = (call: UnaryCall<Request>, respond: Respond) => void;
 
+interface UnaryMethod extends Pick<AnyCall, 'kind' | 'isExempt'> {
+  /** For a method that carries a list of calls: returns the failure of each, or undefined for a success. */
+  failuresIn?(response: unknown): unknown[];
+}
+
 /** A handler that answers with what `answer` returns, or with the status of what it throws. */
 export function unary<Request>(
   environment: CallEnvironment,
-  { methodName, kind, isExempt }: Pick<AnyCall, 'methodName' | 'kind' | 'isExempt'>,
+  { kind, isExempt, failuresIn }: UnaryMethod,
+  monitor: CallMonitor | undefined,
   answer: Handler<Request>,
 ): UnaryHandler<Request> {
   const { gate, clock, openCalls, logger } = environment;
-  const slowRequests = kind === 'long_poll' ? undefined : environment.slowRequests;
 
   /** A small call starts synchronously, unless an earlier command is still starting. */
   async function start(call: UnaryCall<Request>, context: CallContext, memory: CallMemory): Promise<unknown> {
@@ -55,6 +61,7 @@ export function unary<Request>(
       if (toDecode !== undefined) await toDecode;
       if (earlier !== undefined || toDecode !== undefined) checkStillWanted(context, clock);
       const [request, requestBytes] = takeRequest(call);
+      context.trace!.request = request;
       memory.addWorking(requestBytes);
       const buildBytes = buildBytesOf(kind, request);
       // Do not await the answer here, because the next command waits only for this one's start.
@@ -68,8 +75,7 @@ export function unary<Request>(
 
   return async (call, respond) => {
     let watched: WatchedCall | undefined;
-    let failure: unknown;
-    const trace = slowRequests && new RequestTrace(clock, requestIdOf(call));
+    const trace = new RequestTrace(clock, requestIdOf(call));
     const forget = openCalls.add();
     const { memory } = meterOf(call);
     try {
@@ -87,14 +93,15 @@ export function unary<Request>(
       if (turn !== undefined) await turn;
       watched.answered();
       respond(null, response);
+      if (failuresIn === undefined) monitor?.end(trace.startedAtMs, context);
+      else monitor?.endList(trace.startedAtMs, context, failuresIn(response));
     } catch (thrown) {
-      failure = thrown;
       watched?.answered();
       respond(errorToStatus(failureOf(thrown, logger)));
+      monitor?.end(trace.startedAtMs, watched?.context ?? {}, thrown);
     } finally {
       memory.endWork();
       forget();
-      if (trace !== undefined) slowRequests?.ended('grpc', methodName, trace, failure);
     }
   };
 }

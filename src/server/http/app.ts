@@ -4,8 +4,10 @@
  * rights, masks and the read log apply as they do over gRPC. An operation's body is read only after its sender has been
  * admitted.
  */
+
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { methodNameOf } from '../../api/call.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -13,6 +15,7 @@ import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { beforeCoding } from '../before-coding.js';
+import { MonitoredStream, monitorOf } from '../call-monitor.js';
 import { REQUEST_ID_HEADER } from '../request-id.js';
 import { checkOrigin, hostCheck, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
@@ -141,16 +144,72 @@ function hasTokenInQuery(url: string): boolean {
 }
 
 function handlerOf(operation: Operation, environment: HttpEnvironment) {
-  const { gate, clock, tls, hosts, slowRequests, sessions, deadlines } = environment;
-  const checkHost = hostCheck(hosts);
-  const name = `${operation.method} ${operation.path}`;
+  const { clock, monitoring, deadlines } = environment;
+  const receive = receiverOf(operation, environment);
+  const methodName = methodNameOf(operation.call ?? operation.id);
+  const monitor = monitorOf(monitoring, 'http', {
+    methodName,
+    logName: `${operation.method} ${operation.path}`,
+  });
   const admission = environment.control?.admission;
   const isRead = operation.method === 'GET';
   const isPage = isRead && !operation.isLookup;
   return async (request: FastifyRequest, reply: FastifyReply) => {
+    const http = httpRequestOf(request);
+    const { memory, connection } = http;
+    const { principal, credentials, parameters, body } = await receive(request).catch((thrown) => {
+      monitor?.endUntimed(thrown);
+      throw thrown;
+    });
+    const trace = new RequestTrace(clock, http.id);
+    const { startedAtMs } = trace;
+    // With `by`, the path names an identifier instead of a customer.
+    trace.request = {
+      customerId: parameters.by ? undefined : parameters.id,
+      aggregateType: parameters.aggregate,
+    };
+    const deadlineMs = startedAtMs + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
+    const room = operation.isLookup ? memory.connection : undefined;
+    const context = { principal, deadlineMs, signal: connection.peer.signal, trace, room };
+    const monitored = operation.isStream
+      ? new MonitoredStream(monitor, startedAtMs, context, true)
+      : undefined;
+    const header = (name: string) => request.headers[name]?.toString();
+    const run = (context: CallContext) =>
+      operation.run(parameters, { body, context, credentials, reply, header, memory, monitored });
+    if (monitored !== undefined) return await monitored.until(run(context));
+    const admitted = () => admission?.call(context, run) ?? run(context);
+    let answer: unknown;
+    let sizeBytes: number;
+    try {
+      // Enforce the deadline here too. The store checks a deadline only between its steps, and a step can wait for an
+      // election.
+      const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
+      answer = await deadlines.race(deadlineMs, work, tooLate);
+      sizeBytes = holdAnswer(http, answer, isRead);
+    } catch (thrown) {
+      monitor?.end(startedAtMs, { trace }, thrown);
+      throw thrown;
+    }
+    monitor?.endList(startedAtMs, { trace }, operation.failuresIn?.(answer) ?? [undefined]);
+    const turn = beforeCoding(clock, sizeBytes);
+    if (turn !== undefined) await turn;
+    memory.endWork();
+    reply.code(operation.status ?? 200);
+    if (operation.answer === undefined) return '';
+    reply.type(JSON_TYPE);
+    return `${jsonText(answer)}\n`;
+  };
+}
+
+/** Returns a function that admits a request's sender, and then reads and checks its parameters and its body. */
+function receiverOf(operation: Operation, environment: HttpEnvironment) {
+  const { gate, tls, hosts, sessions } = environment;
+  const checkHost = hostCheck(hosts);
+  return async (request: FastifyRequest) => {
     const { raw, headers, url, params } = request;
     const http = httpRequestOf(request);
-    const { signal, commonName } = http.connection.peer;
+    const { commonName } = http.connection.peer;
     const session = sessions && sessionOf(request, sessions.clusterId);
     const credentials = { authorization: headers.authorization, session, commonName };
     const principal = gate.admit(credentials);
@@ -166,7 +225,6 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     if (tls === undefined && caller === undefined) checkHost(headers);
     const parameters = readParameters(operation, url, params as Record<string, string>);
     if (caller !== undefined) operation.checkRights?.(caller, parameters);
-    const { memory } = http;
     let body: unknown;
     if (operation.body !== undefined) {
       const bytes = await readBody(http);
@@ -180,38 +238,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
         operation.checkCounts,
       );
     } else if (hasBody(raw)) throw invalid('this request takes no body; its parameters belong in the query');
-    const header = (name: string) => headers[name]?.toString();
-    const run = (context: CallContext) =>
-      operation.run(parameters, { body, context, credentials, reply, header, memory });
-    const trace = new RequestTrace(clock, http.id);
-    const deadlineMs = trace.startedAtMs + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
-    const context = {
-      principal,
-      deadlineMs,
-      signal,
-      trace,
-      room: operation.isLookup ? memory.connection : undefined,
-    };
-    if (operation.isStream) return await run(context);
-    const admitted = () => admission?.call(context, run) ?? run(context);
-    let answer: unknown;
-    try {
-      // Enforce the deadline here too. The store checks a deadline only between its steps, and a step can wait for an
-      // election.
-      const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
-      answer = await deadlines.race(deadlineMs, work, tooLate);
-    } catch (thrown) {
-      slowRequests?.ended('http', name, trace, thrown);
-      throw thrown;
-    }
-    slowRequests?.ended('http', name, trace);
-    const turn = beforeCoding(environment.clock, holdAnswer(http, answer, isRead));
-    if (turn !== undefined) await turn;
-    memory.endWork();
-    reply.code(operation.status ?? 200);
-    if (operation.answer === undefined) return '';
-    reply.type(JSON_TYPE);
-    return `${jsonText(answer)}\n`;
+    return { principal, credentials, parameters, body };
   };
 }
 

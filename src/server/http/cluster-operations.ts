@@ -46,6 +46,7 @@ function changes(calls: Calls): Operation[] {
   const draining = (action: 'drain' | 'undrain', summary: string) =>
     operation({
       id: `${action}Node`,
+      call: action,
       method: 'POST',
       path: `/v1/cluster/nodes/{nodeId}/${action}`,
       summary,

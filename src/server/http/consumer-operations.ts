@@ -24,6 +24,7 @@ export function consumerOperations({ calls }: HttpEnvironment): Operation[] {
   const resolving = (action: 'retry' | 'skip', summary: string) =>
     operation({
       id: `${action}FailedEvents`,
+      call: 'changeConsumer',
       method: 'POST',
       path: `/v1/consumers/{name}/${action}`,
       summary,
@@ -57,6 +58,7 @@ export function consumerOperations({ calls }: HttpEnvironment): Operation[] {
     resolving('skip', 'Give up on failed events'),
     operation({
       id: 'forgetConsumer',
+      call: 'changeConsumer',
       method: 'DELETE',
       path: '/v1/consumers/{name}',
       summary: 'Delete a consumer that no process uses',

@@ -34,6 +34,7 @@ export function customerOperations(environment: HttpEnvironment): Operation[] {
 function getCustomer({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'getCustomer',
+    call: 'get',
     method: 'GET',
     path: '/v1/customers/{id}',
     summary: "Get a customer's state",
@@ -84,6 +85,7 @@ function asOfOf({ atRevision, atTime }: { atRevision?: number; atTime?: string }
 function appendEvents({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'appendEvents',
+    call: 'append',
     method: 'POST',
     path: '/v1/customers/{id}/events',
     summary: 'Append an event, or several atomically',
@@ -117,6 +119,7 @@ function appendEvents({ calls }: HttpEnvironment): Operation {
 function listEvents({ calls, limits }: HttpEnvironment): Operation {
   return operation({
     id: 'listEvents',
+    call: 'read',
     method: 'GET',
     path: '/v1/customers/{id}/events',
     summary: "List a customer's events",
@@ -173,6 +176,7 @@ async function pageOf(
 function explainValue({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'explainValue',
+    call: 'explain',
     method: 'GET',
     path: '/v1/customers/{id}/why',
     summary: 'List the events behind a part of the state',
@@ -201,6 +205,7 @@ function explainValue({ calls }: HttpEnvironment): Operation {
 function removeCustomer({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'removeCustomer',
+    call: 'remove',
     method: 'DELETE',
     path: '/v1/customers/{id}',
     summary: 'Remove a customer for good',
@@ -230,6 +235,7 @@ function removeCustomer({ calls }: HttpEnvironment): Operation {
 function redactEvent({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'redactEvent',
+    call: 'redact',
     method: 'POST',
     path: '/v1/customers/{id}/events/{revision}/redact',
     summary: 'Replace one value of a stored event for good',

@@ -27,7 +27,7 @@ export function eventMessage({ id, name, value }: { id?: string; name?: string; 
  */
 export async function sendEventStream(
   environment: HttpEnvironment,
-  { reply, context, credentials }: Call,
+  { reply, context, credentials, monitored }: Call,
   open: (context: CallContext) => AsyncIterable<string>,
 ): Promise<void> {
   const { gate, openCalls, logger } = environment;
@@ -41,6 +41,7 @@ export async function sendEventStream(
   try {
     for await (const message of open({ ...context, signal })) {
       signal.throwIfAborted();
+      monitored?.respond();
       if (!begun(reply).write(message)) await drained(environment, reply.raw, signal);
     }
     signal.throwIfAborted();

@@ -135,6 +135,7 @@ function followEvents(environment: HttpEnvironment): Operation {
   let feeds = 0;
   return operation({
     id: 'followEvents',
+    call: 'subscribe',
     method: 'GET',
     path: '/v1/feed',
     summary: 'Follow the events of all customers',

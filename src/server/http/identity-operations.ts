@@ -137,6 +137,7 @@ function changeIdentifier(
 ): Operation {
   return operation({
     id: `${action}Identifier`,
+    call: 'changeIdentifier',
     method,
     path,
     summary,

@@ -1,8 +1,10 @@
 import type { FastifyReply } from 'fastify';
 import { z } from 'zod';
+import type { CallName } from '../../api/calls.js';
 import type { Credentials } from '../../core/access/authentication-gate.js';
 import type { Caller } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
+import type { MonitoredStream } from '../call-monitor.js';
 import type { CallMemory } from '../memory-budget.js';
 import { HTTP_LIMITS } from './limits.js';
 
@@ -21,6 +23,8 @@ export interface Call<Body = unknown> {
   readonly credentials: Credentials;
   readonly reply: FastifyReply;
   readonly memory: CallMemory;
+  /** A stream reports its messages here. */
+  readonly monitored: Pick<MonitoredStream, 'respond'> | undefined;
   /** @param name in lower case */
   header(name: string): string | undefined;
 }
@@ -28,6 +32,8 @@ export interface Call<Body = unknown> {
 interface Description {
   /** The name of the method in generated clients. */
   readonly id: string;
+  /** The call of the table that the metrics count a request as. Default: `id`. */
+  readonly call?: CallName;
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   /** With parameters in braces. */
   readonly path: string;
@@ -61,6 +67,8 @@ interface Definition<Shape extends z.ZodRawShape, Body, Answer> extends Descript
   readonly answer?: z.ZodType<Answer>;
   /** Refuses a caller before its body is read. The dispatcher checks again, and also what only the body names. */
   checkRights?(caller: Caller, parameters: z.output<z.ZodObject<Shape>>): void;
+  /** If the request was a list of calls, returns the failure of each, or undefined for a success. */
+  failuresIn?(answer: NoInfer<Answer>): unknown[] | undefined;
   run(parameters: z.output<z.ZodObject<Shape>>, call: Call<Body>): Promise<NoInfer<Answer>>;
 }
 
@@ -77,6 +85,7 @@ export interface Operation extends Description {
   readonly body?: z.ZodType;
   readonly answer?: z.ZodType;
   checkRights?(caller: Caller, parameters: object): void;
+  failuresIn?(answer: unknown): unknown[] | undefined;
   run(parameters: object, call: Call): Promise<unknown>;
 }
 

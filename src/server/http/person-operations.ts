@@ -35,6 +35,7 @@ export function personOperations(environment: HttpEnvironment): Operation[] {
 function getPerson({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'getPerson',
+    call: 'getPersonOverview',
     method: 'GET',
     path: '/v1/persons/{id}',
     summary: 'Get linked customers, and one state for all of them',
@@ -106,6 +107,7 @@ function includedJson({ state, customers }: IncludedAggregate) {
 function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
   return operation({
     id: 'listPersonEvents',
+    call: 'readPerson',
     method: 'GET',
     path: '/v1/persons/{id}/events',
     summary: "List a person's events in order of occurrence",
@@ -153,6 +155,7 @@ function tokenOf({ customerId, revision }: RecordedEvent): string {
 function explainPersonValue({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'explainPersonValue',
+    call: 'explainPerson',
     method: 'GET',
     path: '/v1/persons/{id}/why',
     summary: "List the events behind a part of a person's state",

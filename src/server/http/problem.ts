@@ -49,19 +49,20 @@ export const HTTP_STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
 export class HttpRefusal extends Error {
   override readonly name = 'HttpRefusal';
   readonly status: number;
+  readonly code: string;
 
   constructor(status: number, message: string) {
     super(message);
     this.status = status;
+    this.code = STATUS_CODES[status]!.toUpperCase().replaceAll(' ', '_');
   }
 }
 
 /** Problem details (RFC 9457). */
 export function problemOf(thrown: unknown, logger: Logger): Problem {
   if (thrown instanceof HttpRefusal) {
-    const { status, message: detail } = thrown;
-    const title = STATUS_CODES[status]!;
-    return { title, status, detail, code: title.toUpperCase().replaceAll(' ', '_'), retryable: false };
+    const { status, code, message: detail } = thrown;
+    return { title: STATUS_CODES[status]!, status, detail, code, retryable: false };
   }
   const { code, message: detail, retryable, retryAfterMs, details } = failureOf(thrown, logger);
   const status = HTTP_STATUS_BY_CODE[code];

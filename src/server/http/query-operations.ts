@@ -33,6 +33,7 @@ function findCustomers(environment: HttpEnvironment): Operation {
   const { calls, model } = environment;
   return operation({
     id: 'findCustomers',
+    call: 'find',
     method: 'GET',
     path: '/v1/customers',
     summary: 'Find customers by an index, or list all',
@@ -69,6 +70,7 @@ function searchCustomers(environment: HttpEnvironment): Operation {
   const { calls } = environment;
   return operation({
     id: 'searchCustomers',
+    call: 'search',
     method: 'GET',
     path: '/v1/search',
     summary: 'Search the ids and all indexes at once',

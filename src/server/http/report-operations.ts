@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { RULE_CODES } from '../../core/model/rule-errors.js';
 import { checkReport } from '../../features/reports/check-report.js';
 import type { HttpEnvironment } from './environment.js';
@@ -45,6 +45,10 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     checksBody: true,
     checkCounts: (body) =>
       Array.isArray(body) ? checkList(body, clock.nowMs()) : checkReport(body, clock.nowMs()),
+    failuresIn: (answer) =>
+      Array.isArray(answer)
+        ? answer.map(({ problem }) => problem && new RingfoldError(problem.code as ErrorCode, problem.detail))
+        : undefined,
     async run(_, { body, context }) {
       if (!Array.isArray(body)) return await store(body, context);
       const results: schemas.Reported[] = [];

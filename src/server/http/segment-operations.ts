@@ -38,6 +38,7 @@ export function segmentOperations(calls: Calls): Operation[] {
     }),
     operation({
       id: 'getSegment',
+      call: 'listSegments',
       method: 'GET',
       path: PATH,
       summary: 'Read a segment, with its count',
@@ -112,6 +113,7 @@ export function segmentOperations(calls: Calls): Operation[] {
     }),
     operation({
       id: 'getSegmentsOf',
+      call: 'getPersonSegments',
       method: 'GET',
       path: '/v1/customers/{id}/segments',
       summary: "List the segments that a customer's person is in now",

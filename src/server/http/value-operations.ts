@@ -34,6 +34,7 @@ export function valueOperations(environment: HttpEnvironment): Operation[] {
 function listValues({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'listValues',
+    call: 'getValues',
     method: 'GET',
     path: '/v1/customers/{id}/values',
     summary: "List the names of a customer's values",
@@ -58,6 +59,7 @@ function listValues({ calls }: HttpEnvironment): Operation {
 function getValue({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'getValue',
+    call: 'getValues',
     method: 'GET',
     path: VALUE_PATH,
     summary: 'Get a value',
@@ -92,6 +94,7 @@ function isJson(bytes: Uint8Array): boolean {
 function putValue(environment: HttpEnvironment): Operation {
   return operation({
     id: 'putValue',
+    call: 'write',
     method: 'PUT',
     path: VALUE_PATH,
     summary: 'Store a value',
@@ -114,6 +117,7 @@ function putValue(environment: HttpEnvironment): Operation {
 function deleteValue(environment: HttpEnvironment): Operation {
   return operation({
     id: 'deleteValue',
+    call: 'write',
     method: 'DELETE',
     path: VALUE_PATH,
     summary: 'Delete a value',
@@ -138,6 +142,7 @@ function expectedVersionOf(call: Call): number | undefined {
 function writeCustomer(environment: HttpEnvironment): Operation {
   return operation({
     id: 'writeCustomer',
+    call: 'write',
     method: 'POST',
     path: '/v1/customers/{id}/writes',
     summary: 'Change several streams and values of a customer atomically',

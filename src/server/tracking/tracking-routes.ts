@@ -20,7 +20,7 @@ import { andThen } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import type { SlowRequests } from '../../service/slow-requests.js';
+import { type CallMonitor, type Monitoring, monitorOf } from '../call-monitor.js';
 import type { HeaderList, HttpRequest, Routes } from '../http/http-request.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from '../http/problem.js';
 import type { Problem } from '../http/schemas.js';
@@ -63,7 +63,7 @@ export interface TrackingServices {
   readonly webhooks: WebhookReceiver;
   readonly keys: WriteKeys;
   readonly logger: Logger;
-  readonly slowRequests?: SlowRequests;
+  readonly monitoring?: Monitoring;
   readonly clock: Clock;
 }
 
@@ -71,6 +71,10 @@ interface Call extends RequestTarget {
   readonly request: HttpRequest;
   /** The request's write key, once it has been found. */
   key: StoredKey | undefined;
+  /** Undefined unless the request carries messages or a webhook. */
+  monitor?: CallMonitor;
+  trace?: RequestTrace;
+  failure?: unknown;
 }
 
 interface Answer {
@@ -86,10 +90,15 @@ export function trackingRoutes(services: TrackingServices): Routes {
 
 class TrackingRoutes {
   readonly #services: TrackingServices;
+  readonly #monitors = new Map<string, CallMonitor | undefined>();
   #loggedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(services: TrackingServices) {
     this.#services = services;
+    for (const logName of [...MESSAGE_TYPES, 'batch', 'webhook']) {
+      const methodName = logName === 'webhook' ? 'Webhook' : 'Track';
+      this.#monitors.set(logName, monitorOf(services.monitoring, 'tracking', { methodName, logName }));
+    }
   }
 
   async serve(request: HttpRequest): Promise<void> {
@@ -101,6 +110,8 @@ class TrackingRoutes {
     } catch (thrown) {
       answer = this.#failure(call, thrown);
     }
+    if (call.trace === undefined) call.monitor?.endUntimed(call.failure);
+    else call.monitor?.end(call.trace.startedAtMs, call, call.failure);
     this.#services.tracker.meters.countRequest(answer.status);
     request.send(answer.status, answer.headers, answer.text);
   }
@@ -140,6 +151,7 @@ class TrackingRoutes {
 
   async #receiveWebhook(call: Call): Promise<Answer> {
     if (call.request.incoming.method !== 'POST') return this.#refuseMethod(call, 'POST');
+    call.monitor = this.#monitors.get('webhook');
     const { deliveries } = this.#services.keys;
     const key = await this.#webhookKeyOf(call).catch(async (thrown) => {
       // The keys are unreadable, so the signature can only be checked later.
@@ -165,7 +177,7 @@ class TrackingRoutes {
     // The key may have been revoked while the body arrived.
     const key = await this.#webhookKeyOf(call);
     if (!(await webhooks.admit(key, delivery))) return 'ignored';
-    return await this.#traced(call, 'webhook', (trace) => webhooks.store(key, delivery, socket, trace));
+    return await webhooks.store(key, delivery, socket, this.#startTrace(call));
   }
 
   async #webhookKeyOf(call: Call): Promise<StoredKey> {
@@ -174,27 +186,16 @@ class TrackingRoutes {
     throw new HttpRefusal(404, 'no webhook key has this name; see `ringfold write-key list`');
   }
 
-  /** Times `work` for the log of slow requests. Call it after the upload, or slow senders could fill that log. */
-  async #traced<Result>(
-    call: Call,
-    name: string,
-    work: (trace: RequestTrace) => Promise<Result>,
-  ): Promise<Result> {
-    const { clock, slowRequests } = this.#services;
-    const trace = new RequestTrace(clock, call.request.id);
-    try {
-      const result = await work(trace);
-      slowRequests?.ended('tracking', name, trace);
-      return result;
-    } catch (thrown) {
-      slowRequests?.ended('tracking', name, trace, thrown);
-      throw thrown;
-    }
+  /** Starts the call's time. Call it after the upload, or slow senders could fill the log of slow requests. */
+  #startTrace(call: Call): RequestTrace {
+    call.trace = new RequestTrace(this.#services.clock, call.request.id);
+    return call.trace;
   }
 
   async #track(call: Call, route: MessageRoute): Promise<Answer> {
     const { tracker, keys, logger } = this.#services;
     const { request, keyText } = call;
+    call.monitor = this.#monitors.get(route);
     const early = keyText === undefined ? undefined : await this.#authenticate(call, keyText);
     if (early !== undefined) tracker.checkRate(early);
     const body = await readFields(request, early, this.#services.clock);
@@ -208,9 +209,7 @@ class TrackingRoutes {
       isCancelled: () => request.incoming.socket.destroyed,
       userAgent: request.incoming.headers['user-agent'],
     };
-    const rejections = await this.#traced(call, route, (trace) =>
-      tracker.track(key, type, body, trace, upload),
-    );
+    const rejections = await tracker.track(key, type, body, this.#startTrace(call), upload);
     if (rejections.size === 0) return ALL_STORED;
     const rejected = [...rejections].map(([index, { reason, detail }]) => ({
       index,
@@ -221,7 +220,8 @@ class TrackingRoutes {
     const { reason, detail = 'the message was rejected; `ringfold write-key rejected` says why' } =
       rejected[0]!;
     const code = reason === 'too-large' ? 'REQUEST_TOO_LARGE' : 'INVALID_ARGUMENT';
-    return answerOf(problemOf(new RingfoldError(code, detail, { details: { reason } }), logger));
+    call.failure = new RingfoldError(code, detail, { details: { reason } });
+    return answerOf(problemOf(call.failure, logger));
   }
 
   /** @throws UNAUTHENTICATED, PERMISSION_DENIED */
@@ -251,7 +251,9 @@ class TrackingRoutes {
   }
 
   /** Turns an error into an answer. Libraries retry after 429 and 5xx, and drop the messages after any other status. */
-  #failure({ request, path, key }: Call, thrown: unknown): Answer {
+  #failure(call: Call, thrown: unknown): Answer {
+    call.failure = thrown;
+    const { request, path, key } = call;
     const { keys, logger, clock } = this.#services;
     const problem = problemOf(thrown, logger);
     const { status, code, detail, details, retryAfterMs = 1 } = problem;

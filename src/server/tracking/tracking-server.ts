@@ -12,7 +12,7 @@ const VERIFY_INTERVAL_MS = 2000;
 
 export type TrackingServerOptions = TrackerParts &
   Pick<PortOptions, 'listen' | 'tls' | 'budget' | 'logger'> &
-  Pick<TrackingServices, 'slowRequests'> & {
+  Pick<TrackingServices, 'monitoring'> & {
     readonly deliveryParts: DeliveryParts;
     readonly secretSources: SecretSources;
   };

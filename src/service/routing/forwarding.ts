@@ -4,9 +4,11 @@ import { PEER_CALLS } from '../../api/peer-calls.js';
 import { type Method, orThrow } from '../../codec/method.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Clock } from '../../ports/clock.js';
 import type { NodeCallOptions, Peers } from '../../ports/engine.js';
 import type { PeerCallContext } from '../../ports/peer-transport.js';
+import type { SlowRequests } from '../slow-requests.js';
 import { hasRuns, serveLookupRuns } from './lookup-runs.js';
 
 /** A call travels between nodes in the bytes that a client would send, under its name in the .proto. */
@@ -19,11 +21,11 @@ export async function forwardCall<Request, Response>(
   nodeId: string,
   call: ForwardedCall<Request, Response>,
   request: Request,
-  { principal, deadlineMs, signal }: NodeCallOptions,
+  { principal, deadlineMs, signal, requestId }: NodeCallOptions,
 ): Promise<Response> {
   const bytes = call.requestSerialize(request);
   return call.responseDeserialize(
-    await peers.call(nodeId, call.methodName, bytes, { principal, deadlineMs, signal }),
+    await peers.call(nodeId, call.methodName, bytes, { principal, deadlineMs, signal, requestId }),
   );
 }
 
@@ -47,21 +49,32 @@ export function serveForwardedCalls(
   peers: Peers,
   local: Calls & HandlersOf<typeof PEER_CALLS>,
   clock: Clock,
+  slowRequests: SlowRequests,
 ): void {
   const room = new ForwardedRoom(clock);
   for (const [name, call] of rowsOf({ ...CALLS, ...PEER_CALLS })) {
     if (call.route === 'any_node') continue;
-    if (hasRuns(call)) serveLookupRuns(peers, call, local[name] as Handler, room, clock);
-    if (call.responseStream)
+    if (call.responseStream) {
       serveStream(peers, call, local[name] as Handler<unknown, AsyncIterable<unknown>>);
-    else serveCall(peers, call, local[name] as Handler, room);
+      continue;
+    }
+    const handler = slowRequests.forPeers(call.methodName, local[name] as Handler);
+    if (hasRuns(call)) serveLookupRuns(peers, call, handler, room, clock);
+    serveCall(peers, call, handler, room, clock);
   }
 }
 
-export function serveCall(peers: Peers, call: AnyCall, handler: Handler, room: AnswerRoom): void {
-  peers.handle(call.methodName, (bytes, principal, peer) => {
+export function serveCall(
+  peers: Peers,
+  call: AnyCall,
+  handler: Handler,
+  room: AnswerRoom,
+  clock: Clock,
+): void {
+  peers.handle(call.methodName, (bytes, principal, peer, requestId) => {
     const request = orThrow(call.requestDeserialize(bytes));
-    const response = handler(request, new ForwardedContext(principal, peer, room));
+    const trace = new RequestTrace(clock, requestId);
+    const response = handler(request, new ForwardedContext(principal, peer, room, trace));
     return response instanceof Promise
       ? response.then(call.responseSerialize)
       : call.responseSerialize(response);
@@ -73,12 +86,14 @@ class ForwardedContext implements CallContext {
   readonly principal: string;
   readonly deadlineMs: number;
   readonly room: AnswerRoom;
+  readonly trace: RequestTrace;
   readonly #peer: PeerCallContext;
 
-  constructor(principal: string, peer: PeerCallContext, room: AnswerRoom) {
+  constructor(principal: string, peer: PeerCallContext, room: AnswerRoom, trace: RequestTrace) {
     this.principal = principal;
     this.deadlineMs = peer.deadlineMs;
     this.room = room;
+    this.trace = trace;
     this.#peer = peer;
   }
 

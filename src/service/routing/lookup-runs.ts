@@ -9,6 +9,7 @@ import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Cancellation } from '../../lib/async/cancellation.js';
 import { onAbort } from '../../lib/async/on-abort.js';
+import { RequestTrace } from '../../lib/async/request-trace.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import type { OwnerWatch } from './owner-watch.js';
@@ -129,8 +130,9 @@ export class LookupRuns {
       const { name, codec } = RUN_METHODS[call.methodName]!;
       const bytes = codec.request.encode(run.map(({ request }) => call.requestSerialize(request)));
       const customerIds = run.map(({ request }) => request.customerId);
+      const requestId = run.map(({ context }) => context.trace?.id).join(',');
       const answer = await this.#ownerWatch.answer(owner, customerIds, context, (watched) =>
-        this.#peers.call(owner, name, bytes, watched),
+        this.#peers.call(owner, name, bytes, { ...watched, requestId }),
       );
       return codec.response.decode(answer);
     } finally {
@@ -147,7 +149,8 @@ export function serveLookupRuns(
   clock: Clock,
 ): void {
   const { name, codec } = RUN_METHODS[call.methodName]!;
-  peers.handle(name, async (bytes, principal, { deadlineMs }) => {
+  peers.handle(name, async (bytes, principal, { deadlineMs }, requestId = '') => {
+    const requestIds = requestId.split(',');
     const requests = codec.request.decode(bytes);
     const results = requests.map((): unknown => LEFT_OUT);
     const pending: Promise<void>[] = [];
@@ -159,7 +162,8 @@ export function serveLookupRuns(
     };
     for (let at = 0; at < requests.length && sizeBytes < RUN_ANSWER_BYTES_MAX; at++) {
       try {
-        const result = lookUp(orThrow(requests[at]!), { principal, deadlineMs, room });
+        const trace = new RequestTrace(clock, requestIds[at] || undefined);
+        const result = lookUp(orThrow(requests[at]!), { principal, deadlineMs, room, trace });
         if (result instanceof Promise) pending.push(result.then((late) => keep(at, late)));
         else keep(at, result);
       } catch {

@@ -104,7 +104,12 @@ export class OwnerWatch {
       id: ++this.lastId,
       nodeId,
       partitions: customers.map((customer) => this.routes.partitionOf(customer)),
-      context: { principal: context.principal, deadlineMs: context.deadlineMs, signal: abort },
+      context: {
+        principal: context.principal,
+        deadlineMs: context.deadlineMs,
+        signal: abort,
+        requestId: context.trace?.id,
+      },
       abort,
       cancelGrace: undefined,
       abandonedBy: undefined,

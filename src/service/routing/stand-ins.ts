@@ -45,8 +45,8 @@ export class StandIns {
     };
     for (const [name, call] of FOLDED_CALLS) {
       const plain = withOwnModel(routed[name] as Handler);
-      serveCall(this.#peers, standInCall(call, false), plain, room);
-      serveCall(this.#peers, standInCall(call, true), call.mask!(plain as never, access), room);
+      serveCall(this.#peers, standInCall(call, false), plain, room, this.#clock);
+      serveCall(this.#peers, standInCall(call, true), call.mask!(plain as never, access), room, this.#clock);
     }
   }
 

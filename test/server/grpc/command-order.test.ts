@@ -4,10 +4,10 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
-import { SlowRequests } from '../../../src/service/slow-requests.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { silentLogger } from '../../support/open-node.js';
+import { loggingAllTo } from '../../support/slow-log.js';
 import { aGet, anAppend, anOrder } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -34,7 +34,7 @@ async function start() {
     listen: '127.0.0.1:0',
     clock: { ...systemClock, scheduler },
     logger: silentLogger,
-    slowRequests: new SlowRequests(systemClock, logger, 0),
+    monitoring: loggingAllTo(logger),
   });
   onTestFinished(() => server.close(0));
 

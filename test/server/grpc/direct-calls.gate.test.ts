@@ -15,11 +15,11 @@ import type { CallContext } from '../../../src/core/customer-store.js';
 import { answerDirectly } from '../../../src/server/grpc/direct-calls.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import { CALLER_BYTES_MAX, MemoryBudget } from '../../../src/server/memory-budget.js';
-import { SlowRequests } from '../../../src/service/slow-requests.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { silentLogger } from '../../support/open-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
+import { loggingAllTo } from '../../support/slow-log.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { framed } from '../hoarders.js';
 
@@ -151,7 +151,7 @@ describe.each(['direct', 'grpc-js'] as const)('a call on the path %s', (path) =>
       listen: '127.0.0.1:0',
       clock: systemClock,
       logger: silentLogger,
-      slowRequests: new SlowRequests(systemClock, { ...silentLogger, info: (line) => slow.push(line) }, 0),
+      monitoring: loggingAllTo({ ...silentLogger, info: (line) => slow.push(line) }),
       budget,
     });
     onTestFinished(() => server.close(0));

@@ -10,8 +10,10 @@ import { serveForwardedCalls } from '../../../src/service/routing/forwarding.js'
 import { LookupRuns } from '../../../src/service/routing/lookup-runs.js';
 import { OwnerWatch } from '../../../src/service/routing/owner-watch.js';
 import { Router } from '../../../src/service/routing/router.js';
+import { SlowRequests } from '../../../src/service/slow-requests.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { silentLogger } from '../../support/open-node.js';
 import { aGet } from '../../support/store-requests.js';
 
 const MAP = new PartitionMap(equalKeyRanges(1024));
@@ -78,7 +80,12 @@ function forwardingNode() {
     new LookupRuns(peers, watch, clock),
   );
   const { calls } = dispatcherOf({ get }, { router });
-  serveForwardedCalls(peers, { get } as never, clock);
+  serveForwardedCalls(
+    peers,
+    { get } as never,
+    clock,
+    new SlowRequests(clock, silentLogger, Number.POSITIVE_INFINITY),
+  );
   return {
     clock,
     sent,
