@@ -3,24 +3,53 @@ import type { EventOf, EventTypeOf, StateOf, StoredEventOf } from '../core/model
 import type {
   AppendOptions,
   AppendResult,
+  CallOptions,
   EventReading,
+  Expected,
   GetOptions,
   Lookup,
+  LookupOutcome,
   NewEvent,
   ReadOptions,
   RecordedEvent,
   UpdateOptions,
 } from './call-types.js';
-import type { ConsumeOptions, Consumer, EventHandler, TimerHandler } from './consume-types.js';
+import type {
+  Attempt,
+  ConsumeOptions,
+  Consumer,
+  Effects,
+  EventHandler,
+  TimerCall,
+  TimerHandler,
+} from './consume-types.js';
+import type { Identifiers, Person, PersonLookupOptions } from './people-types.js';
+import type { WithoutMistakes } from './result-check-types.js';
+import type { CustomerChanges, WriteOptions, WriteResult } from './value-types.js';
 
 /** The client's calls for one kind of aggregate, with the types of its model. */
 export interface AggregateClient<Defined extends Aggregate> {
   append(
     customerId: string,
-    events: TypedEvent<Defined> | readonly TypedEvent<Defined>[],
+    events: OneOrMany<TypedEvent<Defined>>,
     options?: Omit<AppendOptions, 'aggregate'>,
   ): Promise<AppendResult>;
   get(customerId: string, options?: Omit<GetOptions, 'aggregate'>): Promise<Lookup<StateOf<Defined>>>;
+  getMany(
+    customerIds: readonly string[],
+    options?: Pick<GetOptions, 'consistency' | 'sessionToken'> & CallOptions,
+  ): Promise<LookupOutcome<StateOf<Defined>>[]>;
+  /** Like `Client.person`, with this aggregate's state. */
+  person(
+    who: string | Identifiers,
+    options?: Omit<PersonLookupOptions, 'aggregate'>,
+  ): Promise<Person<StateOf<Defined>> | undefined>;
+  /** Like `Client.write`. An append goes to this aggregate, unless it has another: `{ aggregate: cart, events }`. */
+  write<const Targets extends readonly unknown[]>(
+    customerId: string,
+    changes: TypedChanges<Defined, Targets>,
+    options?: WriteOptions,
+  ): Promise<WriteResult>;
   update(
     customerId: string,
     decide: TypedDecide<Defined>,
@@ -34,13 +63,76 @@ export interface AggregateClient<Defined extends Aggregate> {
   /**
    * Like `Client.consume`, for the events of this aggregate. `eventTypes` narrows their type. The type of the
    * consumer's own state comes from the handler: `(event, { state }: Attempt<{ orders: number }>) => …`.
+   *
+   * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names.
    */
-  consume<State = unknown>(name: string, handler: EventHandler<TypedRecordedEvent<Defined>, State>): Consumer;
-  consume<Type extends EventTypeOf<Defined> = EventTypeOf<Defined>, State = unknown, TimerData = unknown>(
+  consume<State = unknown, Result extends TypedResult<Defined> = UntypedResult>(
     name: string,
-    options: TypedConsumeOptions<Type, State, TimerData>,
-    handler: EventHandler<TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, State>,
+    handler: TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
   ): Consumer;
+  consume<
+    Type extends EventTypeOf<Defined> = EventTypeOf<Defined>,
+    State = unknown,
+    TimerData = unknown,
+    Result extends TypedResult<Defined> = UntypedResult,
+    TimerResult extends TypedResult<Defined> = UntypedResult,
+  >(
+    name: string,
+    options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer'> & {
+      onTimer?: TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult> | undefined;
+    },
+    handler: TypedHandler<
+      Defined,
+      TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
+      State,
+      Result
+    >,
+  ): Consumer;
+}
+
+/** Like `CustomerChanges`. `Targets` is inferred from the `aggregate` of each append. */
+export interface TypedChanges<Defined extends Aggregate, Targets extends readonly unknown[] = unknown[]>
+  extends Omit<CustomerChanges, 'appends'> {
+  /** Each aggregate at most once. */
+  appends?: { readonly [At in keyof Targets]: TypedAppend<Defined, Targets[At]> } | undefined;
+}
+
+interface TypedAppend<Defined extends Aggregate, Target> {
+  /** A definition or a name. The events of another aggregate have types only with its definition. */
+  aggregate?: Target | undefined;
+  events: OneOrMany<EventFor<Defined, Target>>;
+  expected?: Expected | undefined;
+}
+
+type EventFor<Defined extends Aggregate, Target> = Target extends Aggregate
+  ? TypedEvent<Target>
+  : Target extends string
+    ? Target extends Defined['type']
+      ? TypedEvent<Defined>
+      : NewEvent
+    : TypedEvent<Defined>;
+
+type OneOrMany<Item> = Item | readonly Item[];
+
+type TypedHandler<Defined extends Aggregate, Subject, State, Result> = ((
+  subject: Subject,
+  attempt: Attempt<State>,
+) => Result | UntypedResult | Promise<Result | UntypedResult>) &
+  WithoutMistakes<Defined, Result>;
+
+type UntypedResult = Awaited<ReturnType<EventHandler>>;
+
+/** Accepts any result. The typed part makes editors suggest events, and the compiler keep literals for the check. */
+type TypedResult<Defined extends Aggregate> = UntypedResult | OwnEffects<Defined>;
+
+interface OwnEffects<Defined extends Aggregate> extends Omit<Effects, 'append'> {
+  append: readonly {
+    customerId: string;
+    aggregate?: Defined['type'];
+    events: OneOrMany<
+      TypedEvent<Defined> | { type: (string & Record<never, never>) | EventTypeOf<Defined>; data: unknown }
+    >;
+  }[];
 }
 
 /** The options of a consumer of one aggregate. */
@@ -66,7 +158,4 @@ export type TypedDecide<Defined extends Aggregate> = (
   found: Lookup<StateOf<Defined>>,
 ) => TypedDecided<Defined> | Promise<TypedDecided<Defined>>;
 
-type TypedDecided<Defined extends Aggregate> =
-  | TypedEvent<Defined>
-  | readonly TypedEvent<Defined>[]
-  | undefined;
+type TypedDecided<Defined extends Aggregate> = OneOrMany<TypedEvent<Defined>> | undefined;

@@ -1,0 +1,119 @@
+import type { ErrorCode } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import { customer } from '../../core/shop/customer.js';
+import { isThenable } from '../../lib/async/is-thenable.js';
+import { withVersions } from '../calls/typed-events.js';
+import type { Effects, EventHandler } from '../consume-types.js';
+import type { Client, NewEvent } from '../types.js';
+
+type Result = Awaited<ReturnType<EventHandler>>;
+type Append = NonNullable<Effects['append']>[number];
+
+/** After these refusals, `customer` would refuse the event whatever its data. */
+const REFUSALS_OF_TYPE: readonly ErrorCode[] = ['UNKNOWN_EVENT', 'UNKNOWN_AGGREGATE', 'PERMISSION_DENIED'];
+
+/**
+ * Chooses the aggregate for the appends of a typed consumer that name none.
+ *
+ * The default is `customer`, and released programs rely on that. So an append goes to the consumer's own aggregate only
+ * if that lists all its events, and `customer` cannot take them. The node is asked, because its model may extend or
+ * replace `customer`. Malformed results are passed on unchanged, for the consumer to check.
+ */
+export class ResultRouter {
+  readonly #client: Client;
+  readonly #own: Aggregate;
+  readonly #consumerName: string;
+  /** By event type: whether `customer` takes it. */
+  readonly #answers = new Map(customer.eventTypes.map((type) => [type, true]));
+  readonly #warnings = new Set<string>();
+
+  constructor(client: Client, own: Aggregate, consumerName: string) {
+    this.#client = client;
+    this.#own = own;
+    this.#consumerName = consumerName;
+  }
+
+  wrap<Subject>(handler: EventHandler<Subject>): EventHandler<Subject> {
+    if (typeof handler !== 'function') return handler;
+    return (subject, attempt) => {
+      const result = handler(subject, attempt);
+      return isThenable(result) ? Promise.resolve(result).then(this.#routeAll) : this.#routeAll(result);
+    };
+  }
+
+  readonly #routeAll = (result: Result): Result | Promise<Result> => {
+    const appends = (result as Effects | undefined)?.append;
+    if (!Array.isArray(appends)) return result;
+    for (const append of appends) this.#warnOfOlderVersion(append);
+    if (!appends.some((append) => this.#mayBeOwn(append))) return result;
+    return this.#route(appends).then((append) => ({ ...(result as Effects), append }));
+  };
+
+  async #route(appends: readonly Append[]): Promise<Append[]> {
+    const routed: Append[] = [];
+    for (const append of appends) {
+      const isOwn = this.#mayBeOwn(append) && !(await this.#staysWithCustomer(append));
+      routed.push(
+        isOwn
+          ? { ...append, aggregate: this.#own.type, events: withVersions(this.#own, append.events) }
+          : append,
+      );
+    }
+    return routed;
+  }
+
+  #mayBeOwn(append: Append | undefined): boolean {
+    const { type, eventVersions } = this.#own;
+    if (type === customer.type || append?.aggregate !== undefined) return false;
+    const events = eventsOf(append);
+    return events.length > 0 && events.every((event) => eventVersions.has(event?.type));
+  }
+
+  async #staysWithCustomer(append: Append): Promise<boolean> {
+    const types = eventsOf(append).map(({ type }) => type);
+    for (const type of types) {
+      if (!(this.#answers.get(type) ?? (await this.#customerTakes(append.customerId, type)))) return false;
+    }
+    this.#warnOnce(
+      `'${types[0]}' goes to the aggregate 'customer', although '${this.#own.type}' has such an event. Set \`aggregate\` in the result`,
+    );
+    return true;
+  }
+
+  /** Without a clear answer, the default stands, and the node is asked again next time. */
+  async #customerTakes(customerId: string, type: string): Promise<boolean> {
+    if ((await this.#client.featureLevel()) < FEATURE_LEVELS.appendChecks) return true;
+    const [check] = await this.#client.checkAppends([{ customerId, events: { type, data: {} } }]);
+    const code = check?.status === 'refused' ? check.error.code : undefined;
+    const takes = code === undefined || code === 'INVALID_EVENT';
+    if (!takes && !REFUSALS_OF_TYPE.includes(code)) return true;
+    this.#answers.set(type, takes);
+    return takes;
+  }
+
+  /** The types describe the newest shape, but a released program may return the shape of `defaultVersion`. */
+  #warnOfOlderVersion(append: Append | undefined): void {
+    const { type, defaultVersions } = this.#own;
+    if ((append?.aggregate ?? customer.type) !== type) return;
+    for (const event of eventsOf(append)) {
+      const version = defaultVersions?.get(event?.type);
+      if (version !== undefined && event.version === undefined)
+        this.#warnOnce(
+          `'${event.type}' is read as version ${version}, its defaultVersion. Set \`version\` in the result`,
+        );
+    }
+  }
+
+  #warnOnce(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    process.emitWarning(`consumer '${this.#consumerName}': ${message}`, {
+      code: 'RINGFOLD_AMBIGUOUS_APPEND',
+    });
+  }
+}
+
+function eventsOf(append: Append | undefined): NewEvent[] {
+  return [append?.events ?? []].flat();
+}
