@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect, customer, defineProjection } from '../../src/client/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
+import { nodeWithFailedSegment } from '../support/failed-segment.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { startRealNode } from '../support/real-node.js';
@@ -83,6 +84,10 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     expect(output).toMatch(/^Ran [1-9].*\n\nOK$/m);
     expect(output).not.toMatch(/never retrieved|never awaited|was destroyed/);
   }
+
+  it('names stale segments', async () => {
+    await passes('stale_segments', { NODE_ADDRESS: (await nodeWithFailedSegment()).address });
+  });
 
   it('has its license and its types', async () => {
     const program = "import importlib.metadata as m; print(*(file.name for file in m.files('ringfold')))";

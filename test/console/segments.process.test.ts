@@ -248,6 +248,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
       .waitFor();
     await page.goto(`${url}/#/customers/c1`);
     await textsOf(card(page, 'Segments').locator('li > *')).toEqual(['known', 'Why?', 'low', 'Failed']);
+    await card(page, 'Segments').getByText('“low” is stale').waitFor();
     await page.getByRole('link', { name: 'low' }).click();
     await page.getByRole('alert').getByText('score').first().waitFor();
     await button(page, 'Edit').click();

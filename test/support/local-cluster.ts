@@ -362,6 +362,8 @@ function complaintsAbout(whole: ClusterStatus, runningCount: number, options: Se
 
 /** With one node there is one voter, and no tolerance: what its operator wanted. */
 function isExpected({ kind }: Finding, runningCount: number): boolean {
+  // Waiting does not mend a segment.
+  if (kind === 'segment_failed') return true;
   return runningCount < 3 && (kind === 'no_tolerance' || kind === 'too_few_voters');
 }
 

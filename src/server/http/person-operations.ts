@@ -63,10 +63,8 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         withSegments,
         orderLimit,
       };
-      const { person, aggregates, segments, hasStaleDefinitions, orders } = await calls.getPersonOverview(
-        request,
-        context,
-      );
+      const { person, aggregates, segments, staleSegments, hasStaleDefinitions, orders } =
+        await calls.getPersonOverview(request, context);
       found(person, by ?? (id.includes('@') ? 'email' : undefined));
       return {
         id: person.personId,
@@ -85,6 +83,7 @@ function getPerson({ calls }: HttpEnvironment): Operation {
         aggregates:
           include && Object.fromEntries(aggregates.map((one) => [one.aggregateType, includedJson(one)])),
         segments: withSegments ? segments : undefined,
+        staleSegments: staleSegments.length > 0 ? staleSegments : undefined,
         hasStaleDefinitions: hasStaleDefinitions || undefined,
         orders: orders && {
           latest: orders.orders.map(orderJson),

@@ -121,8 +121,15 @@ export function segmentOperations(calls: Calls): Operation[] {
       parameters: CUSTOMER,
       answer: SegmentNames,
       run: async ({ id: customerId }, { context }) => {
-        const { names, hasStaleDefinitions } = await calls.getPersonSegments({ customerId }, context);
-        return { segments: names, hasStaleDefinitions: hasStaleDefinitions || undefined };
+        const { names, staleSegments, hasStaleDefinitions } = await calls.getPersonSegments(
+          { customerId },
+          context,
+        );
+        return {
+          segments: names,
+          staleSegments: staleSegments.length > 0 ? staleSegments : undefined,
+          hasStaleDefinitions: hasStaleDefinitions || undefined,
+        };
       },
     }),
     operation({

@@ -1,6 +1,6 @@
 /** Segments in a cluster whose nodes have different models. */
 import { expect, it } from 'vitest';
-import type { Model } from '../../../src/core/model/index.js';
+import { createModel, customer, type Model } from '../../../src/core/model/index.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
@@ -78,6 +78,22 @@ it('a model causes only backfills, forward and back, and real changes stay real'
     ]);
     // A partition can change its model three times in each direction.
     expect(all.length, id).toBeLessThanOrEqual(6);
+  }
+});
+
+it('every node answers while the nodes lose an aggregate one by one', async () => {
+  await using cluster = await MemoryCluster.start({ nodes: 3, model: FIRST });
+  const { score, settled, restart } = await withPersons(cluster);
+  for (const id of IDS) await score(id, 4);
+  await settled();
+  for (const changed of cluster.nodes) {
+    await restart(changed, createModel([customer]));
+    await settled();
+    for (const member of cluster.nodes)
+      for (const customerId of IDS)
+        expect(
+          await cluster.patiently(async () => member.node.store.getPersonSegments({ customerId }, anyCall)),
+        ).toMatchObject({ names: ['high'], ...(member === changed && { staleSegments: ['high'] }) });
   }
 });
 

@@ -157,7 +157,10 @@ it('a customer with too many events is reported, and the others go on', async ()
     expect((await root.segments.get('twice')).problem).toMatch(
       /^1 person could not be evaluated.*why twice "bot"$/,
     );
-    await expect(root.segmentsOf('bot')).rejects.toThrow('would read more than 300 events of this person');
+    expect((await root.segmentsOf('bot')).staleSegments).toContain('twice');
+    await expect(root.segments.why('twice', 'bot')).rejects.toThrow(
+      'would read more than 300 events of this person',
+    );
     await root.segments.define('twice', { did: 'page-viewed', aggregate: 'activity', gte: 2 });
     expect(await collect(root.segments.members('twice'))).toHaveLength(2);
     expect((await root.segments.get('twice')).problem).toBeUndefined();

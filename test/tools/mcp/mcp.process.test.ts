@@ -8,6 +8,7 @@ import { connectAdmin } from '../../../src/client/index.js';
 import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import { codeBlocks } from '../../docs/markdown.js';
 import { membersOf } from '../../features/reports/law/readers.js';
+import { nodeWithFailedSegment } from '../../support/failed-segment.js';
 import { startRealNode } from '../../support/real-node.js';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -47,6 +48,14 @@ async function assistantOf(shop: { node: { address: string } }, env: Record<stri
   };
   return { client, call };
 }
+
+it('a person comes with its stale segments', async () => {
+  const { call } = await assistantOf({ node: await nodeWithFailedSegment() });
+  expect(await call('person', { customerId: 'ana' })).toMatchObject({
+    warning: expect.stringContaining('out of date'),
+    untrusted: { segments: ['low', 'vip'], staleSegments: ['low'] },
+  });
+});
 
 it('each tool answers, with amounts as money and stored text marked as untrusted', async () => {
   const { client, call } = await assistantOf(await openShop());

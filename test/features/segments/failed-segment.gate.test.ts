@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import { connect } from '../../../src/client/index.js';
+import { nodeWithFailedSegment } from '../../support/failed-segment.js';
+import { askHttp } from '../../support/http-api.js';
+import { runAt } from '../../support/real-node.js';
+
+it('every entrance names a stale segment, for members and others', async () => {
+  const node = await nodeWithFailedSegment();
+  await using client = connect(node.address);
+  await client.append('ben', { type: 'tagged', data: { tag: 'vip' } });
+
+  for (const [id, segments] of Object.entries({ ana: ['low', 'vip'], ben: ['vip'] })) {
+    const names = await client.segmentsOf(id);
+    const answers = [
+      { segments: [...names], staleSegments: names.staleSegments },
+      await client.person(id, { include: { segments: true } }),
+    ];
+    for (const path of [`customers/${id}/segments`, `persons/${id}?segments=true`])
+      answers.push((await askHttp(node.httpUrl!, `GET /v1/${path}`)).json);
+    for (const command of [`segments of ${id}`, `person ${id} --segments`]) {
+      const words = command.split(' ');
+      answers.push(JSON.parse((await runAt(node, [...words, '--json'])).stdout));
+      expect((await runAt(node, words)).stderr).toContain("'low' is stale");
+    }
+    for (const answer of answers) expect(answer).toMatchObject({ segments, staleSegments: ['low'] });
+  }
+  expect((await client.persons.accessReport('ana'))!.html).toMatch(/As last recorded.*low.*You are in it/s);
+  await expect(client.segments.member('low', 'ana')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
+
+  await client.segments.define('low', { state: 'rank', lt: 1 });
+  expect(await client.segmentsOf('ben')).toStrictEqual(['low', 'vip']);
+});
