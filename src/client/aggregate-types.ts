@@ -24,7 +24,7 @@ import type {
   TimerHandler,
 } from './consume-types.js';
 import type { Identifiers, Person, PersonLookupOptions } from './people-types.js';
-import type { WithoutMistakes } from './result-check-types.js';
+import type { Mistake, MistakesIn } from './result-check-types.js';
 import type { CustomerChanges, WriteOptions, WriteResult } from './value-types.js';
 
 /** The client's calls for one kind of aggregate, with the types of its model. */
@@ -66,27 +66,27 @@ export interface AggregateClient<Defined extends Aggregate> {
    *
    * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names.
    */
-  consume<State = unknown, Result extends TypedResult<Defined> = UntypedResult>(
+  consume<State = unknown, Result extends TypedResult<Defined> = never>(
     name: string,
-    handler: TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
+    handler: Mistake<MistakesIn<Defined, Result>> &
+      TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
   ): Consumer;
   consume<
     Type extends EventTypeOf<Defined> = EventTypeOf<Defined>,
     State = unknown,
     TimerData = unknown,
-    Result extends TypedResult<Defined> = UntypedResult,
-    TimerResult extends TypedResult<Defined> = UntypedResult,
+    Result extends TypedResult<Defined> = never,
+    TimerResult extends TypedResult<Defined> = never,
   >(
     name: string,
     options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer'> & {
-      onTimer?: TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult> | undefined;
+      onTimer?:
+        | (Mistake<MistakesIn<Defined, TimerResult>> &
+            TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult>)
+        | undefined;
     },
-    handler: TypedHandler<
-      Defined,
-      TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
-      State,
-      Result
-    >,
+    handler: Mistake<MistakesIn<Defined, Result>> &
+      TypedHandler<Defined, TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, State, Result>,
   ): Consumer;
 }
 
@@ -94,13 +94,15 @@ export interface AggregateClient<Defined extends Aggregate> {
 export interface TypedChanges<Defined extends Aggregate, Targets extends readonly unknown[] = unknown[]>
   extends Omit<CustomerChanges, 'appends'> {
   /** Each aggregate at most once. */
-  appends?: { readonly [At in keyof Targets]: TypedAppend<Defined, Targets[At]> } | undefined;
+  appends?:
+    | { readonly [At in keyof Targets]: TypedAppend<Targets[At], EventFor<Defined, Targets[At]>> }
+    | undefined;
 }
 
-interface TypedAppend<Defined extends Aggregate, Target> {
+interface TypedAppend<Target, Event> {
   /** A definition or a name. The events of another aggregate have types only with its definition. */
   aggregate?: Target | undefined;
-  events: OneOrMany<EventFor<Defined, Target>>;
+  events: OneOrMany<Event>;
   expected?: Expected | undefined;
 }
 
@@ -114,26 +116,27 @@ type EventFor<Defined extends Aggregate, Target> = Target extends Aggregate
 
 type OneOrMany<Item> = Item | readonly Item[];
 
-type TypedHandler<Defined extends Aggregate, Subject, State, Result> = ((
+type TypedHandler<Defined extends Aggregate, Subject, State, Result> = (
   subject: Subject,
   attempt: Attempt<State>,
-) => Result | UntypedResult | Promise<Result | UntypedResult>) &
-  WithoutMistakes<Defined, Result>;
+) => Result | TypedResult<Defined> | Promise<Result | TypedResult<Defined>>;
 
 type UntypedResult = Awaited<ReturnType<EventHandler>>;
 
-/** Accepts any result. The typed part makes editors suggest events, and the compiler keep literals for the check. */
-type TypedResult<Defined extends Aggregate> = UntypedResult | OwnEffects<Defined>;
+type TypedResult<Defined extends Aggregate> = Exclude<UntypedResult, Effects> | HintedEffects<Defined>;
 
-interface OwnEffects<Defined extends Aggregate> extends Omit<Effects, 'append'> {
-  append: readonly {
-    customerId: string;
-    aggregate?: Defined['type'];
-    events: OneOrMany<
-      TypedEvent<Defined> | { type: (string & Record<never, never>) | EventTypeOf<Defined>; data: unknown }
-    >;
-  }[];
+/** Accepts the same as `Effects`. The hints make editors suggest events, and the compiler keep literals for the check. */
+interface HintedEffects<Defined extends Aggregate> extends Omit<Effects, 'append'> {
+  append?: readonly HintedAppend<Defined>[] | undefined;
 }
+
+interface HintedAppend<Defined extends Aggregate> {
+  customerId: string;
+  aggregate?: Hinted<Defined['type']> | undefined;
+  events: OneOrMany<TypedEvent<Defined> | (Omit<NewEvent, 'type'> & { type: Hinted<EventTypeOf<Defined>> })>;
+}
+
+type Hinted<Name> = Name | (string & Record<never, never>);
 
 /** The options of a consumer of one aggregate. */
 export interface TypedConsumeOptions<Type extends string, State = unknown, TimerData = unknown>

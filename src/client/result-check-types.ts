@@ -13,10 +13,10 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, EventTypeOf } from '../core/model/aggregate-definition.js';
 import type { customer } from '../core/shop/customer.js';
 
-/** Demands a field for each mistake, so that the compiler prints its message as the name of a missing field. */
-export type WithoutMistakes<Defined extends Aggregate, Result> = {
-  [Message in ResultMistakes<Defined, Result>[number]]: unknown;
-};
+/** A handler has this type only if there is no message. Use it without an alias, so that errors show the message. */
+export type Mistake<Message extends string> = { [Name in Message]: unknown };
+
+export type MistakesIn<Defined extends Aggregate, Result> = ResultMistakes<Defined, Result>[number];
 
 type ResultMistakes<Defined extends Aggregate, Result> = Result extends {
   append?: readonly (infer Append)[] | undefined;
@@ -30,7 +30,7 @@ type AppendMistakes<Defined extends Aggregate, Append> = Append extends { events
 
 type EventMistakes<Defined extends Aggregate, Target, Event> = Defined extends unknown
   ? Event extends { type: infer Type extends string }
-    ? Target extends Defined['type'] | undefined
+    ? [Target] extends [Defined['type'] | undefined]
       ? TypeMistakes<Defined, Target, Listed<Type>, Event>
       : []
     : []
@@ -43,14 +43,23 @@ type TypeMistakes<Defined extends Aggregate, Target, Type extends string, Event>
       ? DataMistakes<Event, Extract<EventOf<Defined>, { type: FieldOf<Event, 'type'> }>, Type>
       : string extends EventTypeOf<Defined>
         ? []
-        : Target extends 'customer' | undefined
+        : MayBeUnknownCustomer<Defined, Target> extends true
           ? Misspellings<Type, EventTypeOf<Defined>>
           : [`${Defined['type']} has no event '${Type}'`];
+
+/** Whether the event may go to a `customer` whose definition the compiler has not seen. */
+type MayBeUnknownCustomer<Defined extends Aggregate, Target> = Defined['type'] extends 'customer'
+  ? EventTypeOf<Defined> extends EventTypeOf<typeof customer>
+    ? true
+    : false
+  : undefined extends Target
+    ? true
+    : false;
 
 /** The event types that go to another aggregate, or all types if the definition has lost its own. */
 type Unjudged<Defined extends Aggregate, Target> = [EventTypeOf<Defined>] extends [never]
   ? string
-  : Defined['type'] extends 'customer' | Target
+  : Defined['type'] extends 'customer' | (undefined extends Target ? never : Target)
     ? ''
     : '' | EventTypeOf<typeof customer>;
 

@@ -9,6 +9,7 @@ import {
   type Effects,
 } from '../../src/client/index.js';
 import { type Aggregate, z } from '../../src/core/model/index.js';
+import { startGuardedNode } from '../support/guarded-node.js';
 import { startRealNode } from '../support/real-node.js';
 
 const amount = z.strictObject({ cents: z.number() });
@@ -143,4 +144,16 @@ it('an ambiguous result means what it does in an untyped consumer, and causes a 
     expect.stringContaining("'received' goes to the aggregate 'customer'"),
     expect.stringContaining("'closed' goes to the aggregate 'customer'"),
   ]);
+});
+
+it('a consumer needs no right for `customer` to append to its own aggregate', async () => {
+  const node = await startGuardedNode({ aggregates: [wallet] });
+  onTestFinished(() => node.stop());
+  const token = await node.grant('bank', { read: ['wallet'], append: ['wallet'], consumers: ['*'] });
+  const wallets = node.clientWith(token).for(wallet);
+  await wallets.append('ana', { type: 'opened', data: {} });
+  await using _consumer = wallets.consume('bonus', onOpening, () => ({
+    append: [{ customerId: 'bo', events: received }],
+  }));
+  await expect.poll(() => eventsOf(node.root, 'bo')).toEqual(['wallet received']);
 });

@@ -76,3 +76,14 @@ wallets.consume(
   { onTimer: (_) => ({ append: [{ customerId, events: { type: 'ratted', data } }] }) },
   () => {},
 );
+// @ts-expect-error there is no event 'Received': did you mean 'received'?
+wallets.consume('a', () => ({
+  append: ['bo'].map((customerId) => ({ customerId, events: { type: 'Received', data } })),
+}));
+
+const member = customer.extend({
+  stateVersion: 1,
+  events: { 'shop.joined': { schema: z.strictObject({}), fold: () => ({}) } },
+});
+// @ts-expect-error customer has no event 'lost'
+client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'lost', data } }] }));

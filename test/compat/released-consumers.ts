@@ -142,3 +142,14 @@ export function genericResult<
   wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data } }] }));
   wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: { amount } } }] }));
 }
+
+export const widened: AggregateClient<Aggregate> = wallets;
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate: text ? 'wallet' : 'customer', events: tagged }],
+}));
+declare function wrapped<Event, State>(inner: EventHandler<Event, State>): EventHandler<Event, State>;
+wallets.consume(
+  'a',
+  { eventTypes: ['received'] },
+  wrapped(({ data }) => data.amount),
+);

@@ -15,6 +15,7 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
+import { isThenable } from '../../lib/async/is-thenable.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import { printable } from '../../lib/text/printable.js';
 import { answer } from '../calls/answer.js';
@@ -351,10 +352,6 @@ export class EventConsumer implements Consumer {
     this.warned.add(code);
     process.emitWarning(`consumer '${this.consumer.name}': ${message}`, { code });
   }
-}
-
-function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 }
 
 /**
