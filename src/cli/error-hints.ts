@@ -18,7 +18,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   APPEND_ID_REUSED: 'use a new append id for different events',
   REVISION_NOT_REACHED: '`ringfold events <customer> --backwards` shows the latest revisions',
   CUSTOMER_REMOVED: '',
-  FOLD_FAILED: 'correct the fold in the model, then restart the node',
+  FOLD_FAILED: 'correct the fold in the model, raise its stateVersion and restart the node',
   MODEL_OUTDATED: 'restart the node with the newer model',
   UNAUTHENTICATED: 'set RINGFOLD_TOKEN to a token from `ringfold access grant`',
   PERMISSION_DENIED: 'an operator can give the right with `ringfold access grant`',

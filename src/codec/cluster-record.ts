@@ -9,6 +9,7 @@ import type {
   ReplicaMove,
 } from '../core/cluster/cluster-record.js';
 import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
+import type { RecordedFolds } from '../core/cluster/recorded-folds.js';
 import { RingfoldError } from '../core/errors.js';
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
@@ -37,6 +38,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     lastBackup: record.lastBackup,
     origins: record.origins?.map(originToMessage),
     restore: record.restore,
+    folds: record.folds?.map(foldsToMessage),
     sessionKey: record.sessions?.key,
     signedOut: record.sessions?.signedOut.slice(),
     members: record.members.map((member) => ({
@@ -74,6 +76,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     }),
     ...(message.lastBackup && { lastBackup: recordedBackupFromWire(message.lastBackup) }),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
+    ...(message.folds.length > 0 && { folds: message.folds.map(foldsFromMessage) }),
     ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
   };
 }
@@ -133,6 +136,8 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
       return { signOut: { session: command, atMs: command.atMs } };
     case 'record_backup':
       return { recordBackup: command.backup };
+    case 'record_folds':
+      return { recordFolds: { folds: command.folds.map(foldsToMessage) } };
     case 'move_replica': {
       const { partition, fromNodeId, toNodeId } = command;
       return { moveReplica: { partition, fromNodeId, toNodeId } };
@@ -188,6 +193,8 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     }
     case 'recordBackup':
       return { kind: 'record_backup', backup: recordedBackupFromWire(message.recordBackup) };
+    case 'recordFolds':
+      return { kind: 'record_folds', folds: (message.recordFolds?.folds ?? []).map(foldsFromMessage) };
     case 'changeAccess': {
       const { change, by, atMs } = message.changeAccess ?? {};
       return {
@@ -200,6 +207,27 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     default:
       return undefined;
   }
+}
+
+function foldsToMessage(folds: RecordedFolds): ringfold.internal.IRecordedFolds {
+  return { ...folds, events: [...folds.events] };
+}
+
+function foldsFromMessage({
+  aggregate,
+  stateVersion,
+  initial,
+  events,
+}: ringfold.internal.IRecordedFolds): RecordedFolds {
+  return {
+    aggregate: aggregate ?? '',
+    stateVersion: stateVersion ?? 0,
+    initial: initial ?? '',
+    events: (events ?? []).map(({ type, fingerprint }) => ({
+      type: type ?? '',
+      fingerprint: fingerprint ?? '',
+    })),
+  };
 }
 
 function signedOutFromMessage({ id, expiresAtMs }: ringfold.internal.ISignedOutSession): SignedOutSession {

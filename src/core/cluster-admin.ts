@@ -4,6 +4,7 @@ import type { TlsStatus } from '../lib/network/certificate-status.js';
 import type { BackupAdmin } from './backup-admin.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/cluster-record.js';
 import type { CallContext } from './customer-store.js';
+import type { ChangedFold, FailedFold } from './fold-problems.js';
 import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
 import type { Sickness } from './sickness.js';
@@ -155,6 +156,8 @@ export interface ModelStatus {
   /** Segments whose conditions do not fit the model. */
   readonly failedSegments: readonly { readonly name: string; readonly reason: string }[];
   readonly faults: readonly ModelFault[];
+  readonly changedFolds: readonly ChangedFold[];
+  readonly failedFolds: readonly FailedFold[];
 }
 
 /** Code of the model that fails on the webhooks or tracked messages which this node receives for one write key. */

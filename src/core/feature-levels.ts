@@ -150,6 +150,8 @@ export const FEATURE_LEVELS = {
   orderTombstones: 10,
   /** Two orders of one shop can share a number. Older software would take them for one, and void the second. */
   namesakes: 10,
+  /** The record has the fingerprints of the model's folds. Older software lacks that command. */
+  foldFingerprints: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -7,10 +7,13 @@ import { outlineOf } from '../core/model/model-outline.js';
 import { lossesText } from '../core/model/model-summary.js';
 import { isOutgoing } from '../core/model/rollout.js';
 import { builtInModel } from '../core/shop/built-in-model.js';
+import type { ChangedFolds } from './folds/changed-folds.js';
+import type { FailedFolds } from './folds/failed-folds.js';
 import type { ModelFailures } from './routing/model-failures.js';
 
 type Segments = Pick<ModelStatus, 'failedSegments'>;
 type Faults = { readonly open: ModelStatus['faults'] };
+type Folds = { readonly changed: ChangedFolds; readonly failed: FailedFolds };
 
 /** What a node reports about its model, for `ringfold status` and the metrics. */
 export class ModelReport {
@@ -20,8 +23,9 @@ export class ModelReport {
   readonly #failures: ModelFailures;
   readonly #segments: Segments;
   readonly #faults: Faults;
+  readonly #folds: Folds;
 
-  constructor(model: Model, failures: ModelFailures, segments: Segments, faults: Faults) {
+  constructor(model: Model, failures: ModelFailures, segments: Segments, faults: Faults, folds: Folds) {
     const indexes = model.indexes.filter((index) => !isOutgoing(model, index));
     const changes = modelChanges(outlineOf(builtInModel), outlineOf({ ...model, indexes }));
     this.#constants = {
@@ -37,6 +41,12 @@ export class ModelReport {
     this.#failures = failures;
     this.#segments = segments;
     this.#faults = faults;
+    this.#folds = folds;
+  }
+
+  /** Brings `status` up to date. */
+  refresh(): Promise<void> {
+    return this.#folds.failed.refresh();
   }
 
   get status(): ModelStatus {
@@ -45,6 +55,8 @@ export class ModelReport {
       unreadable: this.#failures.unreadable,
       failedSegments: this.#segments.failedSegments,
       faults: this.#faults.open,
+      changedFolds: this.#folds.changed.status,
+      failedFolds: this.#folds.failed.status,
     };
   }
 

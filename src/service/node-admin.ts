@@ -140,7 +140,8 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   private async describeAfresh(withBusiest = false): Promise<NodeView> {
-    await Promise.all([this.options.views.refresh(), this.options.losses.refresh()]);
+    const { views, losses, modelReport } = this.options;
+    await Promise.all([views.refresh(), losses.refresh(), modelReport.refresh()]);
     return { ...this.describeThisNode(), ...(withBusiest && { busiest: this.#busiest() }) };
   }
 

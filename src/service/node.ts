@@ -41,6 +41,8 @@ import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
+import { ChangedFolds } from './folds/changed-folds.js';
+import { FailedFolds, RECHECK_INTERVAL_MS } from './folds/failed-folds.js';
 import { handlersOf, withoutReserved } from './handlers.js';
 import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
@@ -150,6 +152,7 @@ export class RingfoldNode {
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
   readonly #features: NodeFeatures;
+  readonly #changedFolds: ChangedFolds;
   readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
   private isHandingOver = false;
@@ -167,7 +170,8 @@ export class RingfoldNode {
   }
 
   private constructor(engine: Engine<LocalPartitions>, given: NodeParts, settings: NodeSettings) {
-    const parts = { ...given, model: NodeFeatures.modelFor(given.model) };
+    const failedFolds = new FailedFolds(this, given.clock, given.logger);
+    const parts = { ...given, model: NodeFeatures.modelFor(failedFolds.watch(given.model)) };
     const { nodeId, catalog, ownership, peers } = engine;
     const { clock, logger, random, digest } = parts;
     const model = summaryOf(parts.model);
@@ -284,7 +288,11 @@ export class RingfoldNode {
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
     this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
-    this.modelReport = new ModelReport(given.model, failures, features.segments, features.writeKeys.faults);
+    this.#changedFolds = new ChangedFolds(given.model, catalog, logger);
+    this.modelReport = new ModelReport(given.model, failures, features.segments, features.writeKeys.faults, {
+      changed: this.#changedFolds,
+      failed: failedFolds,
+    });
     this.admin = new NodeAdmin({
       engine,
       model,
@@ -359,7 +367,9 @@ export class RingfoldNode {
         this.restores.openFinished();
         this.gate.tick();
         features.poll();
+        this.#changedFolds.poll();
       }),
+      new Ticker(clock, RECHECK_INTERVAL_MS, () => void failedFolds.refresh()),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
     ];
   }
@@ -469,6 +479,7 @@ export class RingfoldNode {
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
     this.jobs.start();
+    this.#changedFolds.poll();
     // Warn of unprotected ports after joining, because only the cluster's record says whether there are accounts.
     void this.joined.then(() => {
       for (const lack of this.admin.exposure().portsLack ?? [])

@@ -32,6 +32,12 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   },
   set_session_key: { kind: 'set_session_key', key: 'c0ffee' },
   sign_out: { kind: 'sign_out', id: 'ab', expiresAtMs: 1_800_000_000_001, atMs: 1_800_000_000_000 },
+  record_folds: {
+    kind: 'record_folds',
+    folds: [
+      { aggregate: 'wallet', stateVersion: 2, initial: 'a1', events: [{ type: 'paid', fingerprint: 'b2' }] },
+    ],
+  },
   record_backup: { kind: 'record_backup', backup: { id: 'b', location: '/b', takenAtMs: 1_800_000_000_000 } },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },
 };

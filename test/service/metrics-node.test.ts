@@ -82,6 +82,8 @@ const NUMBERS: Numbers = {
       unreadable: [],
       failedSegments: [],
       faults: [],
+      changedFolds: [],
+      failedFolds: [],
     },
     outdatedLookups: { answered: 72, failed: 73 },
   },

@@ -21,6 +21,8 @@ import { ModelFailures } from '../../src/service/routing/model-failures.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
+import { aGet, anAppend, anEvent } from '../support/store-requests.js';
+import { aWallet, paidTwice } from '../support/wallet-model.js';
 import { add, lookUp, NEW_MODEL, OLD_MODEL } from './routing/mixed-models.js';
 
 /** Messages name the nodes by their positions. */
@@ -78,6 +80,48 @@ it('a rollout in two steps causes warnings, and neither a problem nor an error i
   expect(await findings()).toEqual([]);
   expect(await metrics(1)).toContain(`ringfold_model_info{fingerprint="${modelFingerprint(after)}"} 1`);
   expect(cluster.nodes.flatMap(({ logger }) => logger.lines).join()).not.toContain('lacks');
+});
+
+it('status names the nodes with a changed fold, also after a split and on a node that has joined since', async () => {
+  const doubling = (stateVersion: number) =>
+    customerModel.withAggregates([aWallet({ stateVersion, events: { paid: paidTwice } })]);
+  const { cluster, node, restart, findings, metrics } = await start(
+    customerModel.withAggregates([aWallet()]),
+  );
+  await restart(doubling(1), 1);
+  expect(await findings()).toEqual(
+    lines(
+      /^warning: on node 1, the fold of aggregate 'wallet' was changed \(event 'paid'\).*Raise its stateVersion/,
+    ),
+  );
+  expect(await metrics(1)).toContain('ringfold_changed_folds 1');
+  await cluster.patiently(() => node(0).admin.splitPartition({ partition: 0, atHash: undefined }));
+  await cluster.add();
+  await cluster.settled();
+  await restart(doubling(1), 0, 1, 2, 3);
+  expect(await findings()).toEqual(lines(/^warning: on nodes 0, 1, 2, 3, the fold/));
+  await restart(doubling(2), 0, 1, 2, 3);
+  expect(await findings()).toEqual([]);
+});
+
+it("a follower's failed fold stays in status until the stream is mended, and its metric ends by itself", async () => {
+  const { cluster, node, findings, metrics } = await start(customerModel.withAggregates([aWallet()]));
+  const at = cluster.nodes.findIndex((one) => one !== cluster.leaderOf(0));
+  const { store, admin } = node(at);
+  const aggregateType = 'wallet';
+  await store.append(anAppend('ada', [anEvent('paid', { amount: 13 })], { aggregateType }), anyCall);
+  await cluster.replicasAgree();
+  await expect(async () =>
+    store.get(aGet('ada', { aggregateType, consistency: 'eventual' }), anyCall),
+  ).rejects.toThrow('secret');
+  expect(await findings()).toEqual(lines(/^warning: on node.* 'wallet' fails on a stored event 'paid'/));
+  expect(await metrics(at)).toContain('ringfold_failed_folds 1');
+  await store.remove({ customerId: 'ada' }, anyCall);
+  await cluster.until(
+    () => admin.describeThisNode().modelStatus!.failedFolds.length === 0,
+    'the failure ends',
+  );
+  expect(await findings()).toEqual([]);
 });
 
 it('step one warns if an append without a version will mean another one', async () => {

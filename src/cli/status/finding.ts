@@ -30,6 +30,8 @@ export type FindingKind =
   | 'model_rollout'
   | 'model_unreadable'
   | 'model_failing'
+  | 'fold_changed'
+  | 'fold_failed'
   | 'customer_replaced'
   | 'segment_failed'
   | 'derived_being_built'

@@ -1,4 +1,5 @@
 import type { UnreadableData } from '../../core/cluster-admin.js';
+import { changedFoldText, failedFoldText } from '../../core/fold-problems.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
 import { groupBy } from '../../lib/collections/group-by.js';
@@ -22,6 +23,7 @@ export function modelFindings({ members }: ClusterStatus, idOf: (nodeId: string)
     ...rollout(reporting, name),
     ...unreadable(members, name),
     ...failing(reporting, name),
+    ...folds(reporting, name),
     ...failedSegments(reporting, name),
     ...replaced(reporting, name),
   ];
@@ -136,6 +138,22 @@ function failedSegments(members: Members, name: NameNodes): Finding[] {
     message:
       `segment '${segment}' has failed on ${name(parts.map(({ view }) => view))}, so its memberships there are stale: ` +
       `${parts[0]!.reason}. Define it again, run \`ringfold segments delete ${segment}\`, or go back to the earlier model`,
+  }));
+}
+
+/** Both kinds are warnings, because their remedy is a rolling restart, which waits until no problem is left. */
+function folds(members: Members, name: NameNodes): Finding[] {
+  const reports = members.flatMap((view) => {
+    const { changedFolds, failedFolds } = statusOf(view);
+    return [
+      ...changedFolds.map((fold) => ({ view, kind: 'fold_changed' as const, text: changedFoldText(fold) })),
+      ...failedFolds.map((fold) => ({ view, kind: 'fold_failed' as const, text: failedFoldText(fold) })),
+    ];
+  });
+  return [...groupBy(reports, ({ text }) => text)].map(([text, parts]) => ({
+    severity: 'warning',
+    kind: parts[0]!.kind,
+    message: `on ${name(parts.map(({ view }) => view))}, ${text}`,
   }));
 }
 

@@ -7,6 +7,7 @@ import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-pa
 import { whatIsWrongWith } from './check-command.js';
 import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
+import { hasNewFolds, withNewFolds } from './recorded-folds.js';
 
 export type ClusterCommandOutcome =
   /** The command was accepted, even if it changed nothing. */
@@ -63,6 +64,9 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return withRestore(record, command, index);
     case 'record_backup':
       return { ...record, index, lastBackup: command.backup };
+    case 'record_folds':
+      if (!hasNewFolds(record.folds ?? [], command.folds)) return record;
+      return { ...record, index, folds: withNewFolds(record.folds ?? [], command.folds) };
     case 'change_access':
       return withAccess(record, command, index);
     case 'set_session_key':
@@ -154,7 +158,8 @@ function withRestore(
   try {
     const accounts = hasTakenAccounts ? restoredAccounts(given) : record.accounts;
     // Restored accounts must not revive sessions. The next sign-in creates a new key.
-    const { sessions: _, ...kept } = record;
+    // Restored events are folded anew, so the nodes record their folds again.
+    const { sessions: _sessions, folds: _folds, ...kept } = record;
     return { ...kept, index, accounts, origins, restore: { restoreId, atMs, hasTakenAccounts } };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;

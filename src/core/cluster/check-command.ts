@@ -53,6 +53,7 @@ function wrongIn(command: ClusterCommand): string | undefined {
       return wrongOrigins(command.origins);
     case 'record_backup':
       return wrongBackup(command.backup);
+    case 'record_folds':
     case 'change_access':
     case 'set_session_key':
     case 'sign_out':

@@ -10,6 +10,7 @@
 import type { Account } from '../access/account.js';
 import type { SessionRecord } from '../access/session-record.js';
 import type { KeyRange } from '../key-range.js';
+import type { RecordedFolds } from './recorded-folds.js';
 import type { Origin } from './restore-origins.js';
 
 /**
@@ -107,4 +108,6 @@ export interface ClusterRecord {
   readonly origins?: readonly Origin[];
   /** The restore that has filled the cluster. */
   readonly restore?: FinishedRestore;
+  /** The folds of the users' aggregates, the oldest first. Absent until a node runs a model with such folds. */
+  readonly folds?: readonly RecordedFolds[];
 }

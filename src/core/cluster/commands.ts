@@ -2,6 +2,7 @@ import type { AccessCommand } from '../access/access-admin.js';
 import type { Account } from '../access/account.js';
 import type { SessionCommand } from '../access/session-record.js';
 import type { MemberAddresses, RecordedBackup, ReplicaMove } from './cluster-record.js';
+import type { RecordedFolds } from './recorded-folds.js';
 import type { Origin } from './restore-origins.js';
 
 /** Limits of the cluster record. A command that exceeds one is refused. */
@@ -83,5 +84,7 @@ export type ClusterCommand =
    * later backups.
    */
   | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
+  /** Adds the state versions and events of a node's model that the record lacks. */
+  | { readonly kind: 'record_folds'; readonly folds: readonly RecordedFolds[] }
   | ({ readonly kind: 'change_access' } & AccessCommand)
   | SessionCommand;

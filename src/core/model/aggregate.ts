@@ -1,4 +1,5 @@
 import type { ZodType } from 'zod';
+import type { FoldFingerprints } from './fold-fingerprints.js';
 import type { Masks } from './mask.js';
 
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
@@ -10,6 +11,10 @@ export interface Aggregate {
   readonly extension?: unknown;
   /** Set by the node that runs the aggregate. They are no part of its definition or fingerprint. */
   readonly hooks?: AggregateHooks;
+  /** Set by the node, for `ringfold status`. Call it with the error if stored events cannot be folded. */
+  readonly reportFailure?: (thrown: unknown, owner: StateOwner) => void;
+  /** Absent for a built-in aggregate, and for one that an earlier release has defined. */
+  readonly foldFingerprints?: FoldFingerprints;
   /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
   /** Undefined if masked accounts see everything. */
@@ -57,6 +62,12 @@ export interface Aggregate {
    * the event is returned as stored, with its stored `version`.
    */
   newest(type: string, version: number, data: unknown): { version: number; data: unknown };
+}
+
+/** Whose state is folded: one customer's, or that of the customer's whole person. */
+export interface StateOwner {
+  readonly customerId: string;
+  readonly isPerson?: boolean;
 }
 
 /** What a partition asks an aggregate, so that it need not know what any event means. */

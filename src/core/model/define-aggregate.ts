@@ -13,6 +13,7 @@ import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
 import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
 import { foldEvent } from './fold-event.js';
+import { type FoldFingerprints, fingerprintsOfDefinition } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
@@ -41,7 +42,8 @@ import type { KeepLiterals } from './literal-inference.js';
 export function defineAggregate<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas, KeepLiterals<State>>,
 ): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
-  return aggregateOf(checkDefinition(definition), new FoldGuard());
+  const checked = checkDefinition(definition);
+  return aggregateOf(checked, new FoldGuard(), fingerprintsOfDefinition(checked));
 }
 
 /**
@@ -70,6 +72,7 @@ export function checkBuiltIn(definition: { readonly stateVersion: number }): Che
 export function aggregateOf<Defined extends Aggregate>(
   definition: CheckedDefinition,
   guard: KnownEvents['guard'],
+  foldFingerprints?: FoldFingerprints,
 ): Defined {
   const { stateVersion, snapshotEvery, retain, upgradeState, initial, events: checked } = definition;
   const events = { ...checked, guard };
@@ -81,6 +84,7 @@ export function aggregateOf<Defined extends Aggregate>(
     masks: definition.masks,
     ...(definition.merge && { merge: true }),
     ...(retain && { retain }),
+    ...(foldFingerprints && { foldFingerprints }),
     ...(upgradeState && {
       upgradeState: (state: unknown, fromVersion: number) =>
         upgradedState(definition.type, upgradeState, state, fromVersion),

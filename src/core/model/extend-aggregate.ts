@@ -5,6 +5,7 @@ import type { CheckedDefinition } from './check-definition.js';
 import { type CheckedExtension, checkExtension } from './check-extension.js';
 import { aggregateOf, checkBuiltIn } from './define-aggregate.js';
 import type { ExtensibleAggregate } from './extension.js';
+import { fingerprintsOfExtension } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
 import { isPlainObject } from './json.js';
 import { isJsonObject, isSameJson, type JsonObject } from './json-value.js';
@@ -29,7 +30,11 @@ export function defineExtensible<const Type extends string, State, Schemas exten
 
 function extended(builtIn: CheckedDefinition, builtInFold: Aggregate['fold'], extension: unknown): Aggregate {
   const added = checkExtension(builtIn, extension);
-  const aggregate = aggregateOf(combined(builtIn, added), new FoldGuard());
+  const aggregate = aggregateOf(
+    combined(builtIn, added),
+    new FoldGuard(),
+    fingerprintsOfExtension(builtIn, added),
+  );
   const authorFold = aggregate.fold;
   const foldedByAuthor = new Set(added.events.flatMap(({ type, fold }) => (fold ? type : [])));
   const fold: Aggregate['fold'] = (state, event) => {

@@ -42,13 +42,22 @@ export async function foldPerson(
   const comparable = comparableTimes(
     [...streams].map(([customerId, { latestCountedMs }]) => ({ customerId, occurredAtMs: latestCountedMs })),
   );
+  const fail = (thrown: unknown): never => {
+    const [customerId] = streams.keys();
+    aggregate.reportFailure?.(thrown, { customerId: customerId!, isPerson: true });
+    throw thrown;
+  };
   let state = earlier === undefined ? aggregate.initial : parseJsonBytes(earlier.state);
   let foldCount = 0;
   const add = (stored: RecordedEvent) => {
     const stream = record(streams, stored);
     for (const event of counted.eventsFor(stored)) {
       stream.latestCountedMs = Math.max(stream.latestCountedMs, event.occurredAtMs);
-      state = aggregate.fold(state, comparable(foldedEvent(event)));
+      try {
+        state = aggregate.fold(state, comparable(foldedEvent(event)));
+      } catch (thrown) {
+        fail(thrown);
+      }
       foldCount++;
     }
   };
@@ -61,7 +70,7 @@ export async function foldPerson(
   const bytes = ENCODER.encode(JSON.stringify(state));
   if (bytes.length > LIMITS.stateBytesMax) {
     const message = `the person's state of '${aggregate.type}' has more than ${LIMITS.stateBytesMax} bytes: let the model keep less`;
-    throw new RingfoldError('FOLD_FAILED', message);
+    fail(new RingfoldError('FOLD_FAILED', message));
   }
   return {
     state: bytes,

@@ -310,7 +310,12 @@ export class Lookups {
     target: FoldTarget,
   ): FoldedState | undefined {
     const stored = this.storedStateBefore(address, head, target);
-    return stored && inNewestVersion(stored, aggregate);
+    try {
+      return stored && inNewestVersion(stored, aggregate);
+    } catch (thrown) {
+      aggregate.reportFailure?.(thrown, { customerId: address.customerId });
+      throw thrown;
+    }
   }
 
   private storedStateBefore(

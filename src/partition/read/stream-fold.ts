@@ -134,6 +134,8 @@ export class StreamFold {
       const state = encodeState(this.state, this.aggregate.type, this.address.customerId);
       const { stateVersion } = this.aggregate;
       return { revision: this.nextRevision - 1, stateVersion, recordedAtMs: this.recordedAtMs, state };
+    } catch (thrown) {
+      this.#fail(thrown);
     } finally {
       this.trace?.endFold(this.#traced, 0);
     }
@@ -146,7 +148,11 @@ export class StreamFold {
   add(commit: Commit): boolean {
     this.recordedAtMs = commit.recordedAtMs;
     while (this.#doneCount < commit.events.length) {
-      this.#foldEvent(commit.events[this.#doneCount++]!);
+      try {
+        this.#foldEvent(commit.events[this.#doneCount++]!);
+      } catch (thrown) {
+        this.#fail(thrown);
+      }
       if (this.nextRevision > this.target.lastRevision) break;
       if (this.slice.isOver) return false;
     }
@@ -163,6 +169,11 @@ export class StreamFold {
     } finally {
       this.trace?.endFold(this.#traced, this.foldedEvents - foldedBefore);
     }
+  }
+
+  #fail(thrown: unknown): never {
+    this.aggregate.reportFailure?.(thrown, { customerId: this.address.customerId });
+    throw thrown;
   }
 
   #foldEvent(event: Commit['events'][number]): void {

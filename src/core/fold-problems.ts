@@ -1,0 +1,45 @@
+/** Mistakes in a model's folds, and their texts for the log and `ringfold status`. They hold no customer's data. */
+import { printable } from '../lib/text/printable.js';
+
+const NAMED_PARTS_MAX = 5;
+
+/** An aggregate whose folds differ from those with which its `stateVersion` was first run. */
+export interface ChangedFold {
+  readonly aggregate: string;
+  /** The number in the model file. */
+  readonly stateVersion: number;
+  readonly isInitialChanged: boolean;
+  /** The types of the events whose fold or upcasters differ. */
+  readonly events: readonly string[];
+}
+
+/** A fold that fails on stored events. */
+export interface FailedFold {
+  readonly aggregate: string;
+  /** The event's type. Empty if the state is too large, or `upgradeState` fails. */
+  readonly event: string;
+}
+
+export function changedFoldText({ aggregate, stateVersion, isInitialChanged, events }: ChangedFold): string {
+  const parts = [...(isInitialChanged ? ['initial state'] : []), ...events.map(eventText)];
+  const more = parts.length > NAMED_PARTS_MAX ? ` and ${parts.length - NAMED_PARTS_MAX} more` : '';
+  return (
+    `the fold of aggregate '${aggregate}' was changed (${parts.slice(0, NAMED_PARTS_MAX).join(', ')}${more}), but still has ` +
+    `stateVersion ${stateVersion}: equal histories can have different states. Raise its stateVersion to fold all events again`
+  );
+}
+
+export function failedFoldText({ aggregate, event }: FailedFold): string {
+  const cause =
+    event === ''
+      ? 'makes a state that is too large, or its upgradeState fails'
+      : `fails on a stored ${eventText(event)}`;
+  return (
+    `the fold of aggregate '${aggregate}' ${cause}, so some states cannot be read. ` +
+    'Run `ringfold rehearse` with your model files to find the streams. Then correct the fold or redact the event'
+  );
+}
+
+function eventText(type: string): string {
+  return `event '${printable(type)}'`;
+}
