@@ -5,6 +5,7 @@ import { bundle } from './bundle.mjs';
 import { copyMarkdown } from './copy-markdown.mjs';
 
 const target = 'dist-client';
+const TRACING_API = '@opentelemetry/api';
 const root = JSON.parse(readFileSync('package.json', 'utf8'));
 
 rmSync(target, { recursive: true, force: true });
@@ -46,6 +47,8 @@ writeFileSync(
         './package.json': './package.json',
       },
       dependencies: Object.fromEntries([...packages].sort().map((name) => [name, root.dependencies[name]])),
+      peerDependencies: { [TRACING_API]: root.peerDependencies[TRACING_API] },
+      peerDependenciesMeta: { [TRACING_API]: { optional: true } },
     },
     null,
     2,

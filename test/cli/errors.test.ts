@@ -85,6 +85,15 @@ describe('an error', () => {
       expect((await run(['get', 'bo', option])).stderr).not.toContain('put --');
   });
 
+  it('names the request that has timed out', async () => {
+    const origin = { call: 'Append', node: '127.0.0.1:7400', requestId: 'f00d.7' };
+    const client = failing(new RingfoldError('DEADLINE_EXCEEDED', 'no answer', { origin }));
+    const text = await run(['append', 'alice', 'tagged'], { client });
+    expect(text.stderr).toContain('call:  Append at 127.0.0.1:7400, request id f00d.7\n');
+    const json = await run(['append', 'alice', 'tagged', '--json'], { client });
+    expect(JSON.parse(json.stderr).error).toMatchObject(origin);
+  });
+
   it('tells of a deadline without its unit', async () => {
     const client = failing(new RingfoldError('DEADLINE_EXCEEDED', 'no answer before the deadline'));
     const { stderr } = await run(['append', 'alice', 'tagged', '--deadline', '5'], { client });

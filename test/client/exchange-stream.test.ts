@@ -117,7 +117,6 @@ describe('a call that was given up', () => {
     nodeSides[0]!.answer(first, 'of the first');
     nodeSides[0]!.answer(second, 'of the second');
     expect(await next).toBe('of the second');
-    // Both are answered: their ids are free.
     const third = get();
     await waitUntil(() => nodeSides[0]?.ids.length === 3, 'the third one is sent');
     expect([first, second]).not.toContain(nodeSides[0]!.ids[2]);

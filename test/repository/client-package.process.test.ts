@@ -88,6 +88,20 @@ describe('ringfold-client', () => {
     expect(stdout.trim()).toBe('found');
   });
 
+  it('loads nothing of OpenTelemetry, which is an optional peer', async () => {
+    expect(manifest).toMatchObject({ peerDependenciesMeta: { '@opentelemetry/api': { optional: true } } });
+    const { server } = await pairs.open();
+    const directory = await project();
+    const program = `import { connect } from 'ringfold-client';\nconst client = connect('${server.address}');${calls}`;
+    const output = async () =>
+      (await run('node', ['--input-type=module', '--eval', program], directory)).stdout;
+    expect(await output()).toBe('found\n');
+    const api = join(directory, 'node_modules/@opentelemetry/api');
+    mkdirSync(api, { recursive: true });
+    writeFileSync(join(api, 'index.js'), "console.log('loaded');");
+    expect(await output()).toBe('found\n');
+  });
+
   it.each([
     ['with', 'node'],
     ['without', ''],

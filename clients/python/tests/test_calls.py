@@ -37,8 +37,8 @@ def lose_first_answer() -> Any:
     original = Exchange.call
     losses = [unavailable("test", "the answer was lost")]
 
-    async def call(exchange: Exchange, request: pb.ExchangeCall, timeout: float) -> pb.ExchangeAnswer:
-        answer = await original(exchange, request, timeout)
+    async def call(exchange: Exchange, request: pb.ExchangeCall, *others: Any) -> pb.ExchangeAnswer:
+        answer = await original(exchange, request, *others)
         if losses:
             raise losses.pop()
         return answer
@@ -64,6 +64,17 @@ class Calls(IsolatedAsyncioTestCase):
 
     async def revisions(self, **options: Any) -> list[int]:
         return [event.revision async for event in self.client.read(self.who, **options)]
+
+    async def test_an_error_names_its_request(self) -> None:
+        ids = set()
+        for _ in range(2):
+            with self.assertRaises(ConflictError) as raised:
+                await self.client.append(str(uuid4()), tagged("vip"), expected=7)
+            error = raised.exception
+            self.assertRegex(f"{error.node} {error.request_id}", r"^127.0.0.1:\d+ [\da-f-]{36}\.\d+$")
+            self.assertEqual(error.__notes__, [f"in Append at {error.node}, request id {error.request_id}"])
+            ids.add(error.request_id)
+        self.assertEqual(len(ids), 2)
 
     async def test_states_now_and_earlier(self) -> None:
         self.assertIsNone(await self.tags())

@@ -9,7 +9,7 @@ from typing import TypeVar
 from . import _messages as pb
 from ._cluster import Cluster, backoff_seconds
 from ._connection import Connection
-from ._errors import RingfoldError, is_transient, proves_not_executed, unavailable
+from ._errors import Origin, RingfoldError, is_transient, proves_not_executed, unavailable, with_origin
 from ._requests import encode
 from ._target import checked_timeout
 
@@ -37,8 +37,13 @@ class Calls:
         timeout: float | None,
         is_idempotent: bool = True,
     ) -> pb.ExchangeAnswer:
+        origin = Origin(str(call.WhichOneof("request")).title().replace("_", ""))
         return await self._retry(
-            lambda node, seconds: node.exchange.call(call, seconds), customer_id, timeout, is_idempotent
+            origin,
+            lambda node, seconds: node.exchange.call(call, seconds, origin),
+            customer_id,
+            timeout,
+            is_idempotent,
         )
 
     async def unary(
@@ -51,8 +56,10 @@ class Calls:
     ) -> bytes:
         """A node holds a long poll on purpose, so a late answer is no reason to ask another node."""
         encoded = encode(request)
+        origin = Origin(method)
         return await self._retry(
-            lambda node, _: node.channel.unary(method, encoded),
+            origin,
+            lambda node, _: node.channel.unary(origin, encoded),
             customer_id,
             timeout,
             is_long_poll=is_long_poll,
@@ -67,13 +74,14 @@ class Calls:
         resume_timeout: float | None,
     ) -> AsyncGenerator[bytes, None]:
         """Sends `request` again when the stream breaks: change it after each response to ask for the rest."""
+        origin = Origin(method)
 
         async def begin(node: Connection, _: float) -> tuple[Connection, bytes | None, _Responses]:
-            responses = node.channel.stream(method, encode(request))
+            responses = node.channel.stream(origin, encode(request))
             return node, await anext(responses, None), responses
 
         while True:
-            node, first, rest = await self._retry(begin, customer_id, timeout)
+            node, first, rest = await self._retry(origin, begin, customer_id, timeout)
             try:
                 async with aclosing(rest):
                     if first is not None:
@@ -83,13 +91,14 @@ class Calls:
                 return
             except RingfoldError as error:
                 if not is_transient(error):
-                    raise
+                    raise with_origin(error, origin) from None
                 self._cluster.demote(node)
                 await asyncio.sleep(max(error.retry_after, backoff_seconds(1)))
             timeout = resume_timeout
 
     async def _retry(
         self,
+        origin: Origin,
         attempt: _Attempt[_Result],
         customer_id: str | None,
         timeout: float | None,
@@ -106,6 +115,7 @@ class Calls:
             async with asyncio.timeout(seconds), self._places:
                 while True:
                     node = await self._cluster.choose(customer_id, avoided=node)
+                    origin.node, origin.request_id = node.address, None
                     try:
                         if may_abandon and failures == 0 and len(self._cluster.connected) > 1:
                             return await _briefly(attempt(node, deadline - monotonic()), node)
@@ -118,7 +128,9 @@ class Calls:
                     self._cluster.demote(node)
                     await asyncio.sleep(max(reason.retry_after, backoff_seconds(failures)))
         except TimeoutError:
-            raise self._gave_up(reason if is_idempotent else None, seconds) from None
+            raise with_origin(self._gave_up(reason if is_idempotent else None, seconds), origin) from None
+        except RingfoldError as error:
+            raise with_origin(error, origin) from None
 
     def _gave_up(self, reason: RingfoldError | None, seconds: float) -> RingfoldError:
         if not self._cluster.connected:

@@ -3,10 +3,11 @@
 import asyncio
 from collections.abc import AsyncGenerator, AsyncIterator, Iterator
 from contextlib import contextmanager, suppress
+from uuid import uuid4
 
 import grpc
 
-from ._errors import from_status, unavailable
+from ._errors import Origin, from_status, unavailable
 from ._fork import track
 from ._target import Target
 
@@ -39,20 +40,20 @@ class Channel:
             self._channel = grpc.aio.insecure_channel(f"dns:///{address}", _OPTIONS)
         track(self._channel)
 
-    async def unary(self, method: str, request: bytes) -> bytes:
-        call = self._channel.unary_unary(_SERVICE + method)(request, metadata=self._metadata)
+    async def unary(self, origin: Origin, request: bytes) -> bytes:
+        call = self._channel.unary_unary(_SERVICE + origin.call)(request, metadata=self._headers(origin))
         with self._running(call):
             response: bytes = await call
             return response
 
-    async def stream(self, method: str, request: bytes) -> AsyncGenerator[bytes, None]:
-        call = self._channel.unary_stream(_SERVICE + method)(request, metadata=self._metadata)
+    async def stream(self, origin: Origin, request: bytes) -> AsyncGenerator[bytes, None]:
+        call = self._channel.unary_stream(_SERVICE + origin.call)(request, metadata=self._headers(origin))
         with self._running(call):
             while (response := await call.read()) is not grpc.aio.EOF:
                 yield response
 
-    async def duplex(self, method: str, requests: AsyncIterator[bytes]) -> AsyncGenerator[bytes, None]:
-        call = self._channel.stream_stream(_SERVICE + method)(metadata=self._metadata)
+    async def duplex(self, origin: Origin, requests: AsyncIterator[bytes]) -> AsyncGenerator[bytes, None]:
+        call = self._channel.stream_stream(_SERVICE + origin.call)(metadata=self._headers(origin))
         # Given the iterator, grpcio would leave its own task behind when the node ends the call.
         sending = asyncio.create_task(_send(call, requests))
         try:
@@ -68,10 +69,11 @@ class Channel:
             call.cancel()
         await self._channel.close()
 
-    @property
-    def _metadata(self) -> tuple[tuple[str, str], ...]:
+    def _headers(self, origin: Origin) -> tuple[tuple[str, str], ...]:
+        """Gives the request an id, unless it has one."""
+        origin.request_id = origin.request_id or str(uuid4())
         cluster = [("ringfold-cluster-id", self.cluster_id)] if self.cluster_id else []
-        return (*self._authorization, *cluster)
+        return (*self._authorization, *cluster, ("x-request-id", origin.request_id))
 
     @contextmanager
     def _running(self, call: grpc.aio.Call) -> Iterator[None]:

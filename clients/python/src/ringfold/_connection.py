@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 from . import _messages as pb
 from ._channel import Channel
-from ._errors import RingfoldError, unavailable
+from ._errors import Origin, RingfoldError, unavailable
 from ._exchange import Exchange
 from ._routes import Routes
 
@@ -46,7 +46,7 @@ class Connection:
         return failure
 
     async def _watch_routes(self, on_routes: Callable[["Connection"], None]) -> None:
-        async for update in self.channel.stream("WatchRoutes", b""):
+        async for update in self.channel.stream(Origin("WatchRoutes"), b""):
             self._patience_seconds = SILENCE_SECONDS_MAX
             self.routes.apply(pb.WatchRoutesResponse.FromString(update))
             # gRPC reconnects by itself, and another cluster may have the address by then.

@@ -1,6 +1,8 @@
 """Errors, and how they are read from answers and from failures of gRPC."""
 
 from collections.abc import Mapping
+from copy import copy
+from dataclasses import dataclass
 
 import grpc
 
@@ -12,6 +14,13 @@ _STATUSES_KEPT = frozenset({"UNAUTHENTICATED", "PERMISSION_DENIED", "INVALID_ARG
 
 class RingfoldError(Exception):
     """A call has failed. `code` is one of those in docs/reference/errors.md; `retry_after` is in seconds."""
+
+    call: str | None = None
+    """The call's name in the node's log, such as `Get`."""
+    node: str | None = None
+    """The address of the node that was asked last."""
+    request_id: str | None = None
+    """The id of the last request in that node's log."""
 
     def __init__(
         self,
@@ -40,6 +49,25 @@ class ConflictError(RingfoldError):
         """The stream's last revision or the value's version; None if it does not exist."""
         actual = self.details.get("actualRevision", self.details.get("actualVersion", "none"))
         return None if actual == "none" else int(actual)
+
+
+@dataclass
+class Origin:
+    """A call's latest request."""
+
+    call: str
+    node: str | None = None
+    request_id: str | None = None
+
+
+def with_origin(error: RingfoldError, origin: Origin) -> RingfoldError:
+    """Returns a copy, because one error may end many calls. A traceback shows the note."""
+    own = copy(error)
+    own.call, own.node, own.request_id = origin.call, origin.node, origin.request_id
+    node = f" at {origin.node}" if origin.node else ""
+    request = f", request id {origin.request_id}" if origin.request_id else ""
+    own.__notes__ = [f"in {origin.call}{node}{request}"]
+    return own
 
 
 def invalid(message: str) -> RingfoldError:

@@ -3,10 +3,11 @@
 import asyncio
 from collections.abc import AsyncIterator
 from copy import copy
+from uuid import uuid4
 
 from . import _messages as pb
 from ._channel import Channel
-from ._errors import RingfoldError, from_detail, unavailable
+from ._errors import Origin, RingfoldError, from_detail, unavailable
 from ._requests import encode
 
 FRAME_BYTES_MAX = 1024 * 1024
@@ -17,14 +18,16 @@ _DEADLINE_MS_MAX = 2**31 - 1
 class Exchange:
     def __init__(self, channel: Channel) -> None:
         self._channel = channel
+        self._stream = Origin("Exchange", channel.address, str(uuid4()))
         self._last_id = 0
         self._waiting: dict[int, asyncio.Future[pb.ExchangeAnswer | RingfoldError]] = {}
         self._unsent: dict[int, bytes] = {}
         self._cancelled: list[int] = []
         self._has_work = asyncio.Event()
 
-    async def call(self, call: pb.ExchangeCall, timeout: float) -> pb.ExchangeAnswer:
+    async def call(self, call: pb.ExchangeCall, timeout: float, origin: Origin) -> pb.ExchangeAnswer:
         call.id = call_id = self._last_id = self._last_id % _ID_MAX + 1
+        origin.request_id = f"{self._stream.request_id}.{call_id}"
         call.deadline_ms = int(min(max(timeout * 1000, 1), _DEADLINE_MS_MAX))
         # Outdated routes then cost a hop, not a retry.
         call.pass_on = True
@@ -48,7 +51,7 @@ class Exchange:
 
     async def run(self) -> None:
         """Sends calls and delivers answers until the stream fails."""
-        async for frame in self._channel.duplex("Exchange", self._frames()):
+        async for frame in self._channel.duplex(self._stream, self._frames()):
             for answer in pb.ExchangeResponse.FromString(frame).answers:
                 self._settle(answer.id, answer)
         raise unavailable(self._channel.address, "the node is stopping")
