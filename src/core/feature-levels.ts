@@ -152,6 +152,8 @@ export const FEATURE_LEVELS = {
   namesakes: 10,
   /** The record has the fingerprints of the model's folds. Older software lacks that command. */
   foldFingerprints: 10,
+  /** A consumer's refused write is delivered to its program. Older software would deliver it as a timer. */
+  refusedWrites: 10,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
