@@ -27,7 +27,7 @@ async function start(aggregate: Aggregate, views: Parameters<typeof customerMode
   const logger = { ...silentLogger, warn: (...line: unknown[]) => void logged.push(JSON.stringify(line)) };
   const model = customerModel.withAggregates([aggregate], views);
   node = await openNode({ database, model, logger, settings: { partitions: 1 } });
-  await node.start({ client: 'client', control: 'control' });
+  await node.start({ client: 'node:1', control: 'node:2' });
 }
 
 const status = async () => (await node.admin.describeNode(anyCall)).modelStatus!;
