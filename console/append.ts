@@ -1,9 +1,13 @@
 import { useRef } from 'preact/hooks';
+import type { ReportWarning } from '../src/core/reports.js';
 import { ApiError, ask, type Stream, streamPath } from './api.js';
 import { sentence } from './format.js';
 import type { Outcome } from './parts/outcome.js';
 
-/** Returns a function that appends an event. After a lost answer, sending the same event again appends it only once. */
+/**
+ * Returns a function that appends an event. After a lost answer, sending the same event again appends it only once.
+ * It throws a warning, so that no form reports a change for which the state had no room.
+ */
 export function useAppend(): (stream: Stream, body: string) => Promise<void> {
   const attempt = useRef<{ request: string; key: string } | undefined>(undefined);
   return async (stream, body) => {
@@ -12,8 +16,10 @@ export function useAppend(): (stream: Stream, body: string) => Promise<void> {
     if (attempt.current?.request !== request)
       attempt.current = { request, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
     const headers = { 'content-type': 'application/json', 'idempotency-key': attempt.current.key };
-    await ask(path, { method: 'POST', headers, body });
+    const { warnings } = await ask<{ warnings?: ReportWarning[] }>(path, { method: 'POST', headers, body });
     attempt.current = undefined;
+    if (warnings)
+      throw new Error(['The event is stored.', ...warnings.map(({ message }) => message)].join(' '));
   };
 }
 

@@ -356,6 +356,17 @@ tests:
         exp_samples:
           - { labels: '{alertname="RingfoldSalesUnfinished", job="ringfold"}', value: 1 }
 
+  - name: a tag finds no room
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_limit_drops_total{job="ringfold", instance="a", limit="tags"}', values: 0x10 1x10 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 9m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="RingfoldLimitDroppedData", job="ringfold", limit="tags"}', value: 1 }
+
   - name: two nodes report the same lost webhooks
     interval: 1m
     input_series:

@@ -312,6 +312,14 @@ groups:
           summary: Sales in {{ $labels.job }} are unfinished, and may count twice.
           description: "`ringfold status` names the partition that is down, or a sale that cannot move."
 
+      - alert: RingfoldLimitDroppedData
+        expr: sum by (job, namespace, limit) (increase(ringfold_limit_drops_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The limit on {{ $labels.limit }} has dropped data in {{ $labels.job }}.
+          description: The node's log says what follows from it, after "a limit was reached".
+
       - alert: RingfoldWebhooksLost
         # The range keeps the alert firing while a single node restarts.
         expr: max by (job, namespace, key, cause) (last_over_time(ringfold_lost_webhooks[5m])) > 0

@@ -1,5 +1,6 @@
 import type { RestoreResult } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
+import type { ReportWarning } from '../core/reports.js';
 
 export type RevisionInput = bigint | number;
 
@@ -122,6 +123,8 @@ export interface AppendResult {
    * `lastRevision`.
    */
   filteredEvents?: number;
+  /** The events are stored, but a limit of the built-in customer's state has changed their effect. Absent for none. */
+  warnings?: ReportWarning[];
 }
 
 /** One of many appends in `appendMany`. */

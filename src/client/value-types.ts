@@ -1,3 +1,4 @@
+import type { ReportWarning } from '../core/reports.js';
 import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './call-types.js';
 
 /** State of customers that needs no history: a cart, when they were last seen, a flag. */
@@ -81,7 +82,13 @@ export interface WriteOptions extends CallOptions {
 
 export interface WriteResult {
   /** In the order of `appends`. */
-  appends: { firstRevision: bigint; lastRevision: bigint; beganStream: boolean; filteredEvents?: number }[];
+  appends: {
+    firstRevision: bigint;
+    lastRevision: bigint;
+    beganStream: boolean;
+    filteredEvents?: number;
+    warnings?: ReportWarning[];
+  }[];
   /** The version of all values that were put. Undefined if there were none. */
   valueVersion: bigint | undefined;
   sessionToken: string;

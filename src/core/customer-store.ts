@@ -137,6 +137,13 @@ export interface AppendRequest extends StreamEvents, RemovalGuarded {
 /** Another stream of the customer, which must be as expected. */
 export type StreamGuard = Pick<StreamEvents, 'aggregateType' | 'expected'>;
 
+/** A warning in the answer to a report or an append. */
+export interface ReportWarning {
+  readonly code: string;
+  /** What has happened, and what to do. */
+  readonly message: string;
+}
+
 export interface AppendResult {
   firstRevision: number;
   lastRevision: number;
@@ -148,6 +155,8 @@ export interface AppendResult {
    * The number of events that a stage dropped, or undefined. If it dropped all, `firstRevision` is `lastRevision` + 1.
    */
   filteredEvents?: number;
+  /** The events are stored, but a limit of the built-in customer's state has changed their effect. Absent for none. */
+  warnings?: ReportWarning[];
 }
 
 /** One atomic change of a customer: events for its streams, values, or both. */
@@ -181,6 +190,7 @@ export interface WriteResult {
     lastRevision: number;
     beganStream: boolean;
     filteredEvents?: number;
+    warnings?: ReportWarning[];
   }[];
   /** The version of every value that was put. */
   valueVersion: number;

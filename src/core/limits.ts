@@ -40,7 +40,9 @@ export const LIMITS = {
   valueNameBytesMax: 128,
   /** @limit write Time to live of a value. `INVALID_ARGUMENT`. A value without one never expires. */
   valueTtlMsMax: 315_360_000_000,
-  /** @limit read Size of the values in one answer. `REQUEST_TOO_LARGE`. Ask for some by name, or for the names only. */
+  /**
+   * @limit common Size of the values in one answer. `REQUEST_TOO_LARGE`. Ask for some by name, or for the names only.
+   */
   valuesAnswerBytesMax: 3 * 1024 * 1024,
   /**
    * @limit grpc Items in one `AppendBatch` or `BatchGet`. `REQUEST_TOO_LARGE`. `appendMany` and `getMany` split larger
@@ -80,13 +82,16 @@ export const LIMITS = {
    */
   filterValuesMax: 256,
   /**
-   * @limit model Size of a key in an index or projection. The event or customer is left out, and `ringfold status` reports it. A
-   * text key takes 2 bytes more than in UTF-8.
+   * @limit common Size of a key in an index or projection. The event or customer is left out, and `ringfold status`
+   * reports it. A text key takes 2 bytes more than in UTF-8.
    */
   keyBytesMax: 512,
   /** @limit common Keys per customer in an index. The customer is left out, and `ringfold status` reports it. */
   keysPerCustomerMax: 256,
-  /** @limit model Keys per customer in an index that takes its keys from events. The oldest keys are dropped. */
+  /**
+   * @limit common Keys per customer in an index that takes its keys from events. The oldest keys, such as order
+   * numbers, stop finding the customer, and `ringfold status` reports it.
+   */
   eventKeysPerCustomerMax: 1000,
   /** @limit model Size of one total of a projection, as JSON. The event is left out, and `ringfold status` reports it. */
   totalBytesMax: 64 * 1024,
@@ -97,7 +102,10 @@ export const LIMITS = {
    * as a loop, and the handler result is refused.
    */
   consumerChainMax: 16,
-  /** @limit consumer Customers that one handler result can write to. The event fails with `REQUEST_TOO_LARGE`. */
+  /**
+   * @limit common Customers that one result of a consumer's handler can write to. The event fails with
+   * `REQUEST_TOO_LARGE`.
+   */
   consumerWritesMax: 100,
   /** @limit consumer Size of the events and values in one handler result. The event fails with `REQUEST_TOO_LARGE`. */
   consumerWritesBytesMax: 256 * 1024,

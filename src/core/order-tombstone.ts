@@ -1,7 +1,10 @@
 /** What is kept under the name of an order that its shop has trashed before the store had it. It names no buyer. */
 import { z } from 'zod';
 
-/** @limit write Tombstones of trashed orders with one id, which several unnamed shops may use. The oldest is dropped. */
+/**
+ * @limit write Tombstones of trashed orders with one id, which several unnamed shops may use. The oldest is dropped.
+ * [Counted](#counted-drops) as `tombstones`.
+ */
 const TOMBSTONES_MAX = 8;
 
 export const ORDER_TOMBSTONE = z.strictObject({
@@ -25,9 +28,16 @@ export function withTombstone(
   stored: readonly OrderTombstone[],
   added: OrderTombstone,
 ): readonly OrderTombstone[] {
-  const same = stored.find(
-    ({ by, placedAtMs, site }) => site === added.site && by === added.by && placedAtMs === added.placedAtMs,
-  );
+  const same = stored.find((one) => isOfSameOrder(one, added));
   if (same !== undefined && same.asOfMs >= added.asOfMs) return stored;
   return [...stored.filter((one) => one !== same), added].slice(-TOMBSTONES_MAX);
+}
+
+/** Whether `withTombstone` drops the tombstone of another order. */
+export function displacesTombstone(stored: readonly OrderTombstone[], added: OrderTombstone): boolean {
+  return stored.length >= TOMBSTONES_MAX && !stored.some((one) => isOfSameOrder(one, added));
+}
+
+function isOfSameOrder(one: OrderTombstone, other: OrderTombstone): boolean {
+  return one.site === other.site && one.by === other.by && one.placedAtMs === other.placedAtMs;
 }

@@ -1,4 +1,5 @@
 /** The calls `report` and `listOrders` in domain types. docs/reference/reports.md describes them. */
+import type { ReportWarning } from './customer-store.js';
 import type { PersonRequest } from './people.js';
 
 export interface ReportRequest {
@@ -6,11 +7,7 @@ export interface ReportRequest {
   readonly report: unknown;
 }
 
-export interface ReportWarning {
-  readonly code: string;
-  /** What has happened, and what to do. */
-  readonly message: string;
-}
+export type { ReportWarning };
 
 export interface ReportResult {
   /** With `suppressed`, the sale belongs to a removed person. */

@@ -6,7 +6,10 @@
 import { z } from 'zod';
 import { CUSTOMER_STATE_LIMITS } from './shop/customer-state.js';
 
-/** @limit backup Undone removals that are remembered for one identifier or sale. An old list of removals can suppress it again. */
+/**
+ * @limit backup Undone removals that are remembered for one identifier or sale. An old list of removals can suppress
+ * it again. [Counted](#counted-drops) as `liftings`.
+ */
 export const LIFTINGS_MAX = 64;
 
 /** At `atMs`, `restore --customer` has undone the removal of `removedAtMs`. */

@@ -13,7 +13,10 @@ import { shapeOf } from './segments/schema-shapes.js';
 
 type Shape = z.core.JSONSchema.JSONSchema;
 
-/** @limit http Fields of one state or event that `GET /v1/model` lists. It omits the others. */
+/**
+ * @limit http Fields of one state or event that `GET /v1/model` lists. It omits the others. Lookups and conditions
+ * can still use them.
+ */
 const FIELDS_MAX = 200;
 const KINDS: Record<string, ModelField['kind']> = {
   string: 'text',

@@ -191,6 +191,13 @@ export const NODE_METRICS = {
     stage: 'name in the model',
     result: '`passed`, `filtered`, `STAGE_FAILED` or `STAGE_UNAVAILABLE`',
   }),
+  limitDrops: counter(
+    'ringfold_limit_drops_total',
+    'Times that a limit has left a fact out, or has forgotten one.',
+    {
+      limit: 'its name on the page of limits, such as `tags`',
+    },
+  ),
   intakeEvents: gauge(
     'ringfold_intake_events',
     'Events that are in the stages of `intake` or waiting behind them.',

@@ -4,8 +4,10 @@ import { WRITE_KEY_CALLS } from '../api/write-key-calls.js';
 import type { Model } from '../core/model/model.js';
 import { personOverview } from '../features/directory/person-overview.js';
 import { withRemovalCleanup } from '../features/identity/removal-cleanup.js';
-import { withConsentChecks } from '../features/profiles/appended-consents.js';
+import { consentCheck } from '../features/profiles/appended-consents.js';
+import { withChecks } from '../features/profiles/checked-writes.js';
 import { redactWithCopies } from '../features/profiles/redact-copies.js';
+import { roomCheck } from '../features/profiles/room-check.js';
 import { listOrders } from '../features/reports/person-orders.js';
 import { settleBeforeRemoval } from '../features/reports/settle-before-removal.js';
 import { InnerContext } from '../features/reserved-streams.js';
@@ -34,11 +36,12 @@ export function featureHandlers(
     clock: people.services.clock,
     redactOne: store.redact.bind(store),
   };
+  const writeChecks = [consentCheck(people.profiles), roomCheck(store, people.profiles, people.services)];
   return {
     ...methodsOf(people, PEOPLE_CALLS),
     ...methodsOf(segments, SEGMENT_CALLS),
     ...methodsOf(writeKeys, WRITE_KEY_CALLS),
-    ...withConsentChecks(store, people.profiles, people.services.clock, logger),
+    ...withChecks(store, writeChecks, people.services.clock, logger),
     remove: withRemovalCleanup(store, people),
     redact: (request, context) => redactWithCopies(redaction, request, context),
     removePerson: (request, context) =>

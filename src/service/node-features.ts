@@ -92,6 +92,7 @@ export class NodeFeatures {
         model,
         clock,
         random,
+        logger,
       },
       catalog,
     );

@@ -445,6 +445,7 @@ export class RingfoldNode {
   meter(metrics: Metrics): void {
     metrics.onScrape((report) => reportNode(report, this.numbers()));
     metrics.onScrape((report) => this.admission.scrape(report));
+    metrics.onScrape((report) => this.people.services.drops.scrape(report));
     this.engine.meter(metrics);
   }
 

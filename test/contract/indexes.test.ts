@@ -170,7 +170,7 @@ describe('an index', () => {
     expect(await find('by-email')).toEqual(['ada', 'bob']);
   });
 
-  it('finds customers by what events say, and forgets the oldest of very many', async () => {
+  it('finds customers by what events say, and reports that it forgets the oldest of very many', async () => {
     node = await openNode({ database, model: builtInModel });
     const count = LIMITS.eventKeysPerCustomerMax + 5;
     const orders = Array.from({ length: count }, (_, number) => anOrder(`o${number}`));
@@ -180,6 +180,11 @@ describe('an index', () => {
     expect(await findOrder(`o${count - 1}`)).toEqual(['ada']);
     expect(await findOrder('o5')).toEqual(['ada']);
     expect(await findOrder('o4')).toEqual([]);
+    const { derived } = await node.admin.describeNode(anyCall);
+    expect(derived.find(({ name }) => name === 'order')).toMatchObject({
+      failures: 5,
+      lastFailure: expect.stringContaining('oldest'),
+    });
     await node.store.append(anAppend('bob', [anOrder('o5')]), anyCall);
     expect((await findOrder('o5')).sort()).toEqual(['ada', 'bob']);
     await node.store.remove(aRemove('ada'), anyCall);

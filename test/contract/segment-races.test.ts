@@ -104,10 +104,10 @@ it('an event counts that arrives while an evaluation starts over for another cus
     ({ customerId, streams }) =>
       customerId === 'ana' && streams.some((one) => one.aggregateType === 'customer' && one.withState),
   );
-  await append('ana', tagged('first'));
+  await append('ana', anEvent('untagged', { tag: 'first' }));
   await state.caught();
   await append('guest', anOrder('2', 1));
-  await append('ana', tagged('second'));
+  await append('ana', anEvent('untagged', { tag: 'second' }));
   await othersEnter();
   await state.release();
   await settled('repeat');
@@ -340,7 +340,7 @@ describe('a condition that reads two streams', () => {
       const isSecond = ++readCount === 2;
       const answer = earlier.then(async () => {
         if (isSecond) await withdrawAndVisit();
-        await append('ana', anEvent('tagged', { tag: 'busy' }));
+        await append('ana', anEvent('untagged', { tag: 'busy' }));
         await node.store.append(
           anAppend('phone', [anEvent('scrolled', {})], { aggregateType: 'activity' }),
           anyCall,

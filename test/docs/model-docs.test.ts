@@ -12,7 +12,6 @@ import {
 import { ACTIVITY_STATE_LIMITS } from '../../src/core/shop/activity.js';
 import { ORDER_ITEMS_MAX } from '../../src/core/shop/customer-events.js';
 import { customerIndexes } from '../../src/core/shop/customer-indexes.js';
-import { CUSTOMER_STATE_LIMITS } from '../../src/core/shop/customer-state.js';
 import { given, recorded } from '../support/given.js';
 import { codeBlocks, ROOT } from './markdown.js';
 
@@ -127,12 +126,9 @@ describe('docs/reference/customer-model.md', () => {
     expect(new Set(firstCells('Indexes'))).toEqual(new Set(customerIndexes.map(({ name }) => name)));
   });
 
-  it('states the bounds of an order and of the state', () => {
-    const { purposesMax, tagsMax, noteTextLengthMax } = CUSTOMER_STATE_LIMITS;
+  it('states the bound of an order', () => {
     const prose = proseOf(customerDocs);
     expect(prose).toContain(`at most ${ORDER_ITEMS_MAX.toLocaleString('en')} items`);
-    expect(prose).toContain(`at most ${purposesMax} consents and ${tagsMax} tags`);
-    expect(prose).toContain(`${noteTextLengthMax} characters`);
   });
 });
 

@@ -79,8 +79,7 @@ async function append(
       .append(customerId, events, { ...session.callOptions, aggregate, expected, appendId })
       .catch((thrown) => Promise.reject(withAdvice(thrown, appendId)));
     const lookUp = () => client.get(customerId, session.callOptions);
-    const warnings =
-      aggregate === 'customer' ? await appendWarnings(events, appended.lastRevision, lookUp) : [];
+    const warnings = aggregate === 'customer' ? await appendWarnings(events, appended, lookUp) : [];
     return { appended, warnings };
   });
   // If the id was generated here, only the client's own retry can have repeated it.
@@ -171,6 +170,7 @@ function resultJson(customerId: string, aggregate: string, appendId: string, res
     lastRevision: Number(result.lastRevision),
     repeated: result.repeated,
     filteredEvents: result.filteredEvents,
+    warnings: result.warnings,
     appendId,
     sessionToken: result.sessionToken,
   };

@@ -23,6 +23,7 @@ export function appendResult(result: domain.AppendResult, givenId?: string): App
     beganStream,
   );
   if (filteredEvents !== undefined) appended.filteredEvents = filteredEvents;
+  if (result.warnings !== undefined) appended.warnings = result.warnings;
   return appended;
 }
 

@@ -2,6 +2,7 @@ import { checkCustomerId } from '../../core/check-names.js';
 import type { AppendRequest, AppendResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
+import type { ReportWarning } from '../../core/reports.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';
@@ -55,8 +56,14 @@ function appendResultToWire(result: AppendResult): ringfold.v1.IAppendResponse {
 
 export function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
   const { firstRevision, lastRevision, sessionToken, repeated, beganStream, filteredEvents } = message;
-  const result = { firstRevision, lastRevision, sessionToken, repeated, beganStream };
-  return filteredEvents > 0 ? { ...result, filteredEvents } : result;
+  const result: AppendResult = { firstRevision, lastRevision, sessionToken, repeated, beganStream };
+  if (filteredEvents > 0) result.filteredEvents = filteredEvents;
+  if (message.warnings.length > 0) result.warnings = message.warnings.map(warningFromWire);
+  return result;
+}
+
+export function warningFromWire({ code, message }: ringfold.v1.IReportWarning): ReportWarning {
+  return { code: code ?? '', message: message ?? '' };
 }
 
 function checkAppendId({ length }: Uint8Array): void {

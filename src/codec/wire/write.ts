@@ -9,6 +9,7 @@ import type {
 } from '../../core/customer-store.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
+import { warningFromWire } from './append.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';
 import { consistencyFromWire, consistencyToWire } from './consistency.js';
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
@@ -64,11 +65,12 @@ function writeResultToWire(result: WriteResult): ringfold.v1.IWriteResponse {
 function writeResultFromWire(message: ringfold.v1.WriteResponse): WriteResult {
   const { valueVersion, sessionToken, repeated } = message;
   const streams = (message.streams as ringfold.v1.WriteResponse.Stream[]).map(
-    ({ firstRevision, lastRevision, beganStream, filteredEvents }) => ({
+    ({ firstRevision, lastRevision, beganStream, filteredEvents, warnings }) => ({
       firstRevision,
       lastRevision,
       beganStream,
       ...(filteredEvents > 0 && { filteredEvents }),
+      ...(warnings.length > 0 && { warnings: warnings.map(warningFromWire) }),
     }),
   );
   return { streams, valueVersion, sessionToken, repeated };

@@ -9,7 +9,7 @@ export type JsonValue =
 
 /**
  * Recursive walks of JSON, ours and the engine's, must not exhaust the stack.
- * @limit write Nesting depth of an event's data, its metadata or a value. `INVALID_EVENT` for an event,
+ * @limit common Nesting depth of an event's data, its metadata or a value. `INVALID_EVENT` for an event,
  * `INVALID_ARGUMENT` for a value.
  */
 export const JSON_DEPTH_MAX = 100;

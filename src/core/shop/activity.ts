@@ -25,9 +25,12 @@ export interface EventTypeActivity {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const ACTIVITY_STATE_LIMITS = {
-  /** How many event types get an entry in `types`. Events of further types only count in the total. */
+  /**
+   * @limit common Event types in the state of `activity`. Further types count only in the total `events`. Their events
+   * are stored, and segments read them.
+   */
   typesMax: 32,
-  /** The longest `lastData` that is kept, in characters of JSON. */
+  /** @limit read Length of `lastData` in the state of `activity`, as JSON. The field is absent. The event has the data. */
   lastDataLengthMax: 500,
 } as const;
 

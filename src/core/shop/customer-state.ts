@@ -90,15 +90,23 @@ export interface Note {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const CUSTOMER_STATE_LIMITS = {
-  /** Consents in one report. */
+  /** @limit write Consents in one report. `INVALID_ARGUMENT`. */
   consentsMax: 32,
-  /** Beyond this, a consent to a new purpose is left out, and counts as not given. */
+  /**
+   * @limit common Consent purposes of a person. A consent to a further one counts as not given, with the warning
+   * `too-many-consents`.
+   */
   purposesMax: 128,
-  /** Beyond this, a new tag is left out. Shopify allows 250, and an index takes 256 keys for a customer. */
+  /**
+   * Shopify allows 250, and an index takes 256 keys for a customer.
+   * @limit common Tags of a person. A further tag is left out, with the warning `too-many-tags`. The earlier tags stay.
+   */
   tagsMax: 256,
+  /** @limit write Removed tags whose times a state keeps. An older appended event can restore a tag, with the warning `maybe-removed`. */
+  removedTagsMax: 256,
   /** How many of the times at which a tag was set are kept. */
   tagTimesMax: 8,
-  /** Characters of the last note that the state shows. */
+  /** @limit read Length of the last note in a state. It ends with an ellipsis. The event has the whole text. */
   noteTextLengthMax: 200,
 } as const;
 

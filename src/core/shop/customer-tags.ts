@@ -7,7 +7,7 @@ interface TagEvent extends FoldedEvent {
   readonly data: { readonly tag: string };
 }
 
-const { tagsMax, tagTimesMax } = CUSTOMER_STATE_LIMITS;
+const { tagsMax, removedTagsMax, tagTimesMax } = CUSTOMER_STATE_LIMITS;
 
 /** A tag that is already set keeps its position. */
 export function tagged(state: CustomerState, event: TagEvent): CustomerState {
@@ -33,7 +33,7 @@ export function untagged(state: CustomerState, event: TagEvent): CustomerState {
   const next = withTag(state, event, setAgainAtMs);
   const all = { ...untagged, [tag]: event.occurredAtMs };
   return changed(next, {
-    changedAtMs: { ...next.changedAtMs, untagged: withoutOldest(all, tagsMax, (atMs) => atMs) },
+    changedAtMs: { ...next.changedAtMs, untagged: withoutOldest(all, removedTagsMax, (atMs) => atMs) },
   });
 }
 

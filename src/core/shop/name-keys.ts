@@ -8,7 +8,10 @@ import { foldedTag } from '../model/normal-forms.js';
 import { selectKeys } from '../model/ordered-key.js';
 import type { Key, KeySelection } from '../model/view-types.js';
 
-/** @limit model Words of a name in the index `name`. A search cannot begin with a later word. */
+/**
+ * @limit model Words of a name in the index `name`. A search cannot begin with a later word. The profile has the
+ * whole name.
+ */
 const WORDS_MAX = 16;
 /** The sizes of a key's two parts. With the separator and the key's encoding, they fit `LIMITS.keyBytesMax`. */
 const WORDS_BYTES_MAX = 200;

@@ -7,7 +7,10 @@ export const DIRECTORY_LIMITS = {
   searchedNamesMax: 20_000,
   /** The memory for one count. `HEAP_PERCENT_MAX` documents it. */
   personListBytesMax: HEAP_SHARE_BYTES,
-  /** @limit directory Lists of persons in a node's memory: all persons, or a segment's. The least recently used is dropped. */
+  /**
+   * @limit directory Lists of persons in a node's memory: all persons, or a segment's. This is a cache: the least
+   * recently used list is counted again on demand.
+   */
   personListsMax: 4,
   /** @limit directory Size of the persons in one page. The page takes no further persons. */
   personPageBytesMax: 1024 * 1024,

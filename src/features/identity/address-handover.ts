@@ -267,8 +267,9 @@ export class AddressHandover {
         return false;
     }
     const events = [{ type: 'passed-on', data: { untilMs } }] as const;
-    if (!handoversMs.includes(untilMs))
-      await streams.append(lookup.hiddenIds[0]!, restriction, { events, expected: ANY }, this.#context);
+    if (handoversMs.includes(untilMs)) return true;
+    await streams.append(lookup.hiddenIds[0]!, restriction, { events, expected: ANY }, this.#context);
+    if (handoversMs.length >= IDENTITY_LIMITS.handoversMax) this.#services.drops.record('handovers');
     return true;
   }
 }

@@ -2,10 +2,12 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/people.js';
 import { untilDecided } from '../../core/retry-budget.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import { NEVER_REMOVED, removalPositionOf } from '../../core/stream/removal-guard.js';
 import type { Withdrawal } from '../../core/suppression.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
 import type { Random } from '../../ports/random.js';
+import type { LimitDrops } from '../limit-drops.js';
 import {
   ANY,
   type CustomerStates,
@@ -53,17 +55,20 @@ export class Claims {
   private readonly hiddenIds: HiddenIds;
   private readonly identities: CustomerIdentities;
   private readonly random: Random;
+  private readonly drops: LimitDrops;
 
   constructor(
     streams: ReservedStreams,
     hiddenIds: HiddenIds,
     identities: CustomerIdentities,
     random: Random,
+    drops: LimitDrops,
   ) {
     this.streams = streams;
     this.hiddenIds = hiddenIds;
     this.identities = identities;
     this.random = random;
+    this.drops = drops;
   }
 
   /** Returns the identifier's holder. It writes nothing, so it ignores an unfinished claim. */
@@ -254,13 +259,15 @@ export class Claims {
     const events = withdrawals
       .filter(({ purpose, atMs }) => !kept.some((one) => one.purpose === purpose && one.atMs >= atMs))
       .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
-    if (removedAtMs > 0 && events.length > 0)
-      await this.streams.append(
-        this.hiddenIds.of(identifier)[0]!,
-        restriction,
-        { events, expected: ANY },
-        context,
-      );
+    if (removedAtMs === 0 || events.length === 0) return;
+    await this.streams.append(
+      this.hiddenIds.of(identifier)[0]!,
+      restriction,
+      { events, expected: ANY },
+      context,
+    );
+    const purposes = new Set([...kept, ...withdrawals].map(({ purpose }) => purpose));
+    if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) this.drops.record('withdrawals');
   }
 
   /** @param afterMs by default, the time of the removal */

@@ -1,5 +1,5 @@
 export const IDENTITY_LIMITS = {
-  /** @limit people Known customers in a person. The link is refused, and `identify` lists the refusal for review. */
+  /** @limit common Known customers in a person. The link is refused, and `identify` lists the refusal for review. */
   knownCustomersMax: 100,
   /**
    * @limit people Anonymous customers in a person. The link is refused, and `identify` lists the refusal for review.
@@ -20,19 +20,25 @@ export const IDENTITY_LIMITS = {
   evidenceLengthMax: 500,
   /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
   refusalsMax: 100,
-  /** @limit people Former holders that an email address remembers. Older records go to the earliest of them. */
+  /**
+   * @limit people Former holders that an email address remembers. Older records go to the earliest of them.
+   * [Counted](#counted-drops) as `handovers`.
+   */
   handoversMax: 100,
   /**
    * @limit people Unlinks that Ringfold remembers for one customer. `identify` may link the customer of the oldest
-   * unlink again.
+   * unlink again. [Counted](#counted-drops) as `unlinks`.
    */
   keptApartMax: 2000,
   /**
    * @limit people A customer's latest events about sales that a removal reads. Older sales stay out only under the
-   * person's own ids and addresses.
+   * person's own ids and addresses. [Counted](#counted-drops) as `removed-sales`.
    */
   removedSaleEventsMax: 20_000,
-  /** @limit people A customer's latest sales whose payers and former holders a removal or an export names. Others are not named. */
+  /**
+   * @limit people A customer's latest sales whose payers and former holders a removal or an export names. Others are
+   * not named. [Counted](#counted-drops) as `related-sales`.
+   */
   searchedSalesMax: 2000,
   /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer, or unlink the largest. */
   mergedEventsMax: 200_000,

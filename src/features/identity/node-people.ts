@@ -38,12 +38,13 @@ import type {
 } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { overriddenWithdrawals } from '../../core/shop/profile/consent-doubts.js';
+import { overfullParts } from '../../core/shop/profile/full-state.js';
 import type { Withdrawal } from '../../core/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
-import { fieldWarning, linkedTagsWarning } from '../profiles/warnings.js';
+import { fieldWarning, overfullWarning } from '../profiles/warnings.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { type IdentityState, identity } from './aggregates.js';
@@ -104,6 +105,7 @@ export class NodePeople implements People {
       calls: this.services.readings.calls,
       catalog,
       updates: this.services.updates,
+      drops: this.services.drops,
       personOf: (recipient, context) => this.#profiledPerson(recipient, context),
       settleLinks,
       hasReusedAddress: async (id, context) => {
@@ -153,12 +155,14 @@ export class NodePeople implements People {
       // A handover ends its attempt, so a later one reports it.
       hasPassedOn ||= identification.formerAddress === 'passed-on';
       if (result && hasPassedOn) result = { ...result, formerAddress: 'passed-on' };
-      for (const id of identification.links.joinedIds)
-        await this.profiles.restate(
+      for (const id of identification.links.joinedIds) {
+        const profiles = await this.profiles.restate(
           { customerId: id, likelyReads: identification.likelyReadsFor(id) },
           context,
           request.isImported,
         );
+        for (const part of overfullParts(profiles)) this.services.drops.record(part);
+      }
       if (result === undefined) return undefined;
       if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
       const { customerId } = result;
@@ -302,10 +306,11 @@ export class NodePeople implements People {
     const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);
     const overridden = this.profiles.streams.keepsAnswers ? overriddenWithdrawals(profiles) : [];
     // The warnings of a link have no full stop.
-    warnings.push(
-      ...fieldWarning('withdrawal-overridden', overridden).map(({ message }) => message.slice(0, -1)),
-      ...linkedTagsWarning(profiles),
-    );
+    for (const { message } of [
+      ...fieldWarning('withdrawal-overridden', overridden),
+      ...overfullParts(profiles).map(overfullWarning),
+    ])
+      warnings.push(message.slice(0, -1));
     return {
       isChanged: outcome === 'linked',
       personId: person[0]!.customerId,
@@ -325,6 +330,8 @@ export class NodePeople implements People {
       await retractContactOf(this.services, { ...customer, links }, context);
     }
     const isChanged = await this.services.links.unlink(...pair, request.evidence, context);
+    if (isChanged && pair.some(({ apart }) => apart.length >= IDENTITY_LIMITS.keptApartMax))
+      this.services.drops.record('unlinks');
     // A misspelt id must not look like two customers that are apart.
     if (!isChanged)
       for (const customer of pair)

@@ -1,7 +1,7 @@
 /** Reads and writes what is kept under the names of sales. `core/shop/sales/screen-sale.ts` has the rules. */
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { type OrderTombstone, withTombstone } from '../../core/order-tombstone.js';
+import { displacesTombstone, type OrderTombstone, withTombstone } from '../../core/order-tombstone.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { type Screening, screenSale } from '../../core/shop/sales/screen-sale.js';
 import { ANY } from '../reserved-streams.js';
@@ -20,7 +20,7 @@ export async function screenReport(
 
 /** Returns whether the tombstone was new. A repeat writes nothing. */
 export async function keepTombstone(
-  { catalog, hiddenIds, claims, streams }: IdentityServices,
+  { catalog, hiddenIds, claims, streams, drops }: IdentityServices,
   { names, tombstone }: { readonly names: readonly string[]; readonly tombstone: OrderTombstone },
   context: CallContext,
 ): Promise<boolean> {
@@ -32,6 +32,7 @@ export async function keepTombstone(
       const { tombstones } = await claims.restrictionOf(name, context);
       if (withTombstone(tombstones, tombstone) === tombstones) return false;
       await streams.append(hiddenIds.of(name)[0]!, restriction, { events, expected: ANY }, context);
+      if (displacesTombstone(tombstones, tombstone)) drops.record('tombstones');
       return true;
     }),
   );

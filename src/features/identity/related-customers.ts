@@ -67,7 +67,9 @@ class RelatedSearch {
   }
 
   async from(customer: CustomerIdentity): Promise<void> {
-    const sales = [...(await this.#salesOf(customer.customerId))].slice(-IDENTITY_LIMITS.searchedSalesMax);
+    const all = await this.#salesOf(customer.customerId);
+    const sales = [...all].slice(-IDENTITY_LIMITS.searchedSalesMax);
+    if (sales.length < all.size) this.#services.drops.record('related-sales');
     await Promise.all(sales.map((sale) => this.#searches.run(() => this.#bySale(sale))));
     if (!isKnown(customer)) return;
     await this.#byFormerContacts(customer);

@@ -18,7 +18,7 @@ import type { IdentityServices } from './services.js';
 
 /** Returns the ledger entries of a customer's latest sales, even if a sale has since moved to another customer. */
 export async function entriesHeldBy(
-  { streams, model }: IdentityServices,
+  { streams, model, drops }: IdentityServices,
   customerId: string,
   context: CallContext,
 ): Promise<LedgerEntry[]> {
@@ -27,11 +27,14 @@ export async function entriesHeldBy(
   const latest = { ...stream, direction: 'backwards', limit: Number.POSITIVE_INFINITY } as const;
   const sales: SaleEvent[] = [];
   for await (const { events } of streams.calls.read(latest, context)) {
+    if (sales.length >= IDENTITY_LIMITS.removedSaleEventsMax) {
+      drops.record('removed-sales');
+      break;
+    }
     for (const event of events) {
       const sale = saleEventOf(event);
       if (sale !== undefined) sales.push(withoutItems(sale));
     }
-    if (sales.length >= IDENTITY_LIMITS.removedSaleEventsMax) break;
   }
   return [...ledgerOf(sales.reverse(), shortSha256).index.all];
 }

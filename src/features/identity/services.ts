@@ -1,5 +1,7 @@
 import type { Catalog } from '../../ports/engine.js';
+import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
+import { LimitDrops } from '../limit-drops.js';
 import { Updates } from '../optimistic-updates.js';
 import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
 import { type ReadCopies, ReservedStreams } from '../reserved-streams.js';
@@ -14,6 +16,7 @@ export interface IdentityEnvironment extends ReadingsEnvironment {
   /** Absent: the keys of the digests can be read only from their owner. */
   readonly readCopies?: ReadCopies;
   readonly random: Random;
+  readonly logger?: Logger;
 }
 
 /** What the calls about people share on one node. */
@@ -27,7 +30,8 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
   const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
   const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
   const identities = new CustomerIdentities(streams, readings, model, clock);
-  const claims = new Claims(streams, hiddenIds, identities, random);
+  const drops = new LimitDrops(environment.logger);
+  const claims = new Claims(streams, hiddenIds, identities, random, drops);
   const links = new Links(streams, identities, clock, random);
   const ownAddresses = new OwnAddresses({ calls, model, streams, updates });
   return {
@@ -35,6 +39,7 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
     catalog,
     clock,
     random,
+    drops,
     readings,
     updates,
     streams,

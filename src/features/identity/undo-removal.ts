@@ -7,7 +7,13 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasGuards, writeGuarded } from '../../core/guarded-write.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import { eventsToAdd, latestWithdrawals, removalsInForce, suppressionOf } from '../../core/suppression.js';
+import {
+  eventsToAdd,
+  LIFTINGS_MAX,
+  latestWithdrawals,
+  removalsInForce,
+  suppressionOf,
+} from '../../core/suppression.js';
 import { STREAM_EXISTS, unchanged } from '../reserved-streams.js';
 import { claim, identity, type KeptRequest, restriction } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
@@ -162,6 +168,8 @@ export class RemovalUndo {
         suppressionOf(hiddenId, stored),
       );
       if (events.length === 0) return true;
+      if ([...stored, ...events].filter(({ type }) => type === 'lifted').length > LIFTINGS_MAX)
+        this.#services.drops.record('liftings');
       const change = { events, expected: unchanged(stored.at(-1)) };
       return await streams.append(hiddenId, restriction, change, this.#context);
     });

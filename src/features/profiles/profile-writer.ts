@@ -9,9 +9,11 @@
  * - Linked customers cannot be written atomically. So `restate` follows each statement and each link, and appends what
  *   the person's combined state needs to show the latest values.
  */
+
 import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Recipient } from '../../core/guarded-write.js';
+import type { BoundedPart } from '../../core/shop/customer-state.js';
 import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
@@ -28,6 +30,7 @@ import {
 } from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
+import { GROWING_PARTS, overfullParts } from '../../core/shop/profile/full-state.js';
 import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
@@ -43,10 +46,12 @@ import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
 import { CustomerLocks } from '../admission/customer-locks.js';
 import { identity } from '../identity/aggregates.js';
+import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
+import { forgetsTimes } from './stated-times.js';
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;
@@ -74,6 +79,8 @@ export interface ProfileOutcome extends WriterDecision {
   readonly isFiltered: boolean;
   /** The person's other customers, if any of them has a profile. */
   readonly linkedIds?: readonly string[];
+  /** The parts that the events have added to, and in which the linked customers have too much together. */
+  readonly overfull?: readonly BoundedPart[];
   readonly notices?: readonly FieldNotice[];
   readonly doubts?: readonly ConsentDoubt[];
 }
@@ -122,6 +129,7 @@ export interface ProfiledPerson {
 
 export interface WriterParts extends ProfileParts {
   readonly clock: Clock;
+  readonly drops: LimitDrops;
   /** Whether somebody has used an address of the customer's person after it was given up. */
   hasReusedAddress(customerId: string, context: CallContext): Promise<boolean>;
   personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
@@ -159,7 +167,16 @@ export class ProfileWriter {
       !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
     const linked = person.filter((other) => other.customerId !== customerId);
     const doubts = inputs?.keepsAnswers ? consentDoubts(inputs.own, linked, inputs.statement) : [];
-    return { ...outcome, isAddressReused, doubts, linkedIds: linked.map((other) => other.customerId) };
+    const grown = outcome.events.map(({ type }) => GROWING_PARTS.get(type));
+    const overfull = overfullParts(person).filter((part) => grown.includes(part));
+    if (!isDryRun) for (const part of overfull) this.#parts.drops.record(part);
+    return {
+      ...outcome,
+      isAddressReused,
+      doubts,
+      overfull,
+      linkedIds: linked.map((other) => other.customerId),
+    };
   }
 
   /**
@@ -187,6 +204,12 @@ export class ProfileWriter {
     return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
   }
 
+  /** Reads the profiles of a customer's person. It returns none if there is only one. */
+  async linkedProfiles(customerId: string, context: CallContext): Promise<ReadProfile[]> {
+    const { profiledIds } = await this.#parts.personOf({ customerId }, context);
+    return profiledIds.length > 1 ? await this.streams.readAll(profiledIds, context) : [];
+  }
+
   /** Keeps the withdrawals of a plain write as answers, and ends the person's consents that no longer count. */
   async weighAppended(
     written: Pick<WriteRequest, 'customerId' | 'isImported'> &
@@ -210,8 +233,8 @@ export class ProfileWriter {
       return { after, streams: streams.streamsOf(own, { events: [], times }, {}), isImported };
     });
     const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
-    const { profiledIds } = await this.#parts.personOf({ customerId }, context);
-    const person = profiledIds.length > 1 ? await streams.readAll(profiledIds, context) : [decision.after];
+    const linked = await this.linkedProfiles(customerId, context);
+    const person = linked.length > 0 ? linked : [decision.after];
     const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
     const ids = person.map((one) => one.customerId);
     if (purposes.length > 0) await streams.restate(ids, context, isImported, purposes);
@@ -277,6 +300,12 @@ export class ProfileWriter {
     };
     const { decision, written } = await this.#parts.updates.update(customerId, wanted, decide, context);
     const streams = written?.streams ?? [];
+    if (
+      written &&
+      decision.profile &&
+      forgetsTimes(decision.profile.inputs.own.times, decision.profile.times)
+    )
+      this.#parts.drops.record('stated-fields');
     return (
       decision.profile && {
         ...decision.profile,

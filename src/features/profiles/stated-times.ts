@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import type { StatedTimes } from '../../core/shop/profile/facts.js';
 
-/** @limit write Fields of a profile whose repeats are remembered. Fields that never had a value are forgotten first, then the oldest. */
+/**
+ * @limit write Fields of a profile whose repeats are remembered. Fields that never had a value are forgotten first.
+ * Then the oldest are, which is [counted](#counted-drops) as `stated-fields`.
+ */
 const FIELDS_MAX = 512;
 
 /** When each field of a profile was last stated. It holds no values, and is removed with the stream `customer`. */
@@ -18,6 +21,13 @@ export const statedTimes = defineReserved({
     },
   },
 });
+
+/** Whether the added times displace the time of a field that has had a value. */
+export function forgetsTimes(known: StatedTimes, added: StatedTimes): boolean {
+  return (
+    Object.values({ ...known, ...added }).filter(([changedAtMs]) => changedAtMs !== null).length > FIELDS_MAX
+  );
+}
 
 function bounded(times: StatedTimes): StatedTimes {
   if (Object.keys(times).length <= FIELDS_MAX) return times;

@@ -1,9 +1,9 @@
 import { DELETED_EMAIL } from '../../core/shop/customer-profile.js';
-import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import { type BoundedPart, CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
-import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
+import { BOUNDED_PARTS } from '../../core/shop/profile/full-state.js';
 import type { FieldNotice } from '../../core/shop/profile/redacted-fields.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
@@ -18,6 +18,8 @@ const CAUSES = {
   'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes`,
   'too-many-tags': `Some new values of this field are left out, because a person holds ${CUSTOMER_STATE_LIMITS.tagsMax} tags, and one record can state ${STATED_TAGS_MAX}`,
   'too-many-consents': `These consents count as not given, because a profile holds ${CUSTOMER_STATE_LIMITS.purposesMax} purposes`,
+  'maybe-removed':
+    'The event is older than all removals that the state remembers, so it may have restored a removed value. Check these fields',
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
   outdated: 'These fields keep their values, because a later statement has set them',
@@ -86,22 +88,40 @@ export function noticeWarnings(doubts: readonly (ConsentDoubt | FieldNotice)[]):
   );
 }
 
-/** Returns the warning of a link whose customers have more tags together than a person's state holds. */
-export function linkedTagsWarning(profiles: readonly StoredProfile[]): string[] {
-  const { tagsMax } = CUSTOMER_STATE_LIMITS;
-  const { size } = new Set(profiles.flatMap(({ state }) => (Array.isArray(state?.tags) ? state.tags : [])));
-  if (size <= tagsMax) return [];
-  return [
-    `A person holds ${tagsMax} tags, and these customers have ${size}, so segments miss the newest. Remove some tags, and append the missing ones again`,
-  ];
+const ROOM: Record<BoundedPart, string> = {
+  tags: `${CUSTOMER_STATE_LIMITS.tagsMax} tags`,
+  consents: `${CUSTOMER_STATE_LIMITS.purposesMax} consents`,
+  traits: `${TRAITS_MAX} traits of ${TRAITS_BYTES_MAX} bytes in all`,
+};
+
+/** Returns the warning about linked customers that have more together than their person's state holds. */
+export function overfullWarning(part: BoundedPart): FieldWarning {
+  const remedy =
+    part === 'consents' ? 'Those count as not given' : 'Remove some, and send the missing ones again';
+  return {
+    code: `too-many-${part}`,
+    message: `A person holds ${ROOM[part]}, and these linked customers have more, so segments miss the newest. ${remedy}.`,
+  };
 }
 
-export function unstoredWarnings({ surplus, unsupported }: ProfileDecision): FieldWarning[] {
-  const full = (['traits', 'tags', 'consents'] as const).flatMap((part) =>
+/** @param paths the fields that have found no room */
+export function surplusWarnings(paths: readonly string[]): FieldWarning[] {
+  return BOUNDED_PARTS.flatMap((part) =>
     fieldWarning(
       `too-many-${part}`,
-      surplus.filter((path) => path.startsWith(part)),
+      paths.filter((path) => path.startsWith(part)),
     ),
   );
-  return [...full, ...fieldWarning('not-stored', unsupported)];
+}
+
+export function unstoredWarnings({
+  surplus,
+  unsupported,
+  overfull = [],
+}: ProfileDecision & { readonly overfull?: readonly BoundedPart[] }): FieldWarning[] {
+  return [
+    ...surplusWarnings(surplus),
+    ...overfull.map(overfullWarning),
+    ...fieldWarning('not-stored', unsupported),
+  ];
 }

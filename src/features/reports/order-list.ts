@@ -6,7 +6,10 @@ import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 
-/** @limit people Copies among a person's events that the list of orders names. It names the newest. */
+/**
+ * @limit people Copies among a person's events that the list of orders names. It names the newest. The sums leave
+ * out all copies.
+ */
 const COPIES_MAX = 5000;
 
 export interface OrderList extends Pick<OrdersPage, 'orders' | 'netSales' | 'copies'> {

@@ -1,5 +1,5 @@
 export const SEGMENT_LIMITS = {
-  /** @limit segments Segments in a cluster. `INVALID_ARGUMENT`. Delete one. */
+  /** @limit common Segments in a cluster. `INVALID_ARGUMENT`. Delete one. */
   segmentsMax: 100,
   /** @limit segments Length of a segment's name. `INVALID_ARGUMENT`. */
   nameLengthMax: 64,
@@ -18,7 +18,7 @@ export const SEGMENT_LIMITS = {
   offsetDaysMax: 100_000,
   /** @limit segments Future times at which one state or event is compared in advance. The person is evaluated again after them. */
   crossingsMax: 16,
-  /** @limit segments Events that `why` lists for a condition. It lists the latest ones. */
+  /** @limit segments Events that `why` lists for a condition. It lists the latest ones. The verdict counts all. */
   listedEventsMax: 20,
   /** @limit segments Size of the traits in one page of members. The page has fewer members. */
   pageTraitsBytesMax: 2 * 1024 * 1024,

@@ -1,5 +1,8 @@
 export const TRACKING_LIMITS = {
-  /** @limit tracking Size of a message, as JSON. Its context is left out. If that is not enough, it is rejected as `too-large`. */
+  /**
+   * @limit common Size of a tracked message, as JSON. Its context is left out, and the write key lists a warning. If
+   * that is not enough, it is rejected as `too-large`.
+   */
   messageBytesMax: 32 * 1024,
   /** @limit tracking Size of a request's body, before and after decompression. Status 413. */
   bodyBytesMax: 500 * 1024,
@@ -52,10 +55,16 @@ export const TRACKING_LIMITS = {
   keysMax: 100,
   /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */
   keyAgeMsMax: 1000,
-  /** @limit tracking Rejected messages that a node keeps for each key, and likewise warnings. The oldest is dropped. */
+  /**
+   * @limit tracking Rejected messages that a node keeps for each key, and likewise warnings. The oldest sample is
+   * dropped. The metrics count all rejections.
+   */
   noticesMax: 50,
-  /** @limit tracking Time for which a node shows a rejected message or a warning. It is dropped. */
+  /** @limit tracking Time for which a node shows a rejected message or a warning. The sample is dropped. */
   noticeMsMax: 60 * 60_000,
-  /** @limit tracking Length of the excerpt that a node keeps of a message with a rejection or warning. The rest is dropped. */
+  /**
+   * @limit tracking Length of the excerpt that a node keeps of a message with a rejection or warning. The sample ends
+   * there.
+   */
   excerptLengthMax: 2000,
 } as const;

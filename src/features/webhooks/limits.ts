@@ -43,10 +43,13 @@ export const WEBHOOK_LIMITS = {
   lossesMax: 50,
   /** @limit tracking Pause between a node's attempts to store a finding about lost webhooks. It stops growing. */
   lossRetryMsMax: 10_000,
-  /** @limit tracking Refused webhooks of WooCommerce whose signatures a node checks again. The oldest is dropped. */
+  /**
+   * @limit tracking Refused webhooks of WooCommerce whose signatures a node checks again. The oldest sample is
+   * dropped. Its sender has had the refusal.
+   */
   unverifiedMax: 32,
-  /** @limit tracking Size of a refused webhook whose signature a node checks again. It is not kept. */
+  /** @limit tracking Size of a refused webhook whose signature a node checks again. It is not kept as a sample. */
   unverifiedBytesMax: 64 * 1024,
-  /** @limit tracking Time for which a node checks a refused webhook's signature again. It is dropped. */
+  /** @limit tracking Time for which a node checks a refused webhook's signature again. The sample is dropped. */
   unverifiedMsMax: 60 * 60_000,
 } as const;

@@ -1,9 +1,10 @@
 import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
 import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
-import { compareBytes } from '../../lib/binary/bytes.js';
+import { compareBytes, latin1Text } from '../../lib/binary/bytes.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
 
 /** After this many changed customers in a row, the next ones are taken to have changed too. */
@@ -75,16 +76,24 @@ export class StateKeys {
 export class EventKeys {
   private readonly definition: Index;
   private readonly added = new Map<string, Uint8Array[]>();
+  /** By customer: the stored keys and the added ones, as texts. */
+  private readonly held = new Map<string, Set<string>>();
+  private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
+  private readonly onFull: () => void;
   sizeBytes = 0;
   keyCount = 0;
 
-  constructor(definition: Index) {
+  /** @param onFull is called for each event whose keys displace older ones */
+  constructor(definition: Index, keysRowOf: (who: Uint8Array) => Uint8Array | undefined, onFull: () => void) {
     this.definition = definition;
+    this.keysRowOf = keysRowOf;
+    this.onFull = onFull;
   }
 
   count(event: ProjectedEvent): void {
     const keys = this.definition.keysOfEvent!(event).map(encodeKey);
     if (keys.length === 0) return;
+    if (mayFillIndex(event)) this.checkRoom(event.customerId, keys);
     const known = this.added.get(event.customerId) ?? [];
     const isNew = (key: Uint8Array) => !known.some((one) => compareBytes(one, key) === 0);
     this.added.set(event.customerId, [...known, ...keys.filter(isNew)]);
@@ -92,9 +101,27 @@ export class EventKeys {
     this.keyCount += keys.length;
   }
 
+  private checkRoom(customerId: string, keys: readonly Uint8Array[]): void {
+    let held = this.held.get(customerId);
+    if (held === undefined) {
+      const row = this.keysRowOf(customerPart(customerId));
+      const stored = row === undefined ? [] : decodeCustomerKeys(row);
+      held = new Set([...stored, ...(this.added.get(customerId) ?? [])].map(latin1Text));
+      this.held.set(customerId, held);
+    }
+    const countBefore = held.size;
+    for (const key of keys) held.add(latin1Text(key));
+    if (held.size > Math.max(countBefore, LIMITS.eventKeysPerCustomerMax)) this.onFull();
+  }
+
   changes(): { customers: CustomerKeysChange[] } {
     return { customers: [...this.added].map(([customerId, keys]) => ({ customerId, keys, areAdded: true })) };
   }
+}
+
+/** Whether the stream is long enough to have more keys than an index keeps. */
+export function mayFillIndex({ revision }: { readonly revision: number }): boolean {
+  return (revision + 1) * LIMITS.keysPerCustomerMax > LIMITS.eventKeysPerCustomerMax;
 }
 
 function sizeOf(customerId: string, keys: readonly Uint8Array[]): number {

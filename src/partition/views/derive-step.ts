@@ -24,7 +24,7 @@ import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
-import { EventKeys, StateKeys } from './derive-keys.js';
+import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
 import type { ViewProblems } from './view-problems.js';
 
@@ -106,7 +106,9 @@ export class DeriveStep {
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {
-        this.counters.push({ definition, counter: new EventKeys(this.guarded(definition)) });
+        const onFull = () => environment.viewProblems.recordDroppedKeys(this.listed(definition));
+        const counter = new EventKeys(this.guarded(definition), rowsOf('customerKeys'), onFull);
+        this.counters.push({ definition, counter });
       } else {
         this.indexes.push(new StateKeys(definition, rowsOf('customerKeys')));
       }
@@ -149,6 +151,9 @@ export class DeriveStep {
     const { keys } = this.context.scope;
     for (const [definition, record] of this.views) {
       const concerned = events.filter(({ event }) => takes(definition, event.aggregateType, event.type));
+      if (record && definition.kind === 'index' && definition.keysOfEvent !== undefined)
+        for (const { event } of concerned.filter(({ event }) => mayFillIndex(event)))
+          hold.add(keys.ofCheckpoint('customerKeys', record.number, customerPart(event.customerId)));
       for (const customerId of new Set(concerned.map(({ event }) => event.customerId))) {
         if (definition.kind === 'index' && definition.keysOfEvent === undefined) {
           hold.add(keys.customer(addressOf(customerId)));

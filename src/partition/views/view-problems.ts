@@ -1,5 +1,6 @@
 import type { DerivedStatus } from '../../core/cluster-admin.js';
-import type { RingfoldError } from '../../core/errors.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
 import type { Logger } from '../../ports/logger.js';
@@ -39,6 +40,12 @@ export class ViewProblems {
       view,
       `left out an event or a customer: ${messageForLog(error)}. \`ringfold status\` has the details`,
     );
+  }
+
+  /** An event's keys have displaced a customer's oldest ones. */
+  recordDroppedKeys(index: View): void {
+    const message = `a customer has more than ${LIMITS.eventKeysPerCustomerMax} keys, so its oldest ones no longer find it`;
+    this.recordFailure(index, new RingfoldError('RESOURCE_EXHAUSTED', message));
   }
 
   /** A function of the view blocked the node for one event. */

@@ -99,6 +99,10 @@ const revisions = {
   firstRevision: count,
   lastRevision: z.int().meta({ format: 'int64' }),
   filteredEvents: count.optional().describe('Events that a stage of the model dropped.'),
+  warnings: z
+    .array(z.object({ code: z.string(), message: z.string() }))
+    .optional()
+    .describe('The events are stored, but a limit of the state has changed their effect.'),
 };
 export const Appended = named('Appended', z.object({ ...revisions, repeated, sessionToken }));
 

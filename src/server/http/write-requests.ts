@@ -67,6 +67,7 @@ export function revisionsJson({
   firstRevision,
   lastRevision,
   filteredEvents,
-}: Pick<AppendResult, 'firstRevision' | 'lastRevision' | 'filteredEvents'>) {
-  return { firstRevision, lastRevision, filteredEvents };
+  warnings,
+}: Pick<AppendResult, 'firstRevision' | 'lastRevision' | 'filteredEvents' | 'warnings'>) {
+  return { firstRevision, lastRevision, filteredEvents, warnings };
 }

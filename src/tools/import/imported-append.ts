@@ -6,6 +6,7 @@ import type {
   NewEvent,
 } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
+import type { ReportWarning } from '../../core/reports.js';
 import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
 import type { Misreading } from '../../core/shop/sales/report.js';
 import type { Person } from '../../sources/person.js';
@@ -80,6 +81,8 @@ export interface NumberedAppend extends ImportedAppend {
   comparedAtRevision?: bigint;
   /** How many of its events the model's filters have dropped. It is set when the node answers. */
   filteredEvents?: number;
+  /** The warnings in the node's answer. */
+  warnings?: readonly ReportWarning[];
 }
 
 export function recordOf(append: NumberedAppend): SourceRecord {

@@ -6,7 +6,7 @@ const { tagsMax, purposesMax } = CUSTOMER_STATE_LIMITS;
 let connected: ConnectedShop;
 
 beforeAll(async () => {
-  connected = await ConnectedShop.start();
+  connected = await ConnectedShop.start({ httpListen: '127.0.0.1:0' });
 });
 afterAll(() => connected.shop.close());
 
@@ -21,12 +21,32 @@ const tag = (id: string, tags: readonly string[]) =>
 it('keeps the first tag, and tells an append that finds no room', async () => {
   await tag('full', ['do-not-contact', ...names('t', tagsMax - 2)]);
   expect((await connected.run('append', 'full', 'tagged', '{"tag":"last"}')).stderr).toBe('');
-  expect((await connected.run('append', 'full', 'tagged', '{"tag":"more"}')).stderr).toContain('no room');
+  expect((await connected.run('append', 'full', 'tagged', '{"tag":"more"}')).stderr).toContain(
+    `${tagsMax} tags`,
+  );
   await connected.run('append', 'full', 'name-changed', '{"name":"Ada"}');
   const { tags, changedAtMs } = await stateOf('full');
   expect([tags.length, tags[0], tags.at(-1)]).toEqual([tagsMax, 'do-not-contact', 'last']);
   expect(changedAtMs.leftOut).toEqual({ tags: expect.any(Number) });
   expect((await connected.run('find', 'tag', 'do-not-contact')).stdout).toContain('full');
+});
+
+it('warns each kind of plain write, and an import', async () => {
+  const { client, node } = connected.shop;
+  await tag('plain', names('t', tagsMax));
+  const event = { type: 'tagged', data: { tag: 'more' } };
+  const warned = { warnings: [{ code: 'too-many-tags' }] };
+  expect(await client.append('plain', event)).toMatchObject(warned);
+  expect(await client.appendMany([{ customerId: 'plain', events: [event] }])).toMatchObject([warned]);
+  expect((await client.write('plain', { appends: [{ events: [event] }] })).appends).toMatchObject([warned]);
+  const posted = await fetch(`${node.httpUrl}/v1/customers/plain/events`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(event),
+  });
+  expect(await posted.json()).toMatchObject(warned);
+  const imported = await connected.shop.import(`${JSON.stringify({ customerId: 'plain', ...event })}\n`);
+  expect(JSON.stringify(imported)).toContain('too-many-tags');
 });
 
 it.for(['webhook', 'dated', 'undated'])(
@@ -74,7 +94,7 @@ it("keeps a trait's value if an appended one does not fit", async () => {
   const append = (traits: object) =>
     connected.run('append', 'wordy', 'traits-changed', JSON.stringify({ traits }));
   await append({ plan: 'pro', notes: Array(8).fill('x'.repeat(1000)) });
-  expect((await append({ plan: 'x'.repeat(1000) })).stderr).toContain('no room');
+  expect((await append({ plan: 'x'.repeat(1000) })).stderr).toContain('"traits.plan"');
   expect((await stateOf('wordy')).profile.traits!.plan).toBe('pro');
 });
 

@@ -12,7 +12,6 @@ from ._reports import (
     ReportedProfile,
     ReportedRefund,
     ReportResult,
-    ReportWarning,
 )
 from ._segments import (
     Condition,
@@ -44,6 +43,7 @@ from ._types import (
     RecordedEvent,
     Removal,
     RemoveResult,
+    ReportWarning,
     Value,
     WriteResult,
 )

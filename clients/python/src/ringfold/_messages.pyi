@@ -215,7 +215,8 @@ class AppendResponse(_Message):
     repeated: bool
     began_stream: bool
     filtered_events: int
-    def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., session_token: str | None = ..., repeated: bool | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ...) -> None: ...
+    warnings: Sequence[ReportWarning]
+    def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., session_token: str | None = ..., repeated: bool | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ..., warnings: Sequence[ReportWarning] | None = ...) -> None: ...
 
 class AppendBatchRequest(_Message):
     appends: Sequence[AppendRequest]
@@ -543,7 +544,8 @@ class WriteResponse(_Message):
         last_revision: int
         began_stream: bool
         filtered_events: int
-        def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ...) -> None: ...
+        warnings: Sequence[ReportWarning]
+        def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ..., warnings: Sequence[ReportWarning] | None = ...) -> None: ...
     streams: Sequence[WriteResponse.Stream]
     value_version: int
     session_token: str

@@ -14,7 +14,7 @@ from ._orders import Order, listed_order
 from ._people import identifiers
 from ._requests import json_bytes, milliseconds
 from ._results import known, moment
-from ._types import Event
+from ._types import Event, ReportWarning
 
 _Status = Literal["stored", "unchanged", "suppressed"]
 
@@ -92,14 +92,6 @@ _FIELDS = {
     ReportedRefund: "refund",
     ReportedProfile: "profile",
 }
-
-
-@dataclass(frozen=True, slots=True)
-class ReportWarning:
-    """The sums may differ from what the sender expects. `message` says why, and what to do."""
-
-    code: str
-    message: str
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,7 +9,7 @@ from uuid import UUID
 from . import _messages as pb
 from ._errors import RingfoldError, invalid
 from ._requests import EPOCH, MILLISECOND
-from ._types import AppendResult, Batch, Lookup, RecordedEvent, Removal, Value, WriteResult
+from ._types import AppendResult, Batch, Lookup, RecordedEvent, Removal, ReportWarning, Value, WriteResult
 
 _Name = TypeVar("_Name")
 
@@ -44,6 +44,7 @@ def appended(
         repeated=response.repeated and has_given_id,
         began_stream=stream.began_stream,
         filtered_events=stream.filtered_events,
+        warnings=tuple(ReportWarning(one.code, one.message) for one in stream.warnings),
     )
 
 

@@ -45,6 +45,14 @@ class RecordedEvent:
 
 
 @dataclass(frozen=True, slots=True)
+class ReportWarning:
+    """The effect may differ from what the sender expects. `message` says why, and what to do."""
+
+    code: str
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
 class AppendResult:
     first_revision: int
     last_revision: int
@@ -55,6 +63,8 @@ class AppendResult:
     began_stream: bool
     filtered_events: int
     """Events that a stage of the model dropped. If that is all, `first_revision > last_revision`."""
+    warnings: tuple[ReportWarning, ...] = ()
+    """The events are stored, but a limit of the built-in customer's state has changed their effect."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,10 @@ import { redactedAtMs } from './redaction-times.js';
 
 export const TAG_EVENTS = ['tagged', 'untagged'];
 
-/** @limit write Tags in one statement. A webhook's further tags are left out, and a list's row with more counts as undated for its tags. */
+/**
+ * @limit write Tags in one statement. A webhook's further tags are left out, with the warning `too-many-tags`. A
+ * list's row with more counts as undated for its tags.
+ */
 export const STATED_TAGS_MAX = 250;
 
 /** The metadata field that marks a tag event as caused by a statement. `$profile` then has the tag's latest times. */

@@ -1,8 +1,11 @@
 /** Decides which traits fit into a profile. The web console imports this file, so it must not use zod or Node.js. */
 
-/** @limit write Traits of a profile. Further ones are left out. Reports, tracking and imports count them. */
+/** @limit common Traits of a profile. Further ones are left out, with the warning `too-many-traits`. */
 export const TRAITS_MAX = 100;
-/** @limit write All traits of a profile, as JSON. A value that does not fit is left out, and the old one stays. */
+/**
+ * @limit common All traits of a profile, as JSON. A value that does not fit is left out, with the warning
+ * `too-many-traits`. The old value stays.
+ */
 export const TRAITS_BYTES_MAX = 8 * 1024;
 
 const UTF8 = new TextEncoder();

@@ -3,7 +3,10 @@ import { isAdHoc, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
 import { isMoney } from './report.js';
 import { Timeline } from './timeline.js';
 
-/** @limit write Payments of a person with one reference. A reference that more share is a placeholder, and proves nothing. */
+/**
+ * @limit write Payments of a person with one reference. A reference that more share is a placeholder, and proves
+ * nothing. All payments are stored.
+ */
 export const ENTRIES_PER_REFERENCE_MAX = 200;
 
 /** Finds the entries that may be about the same sale, so that the work for one order does not grow with the history. */

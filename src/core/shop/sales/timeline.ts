@@ -1,6 +1,6 @@
 /**
- * @limit write Orders with one number, or payments of one amount, that a report is compared with. Only the nearest in
- * time are compared.
+ * @limit write Orders with one number, or payments of one amount, that a report is compared with. Only the nearest
+ * in time are compared. All are stored.
  */
 const NEAREST_MAX = 32;
 

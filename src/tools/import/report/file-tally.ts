@@ -10,8 +10,8 @@ import { type FileSales, OrderBalances } from './order-balances.js';
 const REASONS_MAX = 20;
 const OTHER_REASONS = 'for other reasons';
 /**
- * @limit import Events with a key that are checked for repeats within the file. The summary does not count further
- * repeats. Each key takes about 20 bytes of memory.
+ * @limit import Events with a key that are checked for repeats within the file. The summary warns that it does not
+ * count further repeats. Each key takes about 20 bytes of memory.
  */
 const KEYS_MAX = 10_000_000;
 
@@ -108,6 +108,10 @@ export class FileTally {
       );
     const total =
       inTotal.length === 0 ? [] : [`More refunded than paid in the whole file: ${inTotal.join('; ')}.`];
+    if (this.#keyCount === KEYS_MAX)
+      total.push(
+        'The file has too many events to find all repeats, so the sums in this summary may be too high.',
+      );
     return [...total, ...this.#balances.warnings()];
   }
 

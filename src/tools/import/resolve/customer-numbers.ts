@@ -10,12 +10,12 @@ import type { KnownCustomer } from './known-customer.js';
 
 /**
  * @limit import Stored customer numbers per shop that an import loads. The remaining customers are not recognised by
- * their number after a change of email address.
+ * their number after a change of email address. The import warns with `people-not-checked`.
  */
 const NUMBERS_MAX = 2_000_000;
 /**
  * @limit import Stored customers with one local number that an import compares. The others are not recognised by
- * their number after a change of email address.
+ * their number after a change of email address. The import warns with `people-not-checked`.
  */
 const CUSTOMERS_PER_LOCAL_NUMBER_MAX = 8;
 
@@ -38,6 +38,7 @@ export async function readCustomerNumbers(
   const customerIds = new Map<string, string>();
   const duplicates = new Map<string, string>();
   const local = new Map<string, readonly string[]>();
+  let isCrowded = false;
   const hasRoom = () => customerIds.size + local.size <= NUMBERS_MAX;
   const ids = new AppendIds(source);
   // Stripe's payments write no `email-changed`, so their customer numbers are read from the payments themselves.
@@ -48,8 +49,9 @@ export async function readCustomerNumbers(
     if (typeof number !== 'string' || metadata.source !== vendor || !isOfSource(event, ids)) return true;
     if (metadata.localNumber !== undefined) {
       const known = local.get(number) ?? [];
-      if (!known.includes(customerId) && known.length < CUSTOMERS_PER_LOCAL_NUMBER_MAX)
-        local.set(number, known.concat(customerId));
+      if (known.includes(customerId)) return true;
+      if (known.length < CUSTOMERS_PER_LOCAL_NUMBER_MAX) local.set(number, known.concat(customerId));
+      else isCrowded = true;
       return hasRoom();
     }
     const other = customerIds.get(number) ?? customerId;
@@ -58,7 +60,7 @@ export async function readCustomerNumbers(
     if (type === 'registered' || !customerIds.has(number)) customerIds.set(number, customerId);
     return hasRoom();
   });
-  return { customerIds, duplicates, local, isComplete };
+  return { customerIds, duplicates, local, isComplete: isComplete && !isCrowded };
 }
 
 /** Whether this customer was created by orders without an email address, with the person's number as its id. */

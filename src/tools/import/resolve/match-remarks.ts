@@ -5,7 +5,7 @@ export const NOT_CHECKED: Remark = {
   code: 'people-not-checked',
   text: () =>
     'The import could not check whether its customers are stored under other ids. ' +
-    'That needs an account that has --read customer and is not masked.',
+    'That needs an account that has --read customer and is not masked, and customer numbers within the limits of an import.',
 };
 
 export const JOINED: Remark = {

@@ -7,8 +7,8 @@ import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 
 /**
- * @limit import Ids of Stripe's charges and payment intents that an import remembers. A payment can count twice if it
- * recurs after that many, under another customer.
+ * @limit import Ids of Stripe's charges and payment intents that an import remembers. A payment can count twice if
+ * it recurs after that many, under another customer. The import warns with `too-many-charges`.
  */
 const CHARGE_IDS_MAX = 200_000;
 
@@ -17,6 +17,13 @@ const TWO_PAYERS: Remark = {
   text: (count) =>
     `The file names a second customer for ${counted(count, 'payment')}. The money counts once: for the customer ` +
     'who has the order, or else for the one who had it first.',
+};
+
+const TOO_MANY_CHARGES: Remark = {
+  code: 'too-many-charges',
+  text: () =>
+    `The file has more than ${counted(CHARGE_IDS_MAX, 'id')} of charges and payment intents. A payment counts twice if ` +
+    'its records are further apart than that, and name different customers. Sort such a file by date.',
 };
 
 /**
@@ -37,6 +44,8 @@ export class StripePayers {
     if (!isProvider(append.person?.vendor) || !event?.type.startsWith('payment-')) return append;
     const ids = referencesIn(event.metadata ?? {}).filter((id) => STRIPE_ID.test(id));
     const customerId = ids.map((id) => this.#payers.get(id)).find(Boolean) ?? append.customerId;
+    if (this.#payers.size === CHARGE_IDS_MAX && ids.some((id) => !this.#payers.has(id)))
+      this.#remarks.add(TOO_MANY_CHARGES, append);
     // Copy the ids, because a slice would keep the whole chunk of the file in memory.
     for (const id of ids) this.#payers.set(Buffer.from(id).toString(), Buffer.from(customerId).toString());
     if (customerId === append.customerId) return append;

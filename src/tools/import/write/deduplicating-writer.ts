@@ -96,7 +96,7 @@ export class DeduplicatingWriter {
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at];
         if (outcome === undefined) fates.set(append, 'removed');
-        else if (recordFiltered(append, outcome)) fates.set(append, 'filtered');
+        else if (recordDropped(append, outcome)) fates.set(append, 'filtered');
         else if (this.#isRepeat(append, outcome)) {
           repeats.set(items[at]!, firstRevisionOf(outcome)!);
           fates.set(append, 'repeated');
@@ -117,7 +117,7 @@ export class DeduplicatingWriter {
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of appends.entries()) {
       const outcome = outcomes[at]!;
-      if (recordFiltered(append, outcome)) fates.set(append, 'filtered');
+      if (recordDropped(append, outcome)) fates.set(append, 'filtered');
       // Another order, or an earlier release, has stored the same name.
       else if (!outcome.ok && append.billedOn !== undefined && firstRevisionOf(outcome) !== undefined)
         known.set(append, firstRevisionOf(outcome)!);
@@ -160,8 +160,9 @@ export class DeduplicatingWriter {
   }
 }
 
-/** Records how many events the model's filters have dropped, and returns whether they dropped all. */
-function recordFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
+/** Records what the model's filters and the state's limits have dropped, and returns whether the filters dropped all. */
+function recordDropped(append: NumberedAppend, outcome: AppendOutcome): boolean {
+  if (outcome.ok && outcome.warnings !== undefined) append.warnings = outcome.warnings;
   if (!outcome.ok || outcome.filteredEvents === undefined) return false;
   append.filteredEvents = outcome.filteredEvents;
   return outcome.filteredEvents === append.events.length;

@@ -43,7 +43,10 @@ const NOTHING = {
   sessionToken: '',
 };
 
-/** @limit import Memory for the events that `--dry-run` would write. The reported counts can be too high. */
+/**
+ * @limit import Memory for the events that `--dry-run` would write. The dry run warns that its counts can be too
+ * high.
+ */
 const PLANNED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** The calls that a dry run makes. It has no way to append or to restore. */

@@ -1,5 +1,6 @@
 import type { RingfoldError } from '../../../core/errors.js';
 import { isReserved } from '../../../core/reserved-names.js';
+import { counted } from '../../../lib/text/printable.js';
 import type { Fate } from '../append-fate.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { FateCounts } from '../report/fate-counts.js';
@@ -49,6 +50,11 @@ export class WriteResult {
     }
     this.fates.add(fate, append, eventCount);
     if (fate !== 'waiting') this.filteredEvents += filteredEvents;
+    for (const { code, message } of append.warnings ?? [])
+      this.remarks.add(
+        { code, text: (count) => `${counted(count, 'append')} met a limit. ${message}` },
+        append,
+      );
     if (fate === 'removed') this.removedCustomers.add(append.customerId);
     if (fate === 'revived') this.revivedCustomers.add(append.customerId);
   }

@@ -18,8 +18,8 @@ import { readStoredFeed } from '../stored-feed.js';
 import { saleEventOf } from './planned-ledger.js';
 
 /**
- * @limit import Stored payment ids that an import loads if the cluster lacks the index `payment`. Further payments are not
- * recognised if they are stored under another customer.
+ * @limit import Stored payment ids that an import loads if the cluster lacks the index `payment`. Further payments
+ * are not recognised if they are stored under another customer. The import warns with `payments-not-searched`.
  */
 const PAYMENT_IDS_MAX = 2_000_000;
 const CUSTOMERS_PER_ID_MAX = 20;
