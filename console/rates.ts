@@ -16,3 +16,15 @@ export function quantileMs(before: Durations, after: Durations, share: number): 
   }
   return lower.upToMs;
 }
+
+/** Adds up histograms that have the same bounds. */
+export function sumOfDurations(all: readonly Durations[]): Durations {
+  const sum = (countOf: (one: Durations) => number) => all.reduce((total, one) => total + countOf(one), 0);
+  return {
+    count: sum(({ count }) => count),
+    buckets: (all[0]?.buckets ?? []).map(({ upToMs }, at) => ({
+      upToMs,
+      count: sum(({ buckets }) => buckets[at]!.count),
+    })),
+  };
+}

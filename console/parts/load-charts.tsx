@@ -1,46 +1,93 @@
+import type { ComponentChildren } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import { ask, type Load } from '../api.js';
 import { durationText, numberText } from '../format.js';
-import { quantileMs } from '../rates.js';
+import { quantileMs, sumOfDurations } from '../rates.js';
 import { useResource } from '../resource.js';
-import { Card } from './page.js';
+import { Card, Table } from './page.js';
 
 const SAMPLE_INTERVAL_MS = 1000;
 const SPAN_MS_MIN = 30_000;
 const SPAN_MS_MAX = 5 * 60_000;
 
-/** Rates and latencies of the node that serves the page. */
-export function LoadCharts() {
-  const kept = useRef<Load[]>([]);
+/** This page makes these calls itself, every second or two. */
+const OWN_CALLS = ['GetLoad', 'GetCluster'];
+const NO_DURATIONS = sumOfDurations([]);
+
+type CallLoad = Load['calls'][number];
+type Sample = ReturnType<typeof sampleOf>;
+
+function sampleOf({ atMs, calls: all }: Load) {
+  const calls = all.filter(({ call }) => !OWN_CALLS.includes(call));
+  return {
+    atMs,
+    calls,
+    count: calls.reduce((sum, { durations }) => sum + durations.count, 0),
+    errorCount: calls.flatMap(({ errors }) => Object.values(errors)).reduce((sum, count) => sum + count, 0),
+    durations: sumOfDurations(
+      calls.filter(({ isLongPoll }) => !isLongPoll).map(({ durations }) => durations),
+    ),
+  };
+}
+
+/** Rates, errors and latencies of the node that serves the page. `children` stand between the charts and the table. */
+export function LoadCharts({ children }: { children: ComponentChildren }) {
+  const kept = useRef<Sample[]>([]);
   const load = async (path: string) => {
-    const sample = await ask<Load>(path);
+    const sample = sampleOf(await ask<Load>(path));
     // A node that has restarted counts from 0 again.
-    const isUseful = ({ atMs, appends, lookups }: Load) =>
-      atMs < sample.atMs &&
-      atMs > sample.atMs - SPAN_MS_MAX &&
-      appends.count <= sample.appends.count &&
-      lookups.count <= sample.lookups.count;
+    const isUseful = ({ atMs, count }: Sample) =>
+      atMs < sample.atMs && atMs > sample.atMs - SPAN_MS_MAX && count <= sample.count;
     kept.current = [...kept.current.filter(isUseful), sample];
     return kept.current;
   };
   const { value: samples = [] } = useResource('cluster/load', { load, refreshMs: SAMPLE_INTERVAL_MS });
-  const series = (measure: (before: Load, after: Load) => number | undefined) =>
+  const series = (measure: (before: Sample, after: Sample) => number | undefined) =>
     samples.slice(1).map((after, at) => measure(samples[at]!, after));
   const agesMs = samples.slice(1).map(({ atMs }) => samples.at(-1)!.atMs - atMs);
-  const rate = (kind: 'appends' | 'lookups') => ({
-    'per second': series((a, b) => ((b[kind].count - a[kind].count) * 1000) / (b.atMs - a.atMs)),
+  const rate = (kind: 'count' | 'errorCount') => ({
+    'per second': series((a, b) => ((b[kind] - a[kind]) * 1000) / (b.atMs - a.atMs)),
   });
-  const latency = (kind: 'appends' | 'lookups') => ({
-    median: series((a, b) => quantileMs(a[kind], b[kind], 0.5)),
-    p99: series((a, b) => quantileMs(a[kind], b[kind], 0.99)),
-  });
+  const latency = {
+    median: series((a, b) => quantileMs(a.durations, b.durations, 0.5)),
+    p99: series((a, b) => quantileMs(a.durations, b.durations, 0.99)),
+  };
   return (
-    <div class="charts">
-      <Chart title="Appends" agesMs={agesMs} lines={rate('appends')} format={numberText} />
-      <Chart title="Append latency" agesMs={agesMs} lines={latency('appends')} format={durationText} />
-      <Chart title="Lookups" agesMs={agesMs} lines={rate('lookups')} format={numberText} />
-      <Chart title="Lookup latency" agesMs={agesMs} lines={latency('lookups')} format={durationText} />
-    </div>
+    <>
+      <div class="charts">
+        <Chart title="Calls" agesMs={agesMs} lines={rate('count')} format={numberText} />
+        <Chart title="Errors" agesMs={agesMs} lines={rate('errorCount')} format={numberText} />
+        <Chart title="Latency" agesMs={agesMs} lines={latency} format={durationText} />
+      </div>
+      {children}
+      <CallTable calls={samples.at(-1)?.calls ?? []} />
+    </>
+  );
+}
+
+function CallTable({ calls }: { calls: readonly CallLoad[] }) {
+  if (calls.length === 0) return null;
+  const latency =
+    (share: number) =>
+    ({ isLongPoll, durations }: CallLoad) =>
+      isLongPoll ? '–' : durationText(quantileMs(NO_DURATIONS, durations, share) ?? 0);
+  return (
+    <Card title="By call" aside="this node, since its start">
+      <Table
+        rows={[...calls].sort((one, other) => other.durations.count - one.durations.count)}
+        keyOf={({ call }) => call}
+        columns={{
+          Call: ({ call }) => call,
+          Count: ({ durations }) => numberText(durations.count),
+          Median: latency(0.5),
+          p99: latency(0.99),
+          Errors: ({ errors }) =>
+            Object.entries(errors)
+              .map(([code, count]) => `${numberText(count)} ${code}`)
+              .join(', ') || '–',
+        }}
+      />
+    </Card>
   );
 }
 

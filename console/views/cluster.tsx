@@ -97,13 +97,10 @@ function Overview() {
           </div>
         ))}
       </div>
-      <LoadCharts />
-      {cluster && (
-        <>
-          <Nodes cluster={cluster} onDone={status.reload} />
-          <Partitions cluster={cluster} onDone={status.reload} />
-        </>
-      )}
+      <LoadCharts>
+        {cluster && <Nodes cluster={cluster} onDone={status.reload} />}
+        {cluster && <Partitions cluster={cluster} onDone={status.reload} />}
+      </LoadCharts>
     </>
   );
 }

@@ -15,11 +15,11 @@ tests:
       - { series: 'ringfold_node_info{job="ringfold", instance="a", cluster="c1"}', values: 1x60 }
       - { series: 'ringfold_member_up{job="ringfold", instance="a", member="a"}', values: 1x60 }
       - { series: 'ringfold_leaderless_partitions{job="ringfold", instance="a"}', values: 0x60 }
-      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="appended"}', values: 0+6000x60 }
-      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="REVISION_CONFLICT"}', values: 0+3000x60 }
-      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="UNAVAILABLE"}', values: 0+60x60 }
-      - { series: 'ringfold_lookups_total{job="ringfold", instance="a", result="not_found"}', values: 0+6000x60 }
-      - { series: 'ringfold_lookups_total{job="ringfold", instance="a", result="NOT_OWNER"}', values: 0+3000x60 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="Append", port="grpc", result="ok"}', values: 0+6000x60 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="Append", port="grpc", result="REVISION_CONFLICT"}', values: 0+3000x60 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="Append", port="grpc", result="UNAVAILABLE"}', values: 0+60x60 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="ok"}', values: 0+6000x60 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="NOT_OWNER"}', values: 0+3000x60 }
       - { series: 'ringfold_store_stopped{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_lost_webhooks{job="ringfold", instance="a", key="shop", cause="model"}', values: 0x60 }
@@ -41,8 +41,8 @@ tests:
 
       - { series: 'up{job="ringfold-idle", instance="b"}', values: 1x60 }
       - { series: 'ringfold_node_info{job="ringfold-idle", instance="b", cluster="c2"}', values: 1x60 }
-      - { series: 'ringfold_appends_total{job="ringfold-idle", instance="b", result="UNAVAILABLE"}', values: 7x60 }
-      - { series: 'ringfold_lookups_total{job="ringfold-idle", instance="b", result="UNAVAILABLE"}', values: 7x60 }
+      - { series: 'ringfold_calls_total{job="ringfold-idle", instance="b", call="Append", port="grpc", result="UNAVAILABLE"}', values: 7x60 }
+      - { series: 'ringfold_calls_total{job="ringfold-idle", instance="b", call="GetPerson", port="grpc", result="UNAVAILABLE"}', values: 7x60 }
       - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold-idle", instance="b", le="1"}', values: 3x60 }
       - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold-idle", instance="b", le="+Inf"}', values: 3x60 }
     promql_expr_test:
@@ -74,8 +74,8 @@ tests:
       - { series: 'ringfold_replica_term{job="ringfold", instance="c", partition="0"}', values: 3x9 5x2 7x2 stale _x2 11x21 }
       - { series: 'ringfold_replica_term{job="ringfold", instance="a", partition="0"}', values: 3x9 stale _x2 7x2 9x2 11x21 }
       - { series: 'ringfold_replica_lag_entries{job="ringfold", instance="c", partition="0"}', values: 0x9 90000x5 stale _x2 0x21 }
-      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="appended"}', values: 0+600x9 stale _x2 0+600x27 }
-      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="UNAVAILABLE"}', values: _x13 5 200x26 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="Append", port="grpc", result="ok"}', values: 0+600x9 stale _x2 0+600x27 }
+      - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="Append", port="grpc", result="UNAVAILABLE"}', values: _x13 5 200x26 }
     promql_expr_test:
       - { expr: *fired, eval_time: 40m, exp_samples: [] }
 
@@ -188,18 +188,21 @@ tests:
   - name: requests fail in a small cluster beside a large one
     interval: 1m
     input_series:
-      - { series: 'ringfold_appends_total{job="ringfold-eu", instance="a", result="appended"}', values: 0+540x10 }
-      - { series: 'ringfold_appends_total{job="ringfold-eu", instance="b", result="STORAGE_FULL"}', values: _ 60+60x9 }
-      - { series: 'ringfold_lookups_total{job="ringfold-eu", instance="a", result="found"}', values: 0+540x10 }
-      - { series: 'ringfold_lookups_total{job="ringfold-eu", instance="a", result="FOLD_FAILED"}', values: _ 60+60x9 }
-      - { series: 'ringfold_appends_total{job="ringfold-us", instance="d", result="appended"}', values: 0+60000x10 }
-      - { series: 'ringfold_lookups_total{job="ringfold-us", instance="d", result="found"}', values: 0+60000x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="Append", port="grpc", result="ok"}', values: 0+540x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="b", call="Append", port="grpc", result="STORAGE_FULL"}', values: _ 60+60x9 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="GetPerson", port="grpc", result="ok"}', values: 0+540x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="GetPerson", port="grpc", result="FOLD_FAILED"}', values: _ 60+60x9 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="Get", port="grpc", result="ok"}', values: 0+60000x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="TakeEvents", port="grpc", result="UNAVAILABLE"}', values: 0+60x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="DescribeNode", port="control", result="UNAVAILABLE"}', values: 0+60x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-us", instance="d", call="Append", port="grpc", result="ok"}', values: 0+60000x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-us", instance="d", call="GetPerson", port="grpc", result="ok"}', values: 0+60000x10 }
     promql_expr_test:
       - expr: *fired
         eval_time: 10m
         exp_samples:
-          - { labels: '{alertname="RingfoldAppendsFailing", job="ringfold-eu"}', value: 1 }
-          - { labels: '{alertname="RingfoldLookupsFailing", job="ringfold-eu"}', value: 1 }
+          - { labels: '{alertname="RingfoldCallsFailing", job="ringfold-eu", call="Append"}', value: 1 }
+          - { labels: '{alertname="RingfoldCallsFailing", job="ringfold-eu", call="GetPerson"}', value: 1 }
 
   - name: disks are full, filling, slow or damaged
     interval: 1m

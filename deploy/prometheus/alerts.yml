@@ -93,27 +93,18 @@ groups:
   - name: ringfold-requests
     rules:
       # Only failures of the cluster and its model count. Conflicts and invalid events are answers.
-      - alert: RingfoldAppendsFailing
+      # Each call is judged by itself, so that frequent lookups do not hide failing reports. The control port and
+      # TakeEvents are left out, because `ringfold status` and consumers keep asking for a node that is down.
+      - alert: RingfoldCallsFailing
         expr: |
-          sum by (job, namespace) (rate(ringfold_appends_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|RULE_FAILED|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
-          / sum by (job, namespace) (rate(ringfold_appends_total[2m])) > 0.05
+          sum by (job, namespace, call) (rate(ringfold_calls_total{port!="control", call!="TakeEvents", result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|RULE_FAILED|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
+          / sum by (job, namespace, call) (rate(ringfold_calls_total{port!="control"}[2m])) > 0.05
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the appends to {{ $labels.job }} fail."
-          description: The dashboard shows the error codes, and Ringfold's manual says what to do about each.
-
-      - alert: RingfoldLookupsFailing
-        expr: |
-          sum by (job, namespace) (rate(ringfold_lookups_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
-          / sum by (job, namespace) (rate(ringfold_lookups_total[2m])) > 0.05
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $value | humanizePercentage }} of the lookups in {{ $labels.job }} fail."
-          description: The dashboard shows the error codes, and Ringfold's manual says what to do about each.
+          summary: "{{ $value | humanizePercentage }} of the {{ $labels.call }} calls to {{ $labels.job }} fail."
+          description: Run `ringfold status`. The dashboard shows the error codes, and Ringfold's manual says what to do about each.
 
   - name: ringfold-storage
     rules:

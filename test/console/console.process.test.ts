@@ -8,7 +8,7 @@ import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
-import { button, type ConsoleOptions, openConsole, tabTo, textsOf } from './console-page.js';
+import { button, type ConsoleOptions, card, openConsole, tabTo, textsOf } from './console-page.js';
 
 const BUILT_BYTES_MAX = 240 * 1024;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -182,6 +182,14 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     expect(await page.context().cookies()).toEqual([]);
     await button(page, 'Sign out').click();
     await page.getByLabel('Token').waitFor();
+  });
+
+  it('lists the calls of a node with their errors', async () => {
+    await using client = connect(node.address);
+    await expect(client.person('ana', { aggregate: 'none' })).rejects.toThrow();
+    const page = await open('cluster', { url: node.controlHttpUrl });
+    const row = card(page, 'By call').getByRole('row', { name: /GetPerson\b/ });
+    await textsOf(row.locator('[data-label=Errors]')).toEqual(['1 UNKNOWN_AGGREGATE']);
   });
 
   it('operates the cluster only on the port for operators', async () => {

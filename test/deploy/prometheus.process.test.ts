@@ -1,22 +1,34 @@
 // Prometheus scrapes a real node with the configuration of the guide. The alerts and the dashboard must fit what it finds.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { freeAddress } from '../../bench/free-ports.js';
-import { connect, connectAdmin } from '../../src/client/index.js';
+import { type Client, connect, connectAdmin } from '../../src/client/index.js';
 import { ERROR_CODES } from '../../src/core/errors.js';
+import { NODE_METRICS } from '../../src/ports/node-metrics.js';
 import { codeBlocks } from '../docs/markdown.js';
+import { startGuardedNode } from '../support/guarded-node.js';
 import { hasProgram } from '../support/not-tested.js';
 import { type NodeProcess, runRingfold, startRingfold } from '../support/ringfold-process.js';
+import { slowGame } from '../support/slow-log.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { ALERT_TESTS, ALERTS, ALERTS_FILE, groupingLabelsIn, selectorsIn } from './prometheus-files.js';
 
 const WAIT = { interval: 200 };
 
 type Labels = Record<string, string>;
+
+/** A healthy node has no series of these metrics, so their definitions stand in. */
+const ONLY_IN_TROUBLE = [NODE_METRICS.lostWebhooks].map(({ name, labels }) => ({
+  __name__: name,
+  job: '',
+  instance: '',
+  ...labels,
+}));
 
 interface Dashboard {
   templating: { list: { type: string; query: string }[] };
@@ -36,15 +48,18 @@ const variableQueries = dashboard.templating.list
 
 describe.skipIf(!hasProgram('prometheus'))('Prometheus', () => {
   it('finds what the alerts and the dashboard ask for on a node with accounts', async () => {
-    const { node, token } = await startUsedNode();
+    const { node, token, client } = await startUsedNode();
     const ask = await startPrometheus(node, token);
     const run = async (query: string) =>
       (await ask<{ result: { metric: Labels }[] }>('query', { query })).result.map(({ metric }) => metric);
     await expect
       .poll(() => run('count_over_time(ringfold_consumer_processes[5m]) > 1'), WAIT)
       .not.toEqual([]);
+    await client.get('ada');
+    await expect.poll(() => run('rate(ringfold_calls_total{call="Get"}[5m]) > 0'), WAIT).not.toEqual([]);
 
     const series = await ask<Labels[]>('series', { 'match[]': '{job="ringfold"}' });
+    series.push(...ONLY_IN_TROUBLE);
     const queries = [
       ...ALERTS.map(({ expr }) => expr),
       ...panelQueries.map(({ query }) => query),
@@ -72,6 +87,25 @@ describe.skipIf(!hasProgram('prometheus'))('Prometheus', () => {
     const { groups } = await ask<{ groups: { rules: unknown[] }[] }>('rules', {});
     expect(groups.flatMap(({ rules }) => rules)).toHaveLength(ALERTS.length);
   });
+
+  it('fires an alert for failing `person` calls, although most calls succeed', async () => {
+    const game = slowGame(() => {
+      throw new Error('no such game');
+    });
+    const { node, root, grant, stop } = await startGuardedNode({ aggregates: [game] });
+    onTestFinished(stop);
+    await root.append('ada', { type: 'played', data: {} }, { aggregate: 'game' });
+    const ask = await startPrometheus(node, await grant('prometheus', {}));
+    const firingAfterCalls = async () => {
+      await expect(root.person('ada', { aggregate: 'game' })).rejects.toMatchObject({ code: 'FOLD_FAILED' });
+      await root.getMany(Array.from({ length: 100 }, (_, at) => `c${at}`));
+      const query = 'ALERTS{alertname="RingfoldCallsFailing", alertstate="firing"}';
+      return (await ask<{ result: unknown[] }>('query', { query })).result;
+    };
+    await expect
+      .poll(firingAfterCalls, WAIT)
+      .toMatchObject([{ metric: { call: 'GetPerson', severity: 'critical' } }]);
+  });
 });
 
 /** Returns the metrics, labels and label values of a query that no node exports. */
@@ -83,6 +117,8 @@ function unknownNamesIn(query: string, series: readonly Labels[]): string[] {
   // Only these labels have a fixed set of values. An error code appears with its first error.
   const knownValues: Record<string, (string | undefined)[]> = {
     result: [...series.map(({ result }) => result), ...Object.keys(ERROR_CODES)],
+    call: series.map(({ call }) => call),
+    port: series.map(({ port }) => port),
     role: series.map(({ role }) => role),
     le: series.map(({ le }) => le),
   };
@@ -104,7 +140,7 @@ function unknownNamesIn(query: string, series: readonly Labels[]): string[] {
 }
 
 /** Starts a node that has TLS, a backup, accounts and a consumer. Returns the token of Prometheus. */
-async function startUsedNode(): Promise<{ node: NodeProcess; token: string }> {
+async function startUsedNode(): Promise<{ node: NodeProcess; token: string; client: Client }> {
   const directory = await temporaryDirectory();
   const pem = (name: string) => `test/support/certificates/${name}.pem`;
   const args = ['--partitions', '2', '--tls-cert', pem('node'), '--tls-key', pem('node-key')];
@@ -124,11 +160,11 @@ async function startUsedNode(): Promise<{ node: NodeProcess; token: string }> {
   const client = connect({ address: node.address, token: rootToken, tls });
   onTestFinished(() => client.close());
   client.consume('mail', () => undefined);
-  return { node, token };
+  return { node, token, client };
 }
 
 /** Runs Prometheus until the test ends. Returns a function that calls its HTTP API. */
-async function startPrometheus(node: NodeProcess, token: string) {
+async function startPrometheus(node: { metricsAddress?: string }, token: string) {
   const directory = await temporaryDirectory();
   const config = parse(
     codeBlocks('docs/guides/monitoring.md').find(({ language }) => language === 'yaml')!.text,
@@ -136,9 +172,14 @@ async function startPrometheus(node: NodeProcess, token: string) {
   const [job] = config.scrape_configs;
   job.static_configs[0].targets = [node.metricsAddress];
   job.scrape_interval = '1s';
+  config.global = { evaluation_interval: '1s' };
   writeFileSync(join(directory, 'prometheus.yml'), stringify(config));
   writeFileSync(join(directory, 'ringfold.token'), `${token}\n`);
-  copyFileSync(ALERTS_FILE, join(directory, 'alerts.yml'));
+  // Alerts wait for seconds instead of minutes.
+  writeFileSync(
+    join(directory, 'alerts.yml'),
+    readFileSync(ALERTS_FILE, 'utf8').replace(/(for: \d+)m/g, '$1s'),
+  );
 
   const address = await freeAddress();
   const args = [

@@ -16,6 +16,8 @@ const GAME = { aggregateType: 'game' };
 const atLeast = (min: number) => expect.toSatisfy((ms: number) => ms >= min);
 
 const log = new SlowLog();
+/** Leaves out the watches that the client opens by itself. */
+const logged = () => log.requests.filter(({ call }) => call !== 'WatchRoutes');
 let shop: TrackedShop;
 let aheadMs = 0;
 
@@ -41,7 +43,7 @@ afterAll(async () => {
 it('logs an HTTP request by its route, with the id of its answer and nothing else', async () => {
   const { headers } = await askHttp(shop.node.httpUrl!, 'GET /v1/customers/ada?aggregate=game');
   expect(headers['x-request-id']).toMatch(UUID);
-  expect(log.requests).toEqual([
+  expect(logged()).toEqual([
     {
       port: 'http',
       call: 'GET /v1/customers/{id}',
@@ -63,12 +65,37 @@ it("logs the client's lookups, appends and reads", async () => {
   await shop.client.append('bob', [{ type: 'played', data: {} }], { aggregate: 'game' });
   await collect(shop.client.read('bob', { aggregate: 'game' }));
   await collect(shop.client.read('bob', { aggregate: 'game', limit: 1 }));
-  expect(log.requests.filter(({ call }) => call !== 'WatchRoutes')).toMatchObject([
+  expect(logged()).toMatchObject([
     { port: 'grpc', call: 'Get', foldingMs: atLeast(500) },
     { call: 'Append', replicatingMs: atLeast(1) },
     { call: 'Read', readingMs: atLeast(1) },
     { call: 'Read', readingMs: atLeast(1) },
   ]);
+});
+
+it('names no aggregate that only the caller knows', async () => {
+  await expect(shop.client.get('bob', { aggregate: 'bobs-secret' })).rejects.toThrow();
+  expect(logged()).toMatchObject([{ call: 'Get', code: 'UNKNOWN_AGGREGATE' }]);
+  expect(JSON.stringify(log.requests)).not.toContain('bob');
+});
+
+it("counts the events of a person's merged history", async () => {
+  for (const id of ['one', 'two']) await shop.client.append(id, { type: 'tagged', data: { tag: id } });
+  await shop.client.link('one', 'two');
+  await shop.client.getMany(['one', 'two']);
+  await shop.client.person('one', { aggregate: 'game' });
+  await shop.client.person('one');
+  expect(logged().at(-1)).toMatchObject({
+    call: 'GetPerson',
+    aggregate: 'customer',
+    partition: atLeast(0),
+    foldedEvents: 2,
+  });
+});
+
+it("logs an operator's call", async () => {
+  await shop.admin.writeKeys.list();
+  expect(logged()).toMatchObject([{ port: 'control', call: 'ListWriteKeys' }]);
 });
 
 it('takes the id of a gRPC call from its metadata', async () => {
@@ -86,14 +113,14 @@ it('takes the id of a gRPC call from its metadata', async () => {
       resolve,
     ),
   );
-  expect(log.requests).toMatchObject([{ call: 'Get', requestId: TRACE_ID, foldingMs: atLeast(500) }]);
+  expect(logged()).toMatchObject([{ call: 'Get', requestId: TRACE_ID, foldingMs: atLeast(500) }]);
 });
 
 it('logs a tracking request once', async () => {
   const batch = ['a', 'b'].map((anonymousId) => ({ type: 'page', anonymousId }));
   const { headers } = await shop.post('batch', { batch }, shop.serverKey, { 'x-request-id': 'visit-1' });
   expect(headers.get('x-request-id')).toBe('visit-1');
-  expect(log.requests).toMatchObject([
+  expect(logged()).toMatchObject([
     { port: 'tracking', call: 'batch', requestId: 'visit-1', replicatingMs: atLeast(1) },
   ]);
 });

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import type { ErrorCode } from '../../src/core/errors.js';
 import { createModel, customer } from '../../src/core/model/index.js';
-import { RequestTrace } from '../../src/lib/async/request-trace.js';
+import { RequestTrace, TracedFold } from '../../src/lib/async/request-trace.js';
 import { SlowRequests } from '../../src/service/slow-requests.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
@@ -95,11 +95,47 @@ it('counts the wait for a majority as replicating', async () => {
   expect(replicatingMs).toBeGreaterThan(durationMs / 2);
 });
 
-it('logs a forwarded call on its owner', async () => {
-  await using cluster = await MemoryCluster.start({ nodes: 3, settings: { slowMs: -1 } });
-  const owner = cluster.leaderOf(cluster.partitionOf('ada'))!;
-  const other = cluster.nodes.find((node) => node !== owner)!;
-  owner.logger.lines.length = 0;
-  await other.node.store.append(anAppend('ada', [anOrder('1')]), anyCall);
-  expect(owner.logger.lines).toContain('info: slow request');
+it('logs forwarded calls on their owner, each with its own id', async () => {
+  const model = createModel([customer, slowGame(() => undefined)]);
+  await using cluster = await MemoryCluster.start({ nodes: 3, model, settings: { slowMs: -1 } });
+  const partition = cluster.partitionOf('ada');
+  const owner = cluster.leaderOf(partition)!;
+  const { store } = cluster.nodes.find((node) => node !== owner)!.node;
+  const log = new SlowLog();
+  owner.logger.info = (fields, message) => log.info(fields, message);
+  const withId = (id: string) => ({ ...anyCall, trace: new RequestTrace(cluster.clock, id) });
+  const game = { aggregateType: 'game' };
+  const played = anEvent('played', {});
+
+  await store.append(anAppend('ada', [played, played], game), withId('a'));
+  await Promise.all([store.get(aGet('ada', game), withId('b')), store.get(aGet('ada'), withId('c'))]);
+  await store.append(anAppend('ada', [played], game), anyCall);
+  await store.getPerson({ who: 'ada', ...game }, withId('d'));
+  expect(log.requests).toEqual(
+    expect.arrayContaining(
+      [
+        { requestId: 'a', call: 'Append', aggregate: 'game', foldedEvents: 0 },
+        { requestId: 'b', call: 'Get', aggregate: 'game', foldedEvents: 2 },
+        { requestId: 'c', call: 'Get', aggregate: 'customer', foldedEvents: 0 },
+        { requestId: 'd', aggregate: 'game', foldedEvents: 1 },
+      ].map((line) => expect.objectContaining({ ...line, port: 'peer', partition })),
+    ),
+  );
+});
+
+it('names the slowest fold, and counts the events of all folds', () => {
+  let nowMs = 0;
+  const trace = new RequestTrace({ monotonicMs: () => nowMs }, undefined);
+  const [cart, game] = [new TracedFold('cart', 1), new TracedFold('game', 2)];
+  for (const [fold, tookMs, eventCount] of [
+    [cart, 4, 100],
+    [game, 3, 1],
+    [game, 3, 1],
+    [cart, 1, 100],
+  ] as const) {
+    trace.beginFold(fold);
+    nowMs += tookMs;
+    trace.endFold(fold, eventCount);
+  }
+  expect(trace).toMatchObject({ foldedEvents: 202, slowestFold: { aggregate: 'game', partition: 2 } });
 });

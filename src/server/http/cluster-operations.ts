@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Calls } from '../../api/calls.js';
 import { LIMITS } from '../../core/limits.js';
 import type { ControlPlane, Diagnosis, HttpEnvironment } from './environment.js';
+import { loadIn } from './node-load.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';
 
@@ -31,11 +32,7 @@ export function clusterOperations({ calls, clock }: HttpEnvironment, control: Co
       answer: schemas.Load,
       async run() {
         const text = await control.metrics.text();
-        return {
-          atMs: clock.monotonicMs(),
-          appends: durationsIn(text, 'append'),
-          lookups: durationsIn(text, 'lookup'),
-        };
+        return { atMs: clock.monotonicMs(), ...loadIn(text) };
       },
     }),
     ...changes(calls),
@@ -124,14 +121,4 @@ function clusterJson({
       sizeBytes: led.get(partition)?.sizeBytes,
     })),
   };
-}
-
-/** A histogram of docs/reference/metrics.md, from Prometheus text. Its last bucket has no bound and counts everything. */
-function durationsIn(text: string, request: 'append' | 'lookup'): schemas.Durations {
-  const line = new RegExp(String.raw`^ringfold_${request}_duration_seconds_bucket\{le="(.+)"\} (\d+)$`, 'gm');
-  const buckets = [...text.matchAll(line)].map(([, seconds, count]) => ({
-    upToMs: Number(seconds) * 1000,
-    count: Number(count),
-  }));
-  return { count: buckets.at(-1)?.count ?? 0, buckets: buckets.slice(0, -1) };
 }

@@ -414,6 +414,14 @@ export const Load = named(
     atMs: z.number().describe('Time since the process started. The counts start then too.'),
     appends: Durations,
     lookups: Durations,
+    calls: listOf(
+      z.object({
+        call: z.string(),
+        isLongPoll: z.boolean().describe('The durations include the wait for new data.'),
+        durations: Durations,
+        errors: z.record(z.string(), count).describe('By error code.'),
+      }),
+    ).describe('The calls that callers have made. `appends` and `lookups` also count inner steps.'),
   }),
 );
 
