@@ -233,6 +233,24 @@ groups:
           summary: Lookups in {{ $labels.job }} fail, because the nodes' models cannot read some stored events.
           description: Run `ringfold status` to see the events. Restart the nodes with the model that wrote them.
 
+      - alert: RingfoldFoldChanged
+        expr: max by (job, namespace) (ringfold_changed_folds) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A fold in {{ $labels.job }} was changed without a new stateVersion, so states may be wrong.
+          description: Run `ringfold status` to see the aggregate. Raise its stateVersion, and restart the nodes.
+
+      - alert: RingfoldFoldFailed
+        expr: max by (job, namespace) (ringfold_failed_folds) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A fold in {{ $labels.job }} fails on stored events, so some states cannot be read.
+          description: Run `ringfold status` to see the aggregate and the event, and `ringfold rehearse` to find the streams.
+
       - alert: RingfoldModelsDiffer
         # A rolling restart has an hour to reach all nodes.
         expr: count by (job, namespace) (group by (job, namespace, fingerprint) (ringfold_model_info)) > 1
