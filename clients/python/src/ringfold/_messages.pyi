@@ -14,6 +14,9 @@ CONSISTENCY_SESSION: int
 CONSISTENCY_EVENTUAL: int
 DIRECTION_FORWARDS: int
 DIRECTION_BACKWARDS: int
+REFUSAL_MODE_UNSPECIFIED: int
+REFUSAL_MODE_REPORT: int
+REFUSAL_MODE_HANDLE: int
 
 class WatchRoutesRequest(_Message):
     def __init__(self) -> None: ...
@@ -623,7 +626,8 @@ class Consumer(_Message):
     began_ago_ms: int
     began_at_ms: int
     skips_imported: bool
-    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., beginning: Empty | None = ..., recorded_from_ms: int | None = ..., began_ago_ms: int | None = ..., began_at_ms: int | None = ..., skips_imported: bool | None = ...) -> None: ...
+    refusal_mode: int
+    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., beginning: Empty | None = ..., recorded_from_ms: int | None = ..., began_ago_ms: int | None = ..., began_at_ms: int | None = ..., skips_imported: bool | None = ..., refusal_mode: int | None = ...) -> None: ...
 
 class TakeEventsRequest(_Message):
     node_id: str
@@ -647,8 +651,19 @@ class Delivery(_Message):
     state: bytes
     event: RecordedEvent
     timer: Timer
+    refusal: RefusedWrite
     losses: int
-    def __init__(self, *, id: int | None = ..., key: str | None = ..., attempt: int | None = ..., state: bytes | None = ..., event: RecordedEvent | None = ..., timer: Timer | None = ..., losses: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., key: str | None = ..., attempt: int | None = ..., state: bytes | None = ..., event: RecordedEvent | None = ..., timer: Timer | None = ..., refusal: RefusedWrite | None = ..., losses: int | None = ...) -> None: ...
+
+class RefusedWrite(_Message):
+    customer_id: str
+    aggregate_type: str
+    event: RecordedEvent
+    timer: Timer
+    write: WriteRequest
+    error: ErrorDetail
+    is_final: bool
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., event: RecordedEvent | None = ..., timer: Timer | None = ..., write: WriteRequest | None = ..., error: ErrorDetail | None = ..., is_final: bool | None = ...) -> None: ...
 
 class Timer(_Message):
     customer_id: str
