@@ -158,7 +158,7 @@ function withAdvice(thrown: unknown, appendId: string): unknown {
   return new RingfoldError(code, `${message}\n${advice}`, {
     details: { ...details, appendId },
     retryAfterMs,
-    cause,
+    cause: thrown,
   });
 }
 

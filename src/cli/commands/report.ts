@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { Report, ReportResult } from '../../client/report-types.js';
-import { RingfoldError } from '../../core/errors.js';
+import { originOf, RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/text/printable.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -58,5 +58,6 @@ function inList(thrown: unknown, index: number, count: number): RingfoldError {
   return new RingfoldError(code, `stopped at report ${index + 1} of ${count}: ${message}`, {
     details: { ...details, index },
     cause,
+    origin: originOf(thrown),
   });
 }
