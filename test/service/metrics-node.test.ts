@@ -4,6 +4,7 @@ import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metrics.js';
 import { AdmissionQueues } from '../../src/features/admission/admission-queues.js';
+import { LimitDrops } from '../../src/features/limit-drops.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
 import { LostWebhooks } from '../../src/features/webhooks/lost-webhooks.js';
@@ -131,6 +132,7 @@ describe('the table of metrics', () => {
     new TrackingMeters(metrics);
     metrics.onScrape((report) => new ConnectionBudget(1024).scrape(report));
     metrics.onScrape((report) => new AdmissionQueues(new ManualClock()).scrape(report));
+    metrics.onScrape((report) => new LimitDrops(silentLogger).scrape(report));
     const deliveries = new DeliveryCounts();
     const key = { name: 'shop', isBrowser: false, key: '', rate: 1, createdAtMs: 0, digest: 'webhook:1' };
     deliveries.retain(new Map([[key.digest, { ...key, webhook: { vendor: 'stripe' } }]]));

@@ -76,6 +76,10 @@ class Calls(IsolatedAsyncioTestCase):
             ids.add(error.request_id)
         self.assertEqual(len(ids), 2)
 
+    async def test_warns_of_a_tag_without_room(self) -> None:
+        appended = await self.client.append(self.who, [tagged(f"t{at}") for at in range(257)])
+        self.assertEqual([one.code for one in appended.warnings], ["too-many-tags"])
+
     async def test_states_now_and_earlier(self) -> None:
         self.assertIsNone(await self.tags())
         result = await self.client.append(self.who, [tagged("a"), tagged("b")])
