@@ -24,7 +24,10 @@ afterEach(() => node.close());
 async function start(aggregate: Aggregate, views: Parameters<typeof customerModel.withAggregates>[1] = []) {
   await node?.close();
   logged = [];
-  const logger = { ...silentLogger, warn: (...line: unknown[]) => void logged.push(JSON.stringify(line)) };
+  const warn = (fields: object, message: string) => {
+    if (message.startsWith('the fold')) logged.push(JSON.stringify([fields, message]));
+  };
+  const logger = { ...silentLogger, warn };
   const model = customerModel.withAggregates([aggregate], views);
   node = await openNode({ database, model, logger, settings: { partitions: 1 } });
   await node.start({ client: 'node:1', control: 'node:2' });

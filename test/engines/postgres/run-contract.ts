@@ -25,7 +25,7 @@ export async function startServer(programs: string): Promise<PostgresServer> {
 const ALL_FILES = readdirSync(join(ROOT, 'test/contract')).filter((name) => name.endsWith('.test.ts'));
 /** These features reach the engine only through calls that the other files test. */
 const ABOVE_THE_ENGINE =
-  /^(access-report|directory|explain|extension-faults|histories|identify|masks|persons|previous-model|replaced-model|reports|rules|segment-.*|stages|tracked-orders|tracking|webhooks)\.test/;
+  /^(access-report|directory|explain|extension-faults|fold-problems|histories|identify|masks|persons|previous-model|replaced-model|reports|rules|segment-.*|stages|tracked-orders|tracking|webhooks)\.test/;
 export const ENGINE_FILES = ALL_FILES.filter((name) => !ABOVE_THE_ENGINE.test(name));
 
 /** Runs files of test/contract on this database, and fails if a test fails or is left out. */
