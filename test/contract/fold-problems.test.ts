@@ -109,6 +109,21 @@ describe('a changed fold', () => {
     expect(await changed()).toMatchObject(expected);
   });
 
+  it('is adopted after a restore, which folds all events anew', async () => {
+    await start(aWallet());
+    await recorded();
+    await start(withEvents({ paid: paidTwice }));
+    await node.engine.catalog.propose({
+      kind: 'finish_restore',
+      restoreId: 'r',
+      atMs: 1,
+      accounts: [],
+      origins: [],
+    });
+    await recorded();
+    expect(await changed()).toEqual([]);
+  });
+
   it('is adopted in silence by an older store, which records nothing before its upgrade', async () => {
     const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.foldFingerprints - 1);
     await start(aWallet());

@@ -2,7 +2,8 @@
  * The cluster record keeps the folds with which each state version was first run. A fingerprint is never replaced. See
  * docs/internals/decisions/0088-fold-fingerprints.md.
  */
-import { addedEvents, type FoldFingerprints } from '../model/fold-fingerprints.js';
+import type { FoldFingerprints } from '../model/aggregate.js';
+import { addedEvents } from '../model/fold-fingerprints.js';
 
 /** @limit model State versions of earlier models whose folds the cluster remembers. It forgets the oldest, and takes that version for a new one if it returns. */
 export const EARLIER_FOLDS_MAX = 32;

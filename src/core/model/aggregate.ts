@@ -1,5 +1,4 @@
 import type { ZodType } from 'zod';
-import type { FoldFingerprints } from './fold-fingerprints.js';
 import type { Masks } from './mask.js';
 
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
@@ -62,6 +61,13 @@ export interface Aggregate {
    * the event is returned as stored, with its stored `version`.
    */
   newest(type: string, version: number, data: unknown): { version: number; data: unknown };
+}
+
+export interface FoldFingerprints {
+  /** The fingerprint of the initial state. */
+  readonly initial: string;
+  /** The fingerprint of each event's fold and upcasters. The type `*` stands for all unlisted events. */
+  readonly events: readonly { readonly type: string; readonly fingerprint: string }[];
 }
 
 /** Whose state is folded: one customer's, or that of the customer's whole person. */

@@ -2,7 +2,7 @@ import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
-import type { Aggregate } from './aggregate.js';
+import type { Aggregate, FoldFingerprints } from './aggregate.js';
 import type {
   AggregateDefinition,
   AppendableEvent,
@@ -13,7 +13,7 @@ import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
 import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
 import { foldEvent } from './fold-event.js';
-import { type FoldFingerprints, fingerprintsOfDefinition } from './fold-fingerprints.js';
+import { fingerprintsOfDefinition } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';

@@ -2,17 +2,11 @@
  * Fingerprints of what a user's states depend on. Each event has its own, so that adding an event is no change.
  * Built-in code is left out, so that an upgrade of Ringfold is no change either.
  */
+import type { FoldFingerprints } from './aggregate.js';
 import type { CheckedDefinition } from './check-definition.js';
 import type { CheckedExtension } from './check-extension.js';
 import { fingerprintOf } from './fingerprint.js';
 import { UNLISTED } from './known-events.js';
-
-export interface FoldFingerprints {
-  /** The fingerprint of the initial state. */
-  readonly initial: string;
-  /** The fingerprint of each event's fold and upcasters. The type `*` stands for all unlisted events. */
-  readonly events: readonly { readonly type: string; readonly fingerprint: string }[];
-}
 
 export function fingerprintsOfDefinition({ initial, events }: CheckedDefinition): FoldFingerprints {
   const unlisted = events.unlisted ? [{ ...events.unlisted, type: UNLISTED }] : [];
