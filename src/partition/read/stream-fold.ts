@@ -135,7 +135,8 @@ export class StreamFold {
       const { stateVersion } = this.aggregate;
       return { revision: this.nextRevision - 1, stateVersion, recordedAtMs: this.recordedAtMs, state };
     } catch (thrown) {
-      this.#fail(thrown);
+      this.#reportFailure(thrown);
+      throw thrown;
     } finally {
       this.trace?.endFold(this.#traced, 0);
     }
@@ -151,7 +152,8 @@ export class StreamFold {
       try {
         this.#foldEvent(commit.events[this.#doneCount++]!);
       } catch (thrown) {
-        this.#fail(thrown);
+        this.#reportFailure(thrown);
+        throw thrown;
       }
       if (this.nextRevision > this.target.lastRevision) break;
       if (this.slice.isOver) return false;
@@ -171,9 +173,8 @@ export class StreamFold {
     }
   }
 
-  #fail(thrown: unknown): never {
+  #reportFailure(thrown: unknown): void {
     this.aggregate.reportFailure?.(thrown, { customerId: this.address.customerId });
-    throw thrown;
   }
 
   #foldEvent(event: Commit['events'][number]): void {
