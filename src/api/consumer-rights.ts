@@ -1,4 +1,5 @@
 /** An account runs the consumers that it was granted. Operators may list and change all of them. */
+
 import type { Caller } from '../core/access/caller.js';
 import type {
   ConsumerView,
@@ -8,8 +9,10 @@ import type {
   ListConsumersRequest,
   TakeRequest,
 } from '../core/consumers.js';
+import { streamOf } from '../core/consumers.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
+import { withoutRuleReason } from '../core/model/rule-errors.js';
 import type { Filter } from './call.js';
 import { maskedEvent } from './masks.js';
 
@@ -27,20 +30,32 @@ export const filterDeliveries: Filter<TakeRequest, Promise<readonly Delivery[]>>
     const deliveries = await take(request, context);
     const caller = access.callerOf(context.principal);
     if (caller !== undefined) needToTake(caller, request);
-    // Check the right for each timer too, because it may belong to an aggregate that the consumer no longer lists.
+    // Check the right for timers and refusals too, because they may belong to an aggregate that the consumer no longer lists.
     for (const { subject } of deliveries)
-      if (subject.kind === 'timer') caller?.need('read', subject.timer.aggregateType);
+      if (subject.kind !== 'event') caller?.need('read', streamOf(subject).aggregateType);
     if (deliveries.length > 0)
       access.logRead(context.principal, [
         'consume',
         { name: request.consumer.name, events: deliveries.length },
       ]);
-    return caller?.rights.masked ? deliveries.map((one) => maskedDelivery(one, access.model)) : deliveries;
+    return caller === undefined
+      ? deliveries
+      : deliveries.map((one) => deliveryFor(one, caller, access.model));
   };
 
-function maskedDelivery(delivery: Delivery, model: Model): Delivery {
+function deliveryFor(delivery: Delivery, caller: Caller, model: Model): Delivery {
   const { subject } = delivery;
-  if (subject.kind !== 'event') return delivery;
+  const { masked } = caller.rights;
+  if (subject.kind === 'refusal') {
+    const { event, error } = subject.refusal;
+    const refusal = {
+      ...subject.refusal,
+      event: masked ? event && maskedEvent(event, model) : event,
+      error: caller.seesAllOf(String(error.details.aggregate)) ? error : withoutRuleReason(error),
+    };
+    return { ...delivery, subject: { kind: 'refusal', refusal } };
+  }
+  if (subject.kind !== 'event' || !masked) return delivery;
   return { ...delivery, subject: { kind: 'event', event: maskedEvent(subject.event, model) } };
 }
 

@@ -46,6 +46,7 @@ export function aggregateClient<Defined extends Aggregate>(
       const router = new ResultRouter(client, defined, name);
       const own: ConsumeOptions = { ...options, aggregates: [aggregate] };
       own.onTimer &&= router.wrap(own.onTimer);
+      own.onRefused &&= router.wrap(own.onRefused);
       return client.consume(name, own, router.wrap(handler as EventHandler));
     },
   };

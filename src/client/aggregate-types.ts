@@ -22,6 +22,7 @@ import type {
   EventHandler,
   TimerCall,
   TimerHandler,
+  WriteRefusal,
 } from './consume-types.js';
 import type { Identifiers, Person, PersonLookupOptions } from './people-types.js';
 import type { Mistake, MistakesIn } from './result-check-types.js';
@@ -77,9 +78,22 @@ export interface AggregateClient<Defined extends Aggregate> {
     TimerData = unknown,
     Result extends TypedResult<Defined> = never,
     TimerResult extends TypedResult<Defined> = never,
+    RefusalResult extends TypedResult<Defined> = never,
   >(
     name: string,
-    options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer'> & {
+    options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer' | 'onRefused'> & {
+      onRefused?:
+        | (Mistake<MistakesIn<Defined, RefusalResult>> &
+            TypedHandler<
+              Defined,
+              WriteRefusal<
+                TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
+                NoInfer<TimerData>
+              >,
+              State,
+              RefusalResult
+            >)
+        | undefined;
       onTimer?:
         | (Mistake<MistakesIn<Defined, TimerResult>> &
             TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult>)

@@ -1,3 +1,4 @@
+import type { RingfoldError } from '../core/errors.js';
 import type { AppendItem, CallOptions, RecordedEvent } from './call-types.js';
 import type { ValueChange } from './value-types.js';
 
@@ -28,7 +29,12 @@ export interface ConsumeOptions {
   timeoutMs?: number | undefined;
   /** Handles the timers that handlers set with `later`. */
   onTimer?: TimerHandler | undefined;
-  /** Called when an attempt fails, or when its result could not be saved before shutdown. Default: a warning on stderr. */
+  /** Compensates for a result's write that was refused, for example with a refund. Without it, the write is parked. */
+  onRefused?: EventHandler<WriteRefusal> | undefined;
+  /**
+   * Called when an attempt fails, when its result could not be saved before shutdown, or when a refused write is parked.
+   * Default: a warning on stderr.
+   */
   onError?: ((error: Error, failed: RecordedEvent | TimerCall) => void) | undefined;
   /** Ends the consumer, as `close` does. */
   signal?: AbortSignal | undefined;
@@ -53,6 +59,26 @@ export interface TimerCall<Data = unknown> {
   readonly name: string;
   readonly data: Data;
   readonly dueAt: Date;
+}
+
+/** A write of a handler's result that was refused. It was not stored, and never will be. */
+export interface WriteRefusal<Event = RecordedEvent, TimerData = unknown> {
+  /** The customer whose event or timer led to the write. */
+  readonly customerId: string;
+  readonly aggregate: string;
+  /** The event that the handler was called for. Undefined if it was called for a timer. */
+  readonly event: Event | undefined;
+  readonly timer: TimerCall<TimerData> | undefined;
+  readonly write: RefusedWrite;
+  /** Why the write was refused. A rule's reason is in `details.reason`, if the account may see it. */
+  readonly error: RingfoldError;
+}
+
+/** One item of a result's `append` or `values`. If a restore has found its customer removed, only the id is left. */
+export interface RefusedWrite {
+  readonly customerId: string;
+  readonly events: readonly { readonly aggregate: string; readonly type: string; readonly data: unknown }[];
+  readonly values: readonly { readonly name: string }[];
 }
 
 /** Incidental results of a short handler such as `(event) => fetch(url)`. The event counts as done. */

@@ -1,11 +1,22 @@
 /** Consumers' stream rows ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
+
 import type { WriteRequest as Write } from '../core/customer-store.js';
-import type { ConsumedStream, ConsumerTimer, Origin } from '../core/stream/consumer-stream-state.js';
+import type {
+  ConsumedStream,
+  ConsumerTimer,
+  Origin,
+  PendingRefusal,
+  RefusalCause,
+} from '../core/stream/consumer-stream-state.js';
 import { ringfold } from './generated/messages.js';
+import { REFUSAL_MODES } from './wire/consume.js';
+import { errorFromWire, errorToWire } from './wire/error-detail.js';
 import { writeRequestFromWire, writeRequestToWire } from './wire/write.js';
 
 const { ConsumedStream: Row } = ringfold.internal;
 const { WriteRequest } = ringfold.v1;
+type Refusal = ringfold.internal.ConsumedStream.IRefusal;
+type Cause = ringfold.internal.ConsumedStream.ICause;
 type Parked = ringfold.internal.ConsumedStream.IParked;
 
 export function encodeConsumedStream(stream: ConsumedStream): Uint8Array {
@@ -14,10 +25,16 @@ export function encodeConsumedStream(stream: ConsumedStream): Uint8Array {
     nextRevision,
     waiting,
     state: state.length === 0 ? undefined : state,
-    timers: timers as ringfold.internal.ConsumedStream.ITimer[],
+    timers: timers.map(timerToMessage),
     writes: writes.map(encodeWrite),
-    writesOf: writesOf as Parked | undefined,
-    parked: parked.map((one) => ({ ...one, writes: one.writes.map(encodeWrite) }) as Parked),
+    writesOf: writesOf && originToMessage(writesOf),
+    parked: parked.map((one) => ({
+      ...originToMessage(one),
+      message: one.message,
+      isDue: one.isDue,
+      writes: one.writes.map(encodeWrite),
+      cause: one.cause && causeToMessage(one.cause),
+    })),
   }).finish();
 }
 
@@ -41,6 +58,7 @@ export function decodeConsumedStream(bytes: Uint8Array): ConsumedStream {
       ...originFromMessage(one),
       message: one.message ?? '',
       isDue: one.isDue ?? false,
+      ...(one.cause && { cause: causeFromMessage(one.cause) }),
       writes: (one.writes ?? []).map(decodeWrite),
     })),
   };
@@ -54,12 +72,32 @@ function decodeWrite(bytes: Uint8Array): Write {
   return writeRequestFromWire(WriteRequest.decode(bytes));
 }
 
-function originFromMessage({ revision, timer, attempts }: Parked): Origin {
+function originToMessage({ revision, timer, attempts, refusalMode, needsOperator }: Origin): Parked {
+  return {
+    revision,
+    timer: timer && timerToMessage(timer),
+    attempts,
+    refusalMode: refusalMode && REFUSAL_MODES.toWire(refusalMode),
+    needsOperator,
+  };
+}
+
+function originFromMessage({ revision, timer, attempts, refusalMode, needsOperator }: Parked): Origin {
   return {
     revision: revision ?? 0,
     timer: timer == null ? undefined : timerFromMessage(timer),
     attempts: attempts ?? 0,
+    ...(refusalMode ? { refusalMode: REFUSAL_MODES.fromWire(refusalMode) } : undefined),
+    ...(needsOperator && { needsOperator }),
   };
+}
+
+function timerToMessage({
+  refusal,
+  chain,
+  ...timer
+}: ConsumerTimer): ringfold.internal.ConsumedStream.ITimer {
+  return { ...timer, chain: chain as string[], refusal: refusal && refusalToMessage(refusal) };
 }
 
 function timerFromMessage(message: ringfold.internal.ConsumedStream.ITimer): ConsumerTimer {
@@ -72,5 +110,36 @@ function timerFromMessage(message: ringfold.internal.ConsumedStream.ITimer): Con
     chain: chain ?? [],
     attempts: attempts ?? 0,
     message: failure ?? '',
+    ...(message.refusal && { refusal: refusalFromMessage(message.refusal) }),
+  };
+}
+
+function refusalToMessage({ write, cause, origin, isFinal }: PendingRefusal): Refusal {
+  return {
+    write: encodeWrite(write),
+    cause: causeToMessage(cause),
+    origin: originToMessage(origin),
+    isFinal,
+  };
+}
+
+function refusalFromMessage({ write, cause, origin, isFinal }: Refusal): PendingRefusal {
+  return {
+    write: decodeWrite(write!),
+    cause: causeFromMessage(cause!),
+    origin: originFromMessage(origin!),
+    isFinal: isFinal ?? false,
+  };
+}
+
+function causeToMessage(cause: RefusalCause): Cause {
+  return { ...cause, error: errorToWire(cause.error) };
+}
+
+function causeFromMessage({ error, stateRevision, refusedAtMs }: Cause): RefusalCause {
+  return {
+    error: errorFromWire(error as ringfold.v1.ErrorDetail),
+    stateRevision: stateRevision ?? undefined,
+    refusedAtMs: refusedAtMs ?? 0,
   };
 }

@@ -5,7 +5,15 @@ import type { RingfoldError } from './errors.js';
 /** A consumer's name and filter. Below feature level 7, all its processes must have the same. */
 export interface ConsumerSettings extends ConsumerFilter {
   readonly name: string;
+  /** Belongs to one process, and is not stored. */
+  readonly refusalMode?: RefusalMode | undefined;
 }
+
+/**
+ * What a process wants to happen to a refused write. `report`: it is parked, and a process is notified. `handle`: it is
+ * voided, and a handler may compensate for it. Without a mode, it is only parked.
+ */
+export type RefusalMode = 'report' | 'handle';
 
 /** When a process started: how long before its call, and at what time by its own clock. */
 export interface ProcessStart {
@@ -38,7 +46,7 @@ export interface TakeRequest {
   readonly doneIds: readonly number[];
 }
 
-/** An event or a due timer for a consumer. */
+/** An event, a due timer or a refused write for a consumer. */
 export interface Delivery {
   /** Unique within the session. */
   readonly id: number;
@@ -55,7 +63,27 @@ export interface Delivery {
 
 export type DeliveryContent =
   | { readonly kind: 'event'; readonly event: RecordedEvent }
-  | { readonly kind: 'timer'; readonly timer: TimerCall };
+  | { readonly kind: 'timer'; readonly timer: TimerCall }
+  | { readonly kind: 'refusal'; readonly refusal: RefusedWrite };
+
+/** A write of an earlier delivery's result that was refused. The customer and aggregate are those of that delivery. */
+export interface RefusedWrite {
+  readonly customerId: string;
+  readonly aggregateType: string;
+  /** Undefined if a timer led to the write, or if the event is not stored any more. */
+  readonly event: RecordedEvent | undefined;
+  readonly timer: TimerCall | undefined;
+  readonly write: WriteRequest;
+  readonly error: RingfoldError;
+  /** The write was not stored and never will be. Otherwise it is parked, and the delivery's outcome is ignored. */
+  readonly isFinal: boolean;
+}
+
+/** Returns the stream that a delivery belongs to. */
+export function streamOf(content: DeliveryContent): { customerId: string; aggregateType: string } {
+  if (content.kind === 'event') return content.event;
+  return content.kind === 'timer' ? content.timer : content.refusal;
+}
 
 export interface TimerCall {
   readonly customerId: string;

@@ -1,4 +1,5 @@
 import type { Submitter } from '../api/call.js';
+import { orThrow } from '../codec/method.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
 import type { CheckAppendsRequest, CheckAppendsResult } from '../core/append-checks.js';
@@ -45,6 +46,7 @@ import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
 import { checkAppends } from '../partition/write/check-appends.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
+import { IncomingWrite, meetsStages } from '../partition/write/write-for-stages.js';
 import { checkStillWanted } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -140,6 +142,14 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     } finally {
       this.budget.giveBack(sizeBytes);
     }
+  }
+
+  /** Returns what the stages would make of a write, for a customer of any node. */
+  async afterStages(write: WriteRequest, context: CallContext): Promise<WriteRequest> {
+    const { model } = this.options;
+    if (!meetsStages(model, write)) return write;
+    const [passed] = await this.intake!.preview([new IncomingWrite(model, write)], context);
+    return orThrow(passed!);
   }
 
   async redact(request: RedactRequest, context: CallContext): Promise<RedactResult> {

@@ -39,6 +39,7 @@ import { NodeSessions } from './access/node-sessions.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
+import { RuleReasons } from './consumers/rule-reasons.js';
 import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
 import { ChangedFolds } from './folds/changed-folds.js';
@@ -264,6 +265,12 @@ export class RingfoldNode {
       engine,
       partitions: local,
       store: { write: (request, context) => this.store.write(request, context) },
+      reasons: new RuleReasons({
+        clock,
+        model: parts.model,
+        store: { get: (request, context) => this.store.get(request, context) },
+        stages: this.localStore,
+      }),
       gate: this.gate,
       model: parts.model,
       clock,

@@ -87,3 +87,12 @@ const member = customer.extend({
 });
 // @ts-expect-error customer has no event 'lost'
 client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'lost', data } }] }));
+
+wallets.consume(
+  'a',
+  // @ts-expect-error there is no event 'ratted': did you mean 'rated'?
+  { onRefused: (_) => ({ append: [{ customerId, events: { type: 'ratted', data } }] }) },
+  () => {},
+);
+// @ts-expect-error Property 'tier' does not exist
+wallets.consume('a', { eventTypes: ['received'], onRefused: ({ event }) => event?.data.tier }, () => {});

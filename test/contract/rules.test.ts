@@ -217,14 +217,14 @@ describe('a rule', () => {
     expect(await eventsOf(store, 'ana', { ...WALLET, asStored: true })).toMatchObject([{ version: 1 }]);
   });
 
-  it("parks a consumer's event, without the reason", async () => {
+  it("parks a consumer's event, with the reason", async () => {
     const consumed = await openConsumedNode({ model });
     const streams = [{ ...WALLET, expected: ANY, events: [spent(1)] }];
     await consumed.handle('ana', done({ writes: [aWrite('bob', [], { streams })] }));
     await expect.poll(consumed.view).toMatchObject({ events: [{ isParked: true }] });
     const { message } = (await consumed.view())!.events[0]!;
     expect(message).toContain("the rule of event 'spent' refused it");
-    expect(message).not.toContain('0 left');
+    expect(message).toContain('0 left');
   });
 });
 

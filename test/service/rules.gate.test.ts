@@ -56,6 +56,38 @@ it.each([
     expect(JSON.stringify(answer).includes('secret')).toBe(isShown);
 });
 
+it.each([true, false])("shows a consumer's account the reason unless it is masked (%s)", async (masked) => {
+  const name = `consumer-${masked}`;
+  const client = shop.clientWith(
+    await shop.grant(name, { read: ['customer'], append: ['customer'], consumers: [name], masked }),
+  );
+  const heard: { error: Error; event: unknown }[] = [];
+  await using _ = client.consume(
+    name,
+    {
+      from: 'beginning',
+      eventTypes: ['email-changed'],
+      onError: (error, event) => heard.push({ error, event }),
+    },
+    ({ customerId }) =>
+      customerId === name ? { append: [{ customerId: 'other', events: tagged('no') }] } : undefined,
+  );
+  await shop.root.append(name, { type: 'email-changed', data: { email: `${name}@example.com` } });
+  await expect
+    .poll(() => heard)
+    .toMatchObject([{ error: { code: 'RULE_REFUSED' }, event: { customerId: name } }]);
+  const [listed] = (await client.consumers.list())[0]!.events;
+  expect(listed).toMatchObject({ isParked: true });
+  for (const text of [JSON.stringify(heard[0]!.error), listed!.message])
+    expect(text.includes('secret')).toBe(!masked);
+  expect(JSON.stringify(Object(heard[0]!.event).data).includes('@example.com')).toBe(!masked);
+  const operator = await shop.grant(`operator-${masked}`, {
+    operate: true,
+    read: masked ? ['activity'] : ['customer'],
+  });
+  expect((await shop.command(operator, ['consumers', '--json'])).stdout.includes('secret')).toBe(!masked);
+});
+
 it('rejects a tracked message without the reason, and stores the others', async () => {
   const { writeKeys } = shop.adminWith(shop.rootToken);
   const { key } = await writeKeys.create('site');

@@ -180,6 +180,7 @@ export class SimConsumer {
 
   private handle({ id, subject, state }: Delivery): FinishedDelivery {
     const { random, history, network } = this;
+    if (subject.kind === 'refusal') throw new Error('the process has not asked for refusals');
     if (subject.kind === 'timer') {
       const { customerId: key, name: timer, dueAtMs } = subject.timer;
       history.turns.push({ key, timer, dueAtMs });

@@ -33,6 +33,7 @@ export function failure(more: Partial<DeliveryFailed> = {}): DeliveryFailed {
 /** `ana 0` for an event, `ana remind` for a timer. */
 export function nameOf({ subject }: Delivery): string {
   if (subject.kind === 'event') return `${subject.event.customerId} ${subject.event.revision}`;
+  if (subject.kind === 'refusal') return `${subject.refusal.customerId} refused`;
   return `${subject.timer.customerId} ${subject.timer.name}`;
 }
 

@@ -10,6 +10,7 @@ import {
   type ConsumerStart,
   type Delivery,
   type DeliveryFailed,
+  streamOf,
   UNTIL_RETRIED_MS,
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -18,10 +19,8 @@ import { LIMITS } from '../../core/limits.js';
 import { isThenable } from '../../lib/async/is-thenable.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import { printable } from '../../lib/text/printable.js';
-import { answer } from '../calls/answer.js';
 import { askFeatureLevel } from '../calls/cluster-facts.js';
 import { parsedJson } from '../calls/json-bytes.js';
-import { recordedEvent } from '../calls/results.js';
 import {
   checkArray,
   checkedArguments,
@@ -33,12 +32,12 @@ import {
   shown,
   timeMs,
 } from '../check-arguments.js';
-import type { Attempt, ConsumeOptions, Consumer, EventHandler, TimerCall } from '../consume-types.js';
+import type { Attempt, ConsumeOptions, Consumer, EventHandler } from '../consume-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { isTransient } from '../transport/retry.js';
-import type { RecordedEvent } from '../types.js';
 import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
+import { eventOrTimerOf, parkedWriteError, refusalOf } from './handler-arguments.js';
 import { HandBackEvent, ParkEvent } from './handler-errors.js';
 import { HandlerPool } from './handler-pool.js';
 
@@ -59,7 +58,17 @@ const NUMBERS = {
   timeoutMs: { standard: 60_000, max: TIME_MS_MAX },
 } as const;
 const OPTIONS = [
-  ...['from', 'aggregates', 'eventTypes', 'imported', 'onFailure', 'onTimer', 'onError', 'signal'],
+  ...[
+    'from',
+    'aggregates',
+    'eventTypes',
+    'imported',
+    'onFailure',
+    'onTimer',
+    'onRefused',
+    'onError',
+    'signal',
+  ],
   ...Object.keys(NUMBERS),
 ];
 
@@ -117,7 +126,10 @@ export class EventConsumer implements Consumer {
   private async run(): Promise<void> {
     const { signal } = this.closing;
     const takers = new Set<Promise<void>>();
-    if (this.consumer.skipsImported) await this.checkImportMarks().catch(this.fail);
+    if (this.consumer.skipsImported)
+      await this.checkLevel(FEATURE_LEVELS.importedEvents, 'leave out imported events').catch(this.fail);
+    if (this.consumer.refusalMode === 'handle')
+      await this.checkLevel(FEATURE_LEVELS.refusedWrites, 'call onRefused').catch(this.fail);
     while (!signal.aborted) {
       try {
         for (const nodeId of this.nodes.followNodes()) {
@@ -149,18 +161,17 @@ export class EventConsumer implements Consumer {
   }
 
   /**
-   * Checks that the cluster can skip imported events. An older node would ignore `imported: false`, and hand out the
-   * events.
+   * Checks that the cluster knows an option, which an older node would ignore.
    * @throws INVALID_ARGUMENT
    */
-  private async checkImportMarks(): Promise<void> {
+  private async checkLevel(level: number, what: string): Promise<void> {
     const { signal } = this.closing;
     while (!signal.aborted) {
       try {
         const bounds = { deadlineAtMs: performance.now() + SILENCE_WARNED_MS, signal };
-        if ((await askFeatureLevel(this.nodes, bounds)) >= FEATURE_LEVELS.importedEvents) return;
+        if ((await askFeatureLevel(this.nodes, bounds)) >= level) return;
         throw invalid(
-          'this cluster cannot leave out imported events yet: run `ringfold upgrade` once all its nodes have the new software',
+          `this cluster cannot ${what} yet: run \`ringfold upgrade\` once all its nodes have the new software`,
         );
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
@@ -192,8 +203,7 @@ export class EventConsumer implements Consumer {
       onDeliveries: (deliveries) => {
         this.answeredAtMs = performance.now();
         for (const delivery of deliveries) {
-          const { subject } = delivery;
-          const { customerId } = subject.kind === 'event' ? subject.event : subject.timer;
+          const { customerId } = streamOf(delivery.subject);
           this.pool.add({ customerId, run: () => this.handle(source, delivery) });
         }
       },
@@ -290,6 +300,11 @@ export class EventConsumer implements Consumer {
         return controller.signal;
       },
     };
+    if (delivery.subject.kind === 'refusal') {
+      const { refusal } = delivery.subject;
+      if (refusal.isFinal) return this.options.onRefused!(refusalOf(refusal), context);
+      return this.report(parkedWriteError(refusal, this.consumer.name), delivery);
+    }
     const subject = eventOrTimerOf(delivery);
     if (!('name' in subject)) return this.handler(subject, context);
     const { onTimer } = this.options;
@@ -362,18 +377,6 @@ function isPoisonous({ losses }: Delivery): boolean {
   return losses >= LIMITS.consumerLossesMax;
 }
 
-function eventOrTimerOf({ subject }: Delivery): RecordedEvent | TimerCall {
-  if (subject.kind === 'event') return recordedEvent(subject.event);
-  const { customerId, aggregateType: aggregate, name, data, dueAtMs } = subject.timer;
-  return answer({
-    customerId,
-    aggregate,
-    name,
-    dueAt: new Date(dueAtMs),
-    data: data.length === 0 ? undefined : parsedJson(data, 'the data of a timer'),
-  });
-}
-
 /** @throws INVALID_ARGUMENT */
 function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler) {
   checkText(name, "the consumer's name");
@@ -386,7 +389,10 @@ function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler
     onFailure = 'wait',
     from = 'now',
     imported = true,
+    onRefused,
   } = options;
+  if (onRefused !== undefined && typeof onRefused !== 'function')
+    throw invalid(`onRefused must be a function, not ${shown(onRefused)}`);
   if (typeof imported !== 'boolean') throw invalid(`imported must be true or false, not ${shown(imported)}`);
   checkOneOf(onFailure, ['wait', 'park'], 'onFailure');
   const consumer: ConsumerSettings = {
@@ -394,6 +400,7 @@ function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler
     aggregateTypes: namesOf(aggregates, 'aggregates', checkAggregateType),
     eventTypes: namesOf(eventTypes, 'eventTypes', checkEventType),
     ...(!imported && { skipsImported: true }),
+    refusalMode: onRefused === undefined ? 'report' : 'handle',
   };
   if (aggregates.length === 0) throw invalid('aggregates is empty; leave it out for `customer`');
   const numbers = Object.entries(NUMBERS).map(([option, { standard, max }]) => {

@@ -5,10 +5,13 @@ import type {
   ConsumerStart,
   ConsumerView,
   Delivery,
+  DeliveryContent,
   FinishedDelivery,
   FinishRequest,
   ListConsumersRequest,
+  RefusedWrite,
   TakeRequest,
+  TimerCall,
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
@@ -20,6 +23,7 @@ import { ABSENT_IF_EMPTY, callCodec, checked, each, onlyField, plain, v1 } from 
 import { resultFromWire, resultToWire } from './batch.js';
 import { checkItemCount } from './checks.js';
 import { requestEnumCoding } from './enum-coding.js';
+import { errorFromWire, errorToWire } from './error-detail.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 import { writeRequestFromWire, writeRequestToWire } from './write.js';
 
@@ -27,6 +31,11 @@ type Messages = typeof ringfold.v1;
 type Message<Name extends keyof Messages> = Messages[Name] extends { prototype: infer Type } ? Type : never;
 
 const UINT32_MAX = 2 ** 32 - 1;
+
+export const REFUSAL_MODES = requestEnumCoding('refusal_mode must be unspecified, to report or to handle', {
+  report: ringfold.v1.RefusalMode.REFUSAL_MODE_REPORT,
+  handle: ringfold.v1.RefusalMode.REFUSAL_MODE_HANDLE,
+});
 
 /** @throws INVALID_ARGUMENT */
 function takeRequestFromWire(message: Message<'TakeEventsRequest'>): TakeRequest {
@@ -53,6 +62,7 @@ function takeRequestToWire({ consumer, start, ...request }: TakeRequest): ringfo
     doneIds: request.doneIds as number[],
     consumer: {
       ...settingsToWire(consumer),
+      refusalMode: consumer.refusalMode && REFUSAL_MODES.toWire(consumer.refusalMode),
       beginning: start.kind === 'beginning' ? {} : undefined,
       recordedFromMs: start.kind === 'time' ? start.recordedFromMs : undefined,
       beganAgoMs: Math.min(Math.max(0, Math.round(start.beganAgoMs ?? 0)), UINT32_MAX),
@@ -62,7 +72,7 @@ function takeRequestToWire({ consumer, start, ...request }: TakeRequest): ringfo
 }
 
 function settingsFromWire(consumer: Message<'Consumer'>): ConsumerSettings {
-  const { name, aggregateTypes, eventTypes, skipsImported } = consumer;
+  const { name, aggregateTypes, eventTypes, skipsImported, refusalMode } = consumer;
   checkConsumerName(name);
   for (const names of [aggregateTypes, eventTypes])
     if (names.length > LIMITS.filterValuesMax) {
@@ -78,6 +88,7 @@ function settingsFromWire(consumer: Message<'Consumer'>): ConsumerSettings {
     aggregateTypes: [...new Set(aggregateTypes)],
     eventTypes: [...new Set(eventTypes)],
     ...(skipsImported && { skipsImported }),
+    ...(refusalMode ? { refusalMode: REFUSAL_MODES.fromWire(refusalMode) } : undefined),
   };
 }
 
@@ -107,20 +118,50 @@ function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.ITakeEve
       state: state.length === 0 ? undefined : state,
       event: subject.kind === 'event' ? recordedEventToWire(subject.event) : undefined,
       timer: subject.kind === 'timer' ? subject.timer : undefined,
+      refusal: subject.kind === 'refusal' ? refusalToWire(subject.refusal) : undefined,
     })),
   };
 }
 
 function deliveriesFromWire({ deliveries }: Message<'TakeEventsResponse'>): Delivery[] {
-  return (deliveries as Message<'Delivery'>[]).map(({ id, key, attempt, losses, state, event, timer }) => {
-    if (event != null) {
-      const recorded = recordedEventFromWire(event as Message<'RecordedEvent'>);
-      return { id, key, attempt, losses, state, subject: { kind: 'event', event: recorded } };
-    }
-    const { customerId, aggregateType, name, data, dueAtMs } = timer as Message<'Timer'>;
-    const call = { customerId, aggregateType, name, data, dueAtMs };
-    return { id, key, attempt, losses, state, subject: { kind: 'timer', timer: call } };
+  return (deliveries as Message<'Delivery'>[]).map((delivery) => {
+    const { id, key, attempt, losses, state } = delivery;
+    return { id, key, attempt, losses, state, subject: contentFromWire(delivery) };
   });
+}
+
+function contentFromWire({ event, timer, refusal }: Message<'Delivery'>): DeliveryContent {
+  if (event != null)
+    return { kind: 'event', event: recordedEventFromWire(event as Message<'RecordedEvent'>) };
+  if (refusal != null)
+    return { kind: 'refusal', refusal: refusalFromWire(refusal as Message<'RefusedWrite'>) };
+  return { kind: 'timer', timer: timerFromWire(timer as Message<'Timer'>) };
+}
+
+function timerFromWire({ customerId, aggregateType, name, data, dueAtMs }: Message<'Timer'>): TimerCall {
+  return { customerId, aggregateType, name, data, dueAtMs };
+}
+
+function refusalToWire({ event, write, error, ...refusal }: RefusedWrite): ringfold.v1.IRefusedWrite {
+  return {
+    ...refusal,
+    event: event && recordedEventToWire(event),
+    write: writeRequestToWire(write),
+    error: errorToWire(error),
+  };
+}
+
+function refusalFromWire(message: Message<'RefusedWrite'>): RefusedWrite {
+  const { customerId, aggregateType, event, timer, write, error, isFinal } = message;
+  return {
+    customerId,
+    aggregateType,
+    event: event == null ? undefined : recordedEventFromWire(event as Message<'RecordedEvent'>),
+    timer: timer == null ? undefined : timerFromWire(timer as Message<'Timer'>),
+    write: writeRequestFromWire(write as Message<'WriteRequest'>),
+    error: errorFromWire(error as Message<'ErrorDetail'>),
+    isFinal,
+  };
 }
 
 /** @throws INVALID_ARGUMENT */

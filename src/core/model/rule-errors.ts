@@ -32,12 +32,13 @@ export function isRuleError(thrown: unknown): thrown is RingfoldError {
 }
 
 /** Removes the reason from a rule's error, because it may quote the state. Other errors are returned unchanged. */
-export function withoutRuleReason(error: RingfoldError): RingfoldError {
+export function withoutRuleReason(
+  error: RingfoldError,
+  why = `Only a caller that may read '${error.details.aggregate}' without masks gets the reason`,
+): RingfoldError {
   if (!RULE_CODES.includes(error.code)) return error;
   const { reason: _, ...details } = error.details;
-  const message =
-    `${outcomeText(error.code, details)}; ${NOTHING_STORED}. Only a caller that may read ` +
-    `'${details.aggregate}' without masks gets the reason`;
+  const message = `${outcomeText(error.code, details)}; ${NOTHING_STORED}. ${why}`;
   return new RingfoldError(error.code, message, { details });
 }
 

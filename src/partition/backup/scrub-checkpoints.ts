@@ -3,6 +3,7 @@
 import { decodeCheckpointsChunk, encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
 import type { WriteRequest } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import type {
@@ -11,6 +12,12 @@ import type {
   DerivedRowsChunk,
   KeyedTotal,
 } from '../../core/stream/checkpoints-chunk.js';
+import {
+  type ConsumerTimer,
+  type Origin,
+  type PendingRefusal,
+  refusalTimer,
+} from '../../core/stream/consumer-stream-state.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 
@@ -99,23 +106,46 @@ class RemovalFilter {
 
   /**
    * Drops a consumer's pending and parked writes to removed customers and streams. Otherwise they could be sent after a
-   * restore, and bring their targets back.
+   * restore, and bring their targets back. If the program handles refusals, a dropped pending write becomes one.
    */
   private async consumerRow(row: KeyedTotal): Promise<KeyedTotal> {
     const stream = decodeConsumedStream(row.value);
     const droppedBefore = this.dropped;
     const writes = await this.writes(stream.writes);
+    const timers: ConsumerTimer[] = [];
+    for (const timer of stream.timers) timers.push(...(await this.timer(timer)));
+    if (stream.writesOf?.refusalMode === 'handle' && !stream.writesOf.needsOperator)
+      for (const write of stream.writes)
+        if (!writes.some(({ appendId }) => appendId === write.appendId))
+          timers.push(refusalTimer(removedTargetRefusal(write, stream.writesOf)));
     const parked = [];
     for (const one of stream.parked) {
+      if (one.timer?.refusal !== undefined) {
+        for (const timer of await this.timer(one.timer))
+          parked.push({ ...one, timer, message: timer.message });
+        continue;
+      }
       const left = await this.writes(one.writes);
       const hasLost = left.length < one.writes.length || left.some((write, at) => write !== one.writes[at]);
       // If a write was dropped, replace the error message too, because it may quote the write or name its customer.
       if (!hasLost) parked.push(one);
-      else if (left.length > 0) parked.push({ ...one, writes: left, message: 'what it led to was refused' });
+      else if (left.length > 0)
+        parked.push({ ...one, writes: left, cause: undefined, message: 'what it led to was refused' });
     }
     if (this.dropped === droppedBefore) return row;
     const writesOf = writes.length === 0 ? undefined : stream.writesOf;
-    return { ...row, value: encodeConsumedStream({ ...stream, writes, writesOf, parked }) };
+    return { ...row, value: encodeConsumedStream({ ...stream, timers, writes, writesOf, parked }) };
+  }
+
+  /** Drops the notice of a write to a removed target. A final refusal stays, because its compensation is still owed. */
+  private async timer(timer: ConsumerTimer): Promise<ConsumerTimer[]> {
+    if (timer.refusal === undefined) return [timer];
+    const { write, origin, isFinal } = timer.refusal;
+    if (write.streams.length + write.values.length === 0) return [timer];
+    const [left] = await this.writes([write]);
+    if (left === write) return [timer];
+    const message = timer.message && 'a refused write could not be handled';
+    return isFinal ? [{ ...timer, message, refusal: removedTargetRefusal(write, origin) }] : [];
   }
 
   private async writes(writes: readonly WriteRequest[]): Promise<WriteRequest[]> {
@@ -136,6 +166,16 @@ class RemovalFilter {
     this.dropped += items.length - left.length;
     return left;
   }
+}
+
+/** Keeps only the write's ids. They are needed to find out whether it was stored before the removal. */
+function removedTargetRefusal({ customerId, appendId }: WriteRequest, origin: Origin): PendingRefusal {
+  const error = new RingfoldError(
+    'CUSTOMER_REMOVED',
+    'the target of the write was removed; nothing was stored',
+  );
+  const write = { customerId, appendId, streams: [], values: [] };
+  return { write, cause: { error, refusedAtMs: 0 }, origin, isFinal: true };
 }
 
 export function customerOfTotal({ key }: Pick<KeyedTotal, 'key'>): string {

@@ -1,7 +1,7 @@
 /**
  * A partition's leader hands out its events to the processes of a consumer
  * (docs/internals/decisions/0022-leaders-hand-out-events.md). `event-reader.ts` reads them, `dispatcher.ts` delivers
- * them, and `outbox.ts` carries out the writes that handlers return.
+ * them, and `outbox.ts` carries out the writes that handlers return. `refusals.ts` deals with the refused ones.
  *
  * - A customer has one delivery in progress at a time, and a stream's events come in order, apart from parked ones.
  * - The saved position passes an event only when it and all earlier ones are finished or recorded as failed. Delivery
@@ -23,6 +23,7 @@ import { Dispatcher, type OnFinished, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
 import { FailedEvents } from './failed-events.js';
 import { Outbox } from './outbox.js';
+import type { Interest } from './process-filters.js';
 import { ProgressTracker } from './progress-tracker.js';
 import { SavedPosition } from './saved-position.js';
 import { isGone, type StreamName } from './stream-reads.js';
@@ -141,7 +142,7 @@ export class ConsumerRun {
   }
 
   /** As `Dispatcher.next`. A failed read ends this run, not the process that asks. */
-  next(mayBeSuspect: boolean, filter: ConsumerFilter): Task | undefined {
+  next(mayBeSuspect: boolean, filter: Interest): Task | undefined {
     try {
       return this.isEnded ? undefined : this.dispatcher?.next(mayBeSuspect, filter);
     } catch (thrown) {

@@ -1,3 +1,4 @@
+import type { RefusalMode } from '../../core/consumers.js';
 import { LIMITS } from '../../core/limits.js';
 import { Queue } from '../../lib/collections/queue.js';
 import type { HeldStream } from './prefetched-streams.js';
@@ -27,6 +28,8 @@ export interface WorkItemKind {
   readonly aggregateType: string;
   readonly type?: string;
   readonly isImported?: boolean;
+  /** For a refused write: the least mode that a process must have. */
+  readonly refusalMode?: RefusalMode | undefined;
 }
 
 /**
@@ -76,10 +79,10 @@ export class Lanes {
   }
 
   /** Releases a lane for the processes that ask for its first item. */
-  reserve(lane: Lane, { aggregateType, type, isImported }: WorkItemKind): void {
-    const key = JSON.stringify([aggregateType, type, isImported]);
+  reserve(lane: Lane, { aggregateType, type, isImported, refusalMode }: WorkItemKind): void {
+    const key = JSON.stringify([aggregateType, type, isImported, refusalMode]);
     const queue = this.reserved.get(key) ?? {
-      kind: { aggregateType, type, isImported },
+      kind: { aggregateType, type, isImported, refusalMode },
       lanes: new Queue<Lane>(),
     };
     this.reserved.set(key, queue);

@@ -18,7 +18,8 @@ export async function* customerStates(
       scope.keys.ofCheckpoint('total', record.number, encodeKey(customerId)),
     );
     if (bytes === undefined) continue;
-    const { state, timers } = decodeConsumedStream(decodeTotal(bytes).value);
+    const { state, timers: all } = decodeConsumedStream(decodeTotal(bytes).value);
+    const timers = all.filter(({ refusal }) => refusal === undefined);
     if (state.length + timers.length > 0)
       yield { consumer, aggregateType: record.aggregateType, state, timers };
   }

@@ -1,14 +1,17 @@
-import { accepts, type ConsumerFilter } from '../../core/consumer-filter.js';
-import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
+import { accepts } from '../../core/consumer-filter.js';
+import type { Delivery, DeliveryDone, DeliveryFailed, RefusalMode } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { type ConsumedStream, isNotice } from '../../core/stream/consumer-stream-state.js';
 import type { ConsumerContext } from './consumer-context.js';
 import { type Lane, Lanes, type WorkItemKind } from './customer-lanes.js';
 import type { Place } from './delivery-window.js';
 import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
 import type { FailedEvents } from './failed-events.js';
 import { chainOf, effectsOf } from './handler-effects.js';
+import type { Interest } from './process-filters.js';
+import { Refusals } from './refusals.js';
 import {
   contentOf,
   dropped,
@@ -20,6 +23,7 @@ import {
   storedMessage,
   succeeded,
   type WorkItem,
+  withoutTimer,
 } from './stream-progress.js';
 import { isGone, type StreamName } from './stream-reads.js';
 import { TRACKED_STREAMS_MAX } from './stream-schedule.js';
@@ -36,6 +40,8 @@ export interface Task {
   readonly lane: Lane;
   readonly item: WorkItem;
   readonly beganAtIndex: number;
+  /** The mode of the process, if the cluster can store it. */
+  readonly refusalMode: RefusalMode | undefined;
 }
 
 /** Called once: without an error when a task's outcome is durable, or with the reason why it is not. */
@@ -48,11 +54,13 @@ export class Dispatcher {
   private readonly context: ConsumerContext;
   private readonly parts: DispatcherParts;
   private readonly dueWork: DueWork;
+  private readonly refusals: Refusals;
   private readonly lanes = new Lanes();
 
   constructor(context: ConsumerContext, parts: DispatcherParts) {
     this.context = context;
     this.parts = parts;
+    this.refusals = new Refusals(context, parts);
     this.dueWork = new DueWork(context.scope.clock, parts);
   }
 
@@ -83,7 +91,7 @@ export class Dispatcher {
   }
 
   /** The next task for a process with this filter, for a customer that has no task in progress. */
-  next(mayBeSuspect: boolean, filter: ConsumerFilter): Task | undefined {
+  next(mayBeSuspect: boolean, filter: Interest): Task | undefined {
     for (;;) {
       const lane = this.lanes.take(mayBeSuspect, (kind) => this.isAskedFor(kind, filter));
       if (lane === undefined) return undefined;
@@ -118,6 +126,7 @@ export class Dispatcher {
     const { name, item } = task;
     if (item.kind === 'event' && isPlain(outcome)) return void this.complete(task);
     const before = progress.get(name);
+    if (item.kind === 'timer' && isNotice(item.timer)) return withoutTimer(before, item.timer);
     if (outcome.kind === 'done') return this.afterSuccess(before, task, outcome);
     // An operator has skipped the event or timer during the attempt, so its failure is not stored.
     if (isSettled(item, before)) return void this.complete(task);
@@ -126,7 +135,7 @@ export class Dispatcher {
   }
 
   /** Returns undefined if the lane has no task for this process now. */
-  private begin(lane: Lane, filter: ConsumerFilter): Task | undefined {
+  private begin(lane: Lane, filter: Interest): Task | undefined {
     const { progress, outbox, reader } = this.parts;
     const { scope, consumer, environment, pacer } = this.context;
     const { customerId } = lane;
@@ -157,7 +166,17 @@ export class Dispatcher {
         this.lanes.putFirst(lane, timer);
         continue;
       }
-      const kind = item.kind === 'timer' ? name : item.event;
+      const kind = kindOf(name, item);
+      if (item.kind === 'timer' && item.timer.refusal !== undefined) {
+        if (!consumer.demand.filters.some((one) => this.isAskedFor(kind, one))) {
+          this.refusals.putOff(name, item);
+          continue;
+        }
+        if (item.refused === undefined) {
+          this.refusals.prepare(name, item).then(() => this.release(lane), pacer.fail);
+          return undefined;
+        }
+      }
       if (!this.isAskedFor(kind, filter)) {
         this.lanes.reserve(lane, kind);
         consumer.notifyReady();
@@ -170,7 +189,11 @@ export class Dispatcher {
         state: stream.state,
         subject: contentOf(customerId, item),
       };
-      return { delivery, name, lane, item, beganAtIndex: scope.appliedIndex };
+      // A further delivery looks the reason up again, because the target may have been removed by then.
+      if (item.kind === 'timer') item.refused = undefined;
+      const refusalMode =
+        environment.featureLevel() >= FEATURE_LEVELS.refusedWrites ? filter.refusalMode : undefined;
+      return { delivery, name, lane, item, beganAtIndex: scope.appliedIndex, refusalMode };
     }
     this.lanes.release(lane);
     return undefined;
@@ -189,8 +212,10 @@ export class Dispatcher {
    * Whether a process with this filter may get the item. Any process gets the timers of an aggregate that the consumer
    * has dropped.
    */
-  private isAskedFor(kind: WorkItemKind, filter: ConsumerFilter): boolean {
-    const { aggregateType, type, isImported } = kind;
+  private isAskedFor(kind: WorkItemKind, filter: Interest): boolean {
+    const { aggregateType, type, isImported, refusalMode } = kind;
+    if (refusalMode !== undefined && filter.refusalMode !== refusalMode && filter.refusalMode !== 'handle')
+      return false;
     if (type !== undefined) return accepts(filter, { aggregateType, type, isImported });
     return (
       filter.aggregateTypes.includes(aggregateType) ||
@@ -265,19 +290,26 @@ export class Dispatcher {
 
   private afterSuccess(
     before: ConsumedStream,
-    { name, item, delivery }: Task,
+    { name, item, delivery, refusalMode }: Task,
     outcome: DeliveryDone,
   ): ConsumedStream {
     const { progress } = this.parts;
     const { scope, consumer, environment } = this.context;
     const { digest } = environment;
-    const chain = item.kind === 'timer' ? item.timer.chain : chainOf(item.event);
+    const chain = chainBefore(item, delivery);
     const context = { consumer: consumer.name, key: delivery.key, chain, digest, nowMs: scope.clock.nowMs() };
     const { writes: unchecked, timers } = effectsOf(outcome, context);
-    const writes = unchecked.map((write) => this.context.writes.deferred(write));
+    // An event that fails its schema takes the way of every refused write, if a handler can compensate for it.
+    const keepsInvalid = refusalMode === 'handle' && delivery.subject.kind !== 'refusal';
+    const writes = unchecked.map((write) => this.context.writes.deferred(write, keepsInvalid));
     if (timers.length > 0 && !progress.tracked.hasRoomFor(name))
       throw new RingfoldError('RESOURCE_EXHAUSTED', `the timer is not set: ${NO_ROOM}`);
-    return succeeded(before, item, { state: outcome.state, cancelled: outcome.cancelled, writes, timers });
+    return succeeded(
+      before,
+      item,
+      { state: outcome.state, cancelled: outcome.cancelled, writes, timers },
+      refusalMode,
+    );
   }
 
   /** For a failure that cannot be stored: the event stays in its lane, and holds up the position. */
@@ -294,4 +326,17 @@ export class Dispatcher {
       .then((action) => (action === 'skip' ? this.complete(task) : this.release(lane)))
       .catch(pacer.fail);
   }
+}
+
+function kindOf(name: StreamName, item: WorkItem): WorkItemKind {
+  if (item.kind !== 'timer') return item.event;
+  const { refusal } = item.timer;
+  return refusal === undefined ? name : { ...name, refusalMode: refusal.isFinal ? 'handle' : 'report' };
+}
+
+/** Returns the consumers whose writes have led to a delivery. */
+function chainBefore(item: WorkItem, { subject }: Task['delivery']): readonly string[] {
+  if (item.kind !== 'timer') return chainOf(item.event);
+  if (subject.kind === 'refusal' && subject.refusal.event) return chainOf(subject.refusal.event);
+  return (item.timer.refusal?.origin.timer ?? item.timer).chain;
 }

@@ -42,7 +42,7 @@ export class DueWork {
     const before = progress.get(name);
     const due = before.parked.find(({ isDue }) => isDue);
     if (due === undefined) return [];
-    const { revision, timer, attempts, writes } = due;
+    const { revision, timer, attempts, writes, refusalMode, needsOperator } = due;
     if (writes.length > 0) {
       // Retry only the refused writes. The handler has succeeded, and calling it again would change its state twice.
       const parked = before.parked.filter((one) => one !== due);
@@ -50,7 +50,7 @@ export class DueWork {
         ...before,
         parked,
         writes,
-        writesOf: { revision, timer, attempts: attempts + 1 },
+        writesOf: { revision, timer, attempts: attempts + 1, refusalMode, needsOperator },
       });
       await outbox.flush(name);
       return [];

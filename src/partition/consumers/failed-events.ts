@@ -1,5 +1,5 @@
 import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
-import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
+import type { ConsumedStream, PendingRefusal } from '../../core/stream/consumer-stream-state.js';
 import { batchesOf, mapInBatches } from '../../lib/async/batches.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -12,6 +12,8 @@ import type { FailureCounts } from './stream-schedule.js';
 const RESOLVED_AT_ONCE = 500;
 
 type Action = 'retry' | 'skip';
+/** A failed event, with its last refused write if that is why it is parked. */
+export type ListedFailure = TroubledEvent & { refused?: Pick<PendingRefusal, 'write' | 'cause'> };
 export type HeldFailure = Omit<TroubledEvent, 'isParked' | 'retryAtMs'>;
 
 /** A consumer's failed events in a partition, as operators see and resolve them. */
@@ -31,7 +33,7 @@ export class FailedEvents {
   }
 
   /** Returns up to `countMax` events. Events that hold up the position come first. */
-  async events(countMax: number): Promise<TroubledEvent[]> {
+  async events(countMax: number): Promise<ListedFailure[]> {
     const { progress } = this;
     const events = [...this.held.keys()];
     const names = [...progress.tracked.failing()];
@@ -107,17 +109,24 @@ export class FailedEvents {
     return retryAtMs - nowMs > UNTIL_RETRIED_MS / 2 ? 0 : retryAtMs || nowMs;
   }
 
-  private eventsOf(name: StreamName, stream: ConsumedStream): TroubledEvent[] {
+  private eventsOf(name: StreamName, stream: ConsumedStream): ListedFailure[] {
     const { customerId, aggregateType } = name;
     const { nextRevision, waiting, timers, parked } = stream;
     const common = { customerId, aggregateType, revision: nextRevision, timer: '', isParked: false };
-    const events: TroubledEvent[] = [];
+    const events: ListedFailure[] = [];
     if (waiting !== undefined && waiting.attempts > 0)
       events.push({ ...common, ...waiting, retryAtMs: this.shownTime(waiting.retryAtMs) });
-    for (const { name: timer, attempts, message, dueAtMs } of timers)
+    for (const { name: timer, attempts, message, dueAtMs, refusal } of timers)
       if (attempts > 0)
-        events.push({ ...common, timer, attempts, message, retryAtMs: this.shownTime(dueAtMs) });
-    for (const { revision, timer, attempts, message } of parked)
+        events.push({
+          ...common,
+          revision: refusal?.origin.revision ?? nextRevision,
+          timer,
+          attempts,
+          message,
+          retryAtMs: this.shownTime(dueAtMs),
+        });
+    for (const { revision, timer, attempts, message, cause, writes } of parked)
       events.push({
         ...common,
         revision,
@@ -126,6 +135,7 @@ export class FailedEvents {
         attempts,
         message,
         retryAtMs: 0,
+        ...(cause && { refused: { write: writes.at(-1)!, cause } }),
       });
     // Correct the schedule if no failure is left: a customer's removal deletes the row without notifying the consumer.
     if (events.length === 0) this.progress.tracked.update(name, stream);

@@ -1,17 +1,22 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { isRuleError, RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
+import type { RefusalCause } from '../../core/stream/consumer-stream-state.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Attempts } from '../job-failures.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
 import type { ProgressTracker } from './progress-tracker.js';
-import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
+import { afterRefusal, refusalModeOf } from './refusals.js';
+import { originOfWrites, refusalMessage, withoutFirstWrite } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
 import { idOf } from './stream-reads.js';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 5_000;
+/** Attempts at a write whose rule allows it again by the time that its reason is looked up. */
+const OVERTAKEN_ATTEMPTS_MAX = 3;
 
 /** Errors that another attempt would get as well. All others are a node's fault. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
@@ -19,6 +24,16 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),
   ...RULE_CODES,
 ]);
+
+/** Further refusals, if the program handles them. A used append id may be one that was voided. */
+const HANDLED_REFUSALS: ReadonlySet<ErrorCode> = new Set(['CUSTOMER_REMOVED', 'APPEND_ID_REUSED']);
+
+interface FailedAttempt {
+  readonly error: RingfoldError;
+  readonly isRefusal: boolean;
+  /** Set for a refusal, if the cluster can store it. */
+  readonly cause?: RefusalCause;
+}
 
 /** Carries out the writes that handlers have returned, in order for each stream. */
 export class Outbox {
@@ -34,7 +49,7 @@ export class Outbox {
   }
 
   /**
-   * Resolves when each write of the stream is done or parked. The row that lists the writes must already be durable.
+   * Resolves when each write of the stream is done or refused. The row that lists the writes must already be durable.
    */
   flush(name: StreamName): Promise<void> {
     const id = idOf(name);
@@ -60,7 +75,7 @@ export class Outbox {
 
   private async send(name: StreamName, write: WriteRequest, retries: Attempts): Promise<void> {
     const { progress, failures } = this;
-    const { scope, holds, pacer } = this.context;
+    const { scope, holds, pacer, consumer } = this.context;
     let isSkipped = false;
     let failure: HeldFailure | undefined;
     for (let attempts = 1; ; attempts++) {
@@ -68,9 +83,9 @@ export class Outbox {
       // caused it.
       while (holds.released !== undefined) await holds.released;
       pacer.check();
-      const error: RingfoldError | undefined = isSkipped
+      const failed: FailedAttempt | undefined = isSkipped
         ? undefined
-        : await this.attemptAfter(failure, write);
+        : await this.attemptAfter(failure, name, write);
       // The row must not change during a backup's hold, so nothing may be awaited between this loop and the change.
       while (holds.released !== undefined) await holds.released;
       pacer.check();
@@ -78,13 +93,18 @@ export class Outbox {
       const [first] = stream.writes;
       // The customer was removed meanwhile.
       if (first === undefined || !asBuffer(first.appendId).equals(write.appendId)) return;
-      if (error === undefined) return progress.change(name, withoutFirstWrite(stream));
+      if (failed === undefined) return progress.change(name, withoutFirstWrite(stream));
+      const { error, isRefusal, cause } = failed;
+      const isOvertaken = isRuleError(error) && cause !== undefined && cause.stateRevision === undefined;
+      if (isOvertaken && attempts < OVERTAKEN_ATTEMPTS_MAX) continue;
       // Leave out a rule's reason, which may quote the target customer's state. The message is stored with this stream,
       // so it would outlast that customer's removal.
-      const message: string = `what it led to was refused: ${withoutRuleReason(error).message}`;
-      const parked =
-        REFUSALS.has(error.code) && progress.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
-      if (parked) return progress.change(name, parked);
+      const message: string = refusalMessage(withoutRuleReason(error));
+      const refused =
+        isRefusal &&
+        progress.tracked.hasRoomFor(name) &&
+        afterRefusal(stream, consumer.demand, message, cause);
+      if (refused) return progress.change(name, refused);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
       // Retry temporary errors quietly, except those of a stage. A stage may always throw for one event, so an operator
       // must be able to skip the write.
@@ -105,20 +125,36 @@ export class Outbox {
 
   private attemptAfter(
     failure: HeldFailure | undefined,
+    name: StreamName,
     write: WriteRequest,
-  ): Promise<RingfoldError | undefined> {
-    const attempt = this.attempt(write);
+  ): Promise<FailedAttempt | undefined> {
+    const attempt = this.attempt(name, write);
     return failure === undefined ? attempt : this.failures.holdDuring(failure, attempt);
   }
 
-  private async attempt(write: WriteRequest): Promise<RingfoldError | undefined> {
+  private async attempt(name: StreamName, write: WriteRequest): Promise<FailedAttempt | undefined> {
     try {
       await this.context.consumer.write(write);
       return undefined;
     } catch (thrown) {
-      const error = RingfoldError.from(thrown);
-      // An earlier attempt at the same event has written a different result under this id.
-      return error.code === 'APPEND_ID_REUSED' ? undefined : error;
+      return await this.judge(name, write, RingfoldError.from(thrown));
     }
+  }
+
+  private async judge(
+    name: StreamName,
+    write: WriteRequest,
+    error: RingfoldError,
+  ): Promise<FailedAttempt | undefined> {
+    const { consumer, environment } = this.context;
+    const isHandled = refusalModeOf(this.progress.get(name), consumer.demand) === 'handle';
+    // An earlier attempt at the same event has written a different result under this id.
+    if (error.code === 'APPEND_ID_REUSED' && !isHandled) return undefined;
+    const isRefusal = REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
+    if (!isRefusal || environment.featureLevel() < FEATURE_LEVELS.refusedWrites) return { error, isRefusal };
+    return await consumer.reasons.causeOf(write, error).then(
+      (cause) => ({ error, isRefusal, cause }),
+      (thrown) => ({ error: RingfoldError.from(thrown), isRefusal: false }),
+    );
   }
 }

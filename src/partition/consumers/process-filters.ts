@@ -1,7 +1,11 @@
 import { accepts, type ConsumerFilter, type FilteredEvent, joinFilters } from '../../core/consumer-filter.js';
+import type { ConsumerSettings } from '../../core/consumers.js';
+
+/** The events and refusals that a process asks for. */
+export type Interest = Omit<ConsumerSettings, 'name'>;
 
 /** The filter of one or more running processes. */
-export interface ProcessFilter extends ConsumerFilter {
+export interface ProcessFilter extends Interest {
   /** When the first of these processes started, by this node's wall clock. */
   readonly beganAtMs: number;
 }

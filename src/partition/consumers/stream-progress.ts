@@ -2,6 +2,9 @@ import {
   type DeliveryContent,
   type DeliveryDone,
   type DeliveryFailed,
+  type RefusalMode,
+  type RefusedWrite,
+  type TimerCall,
   UNTIL_RETRIED_MS,
 } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
@@ -12,14 +15,20 @@ import type {
   ConsumerTimer,
   Origin,
   ParkedEvent,
+  PendingRefusal,
+  RefusalCause,
   WaitingEvent,
 } from '../../core/stream/consumer-stream-state.js';
+import { isNotice, refusalTimer } from '../../core/stream/consumer-stream-state.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
 import type { Place } from './delivery-window.js';
+import type { StreamName } from './stream-reads.js';
 
 /** @limit consumer Parked events per stream. The next event that fails waits for an operator. */
 const PARKED_PER_STREAM_MAX = 100;
+/** @limit consumer Refused writes per stream that wait for the program. The next one is only parked. */
+const REFUSALS_PER_STREAM_MAX = 100;
 /** @limit consumer Pending timers per stream. The event fails with `REQUEST_TOO_LARGE`. */
 const TIMERS_PER_STREAM_MAX = 256;
 /** @limit consumer Size of the timers and parked writes per stream. The event fails with `REQUEST_TOO_LARGE`. */
@@ -39,6 +48,8 @@ export type WorkItem =
       readonly kind: 'timer';
       readonly aggregateType: string;
       readonly timer: ConsumerTimer;
+      /** For a refusal: the content of its next delivery, once that is prepared. */
+      refused?: RefusedWrite | undefined;
       attempts: number;
     };
 
@@ -47,7 +58,7 @@ export type WorkItem =
  * because callers may use one id for many streams.
  */
 export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Array) => Uint8Array): string {
-  if (item.kind === 'timer') return item.timer.key;
+  if (item.kind === 'timer') return item.timer.refusal ? `${consumer}/${item.timer.key}` : item.timer.key;
   const { appendId, revision, aggregateType, customerId } = item.event;
   const event = `${hexText(appendId)}/${revision}/${aggregateType}\0${customerId}`;
   return `${consumer}/${hexText(digest(utf8Bytes(event)))}`;
@@ -55,15 +66,33 @@ export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Arr
 
 export function contentOf(customerId: string, item: WorkItem): DeliveryContent {
   if (item.kind !== 'timer') return { kind: 'event', event: item.event };
-  const { name, data, dueAtMs } = item.timer;
-  return { kind: 'timer', timer: { customerId, aggregateType: item.aggregateType, name, data, dueAtMs } };
+  if (item.refused !== undefined) return { kind: 'refusal', refusal: item.refused };
+  return { kind: 'timer', timer: timerCall({ customerId, aggregateType: item.aggregateType }, item.timer) };
+}
+
+export function timerCall(
+  { customerId, aggregateType }: StreamName,
+  { name, data, dueAtMs }: ConsumerTimer,
+): TimerCall {
+  return { customerId, aggregateType, name, data, dueAtMs };
 }
 
 /** Names the attempt that is under way. */
-export function originOf(item: WorkItem, { nextRevision }: ConsumedStream): Origin {
+export function originOf(
+  item: WorkItem,
+  { nextRevision }: ConsumedStream,
+  refusalMode?: RefusalMode,
+): Origin {
   const attempts = item.attempts + 1;
-  if (item.kind !== 'timer') return { revision: item.event.revision, timer: undefined, attempts };
-  return { revision: nextRevision - 1, timer: { ...item.timer, data: NO_BYTES }, attempts };
+  if (item.kind !== 'timer')
+    return { revision: item.event.revision, timer: undefined, attempts, refusalMode };
+  const { timer } = item;
+  // A refused compensation must not lead to another one.
+  if (timer.refusal !== undefined)
+    return { ...timer.refusal.origin, attempts, refusalMode, needsOperator: true };
+  // Only the delivery of a refusal needs the timer's data.
+  const data = refusalMode === undefined ? NO_BYTES : timer.data;
+  return { revision: nextRevision - 1, timer: { ...timer, data }, attempts, refusalMode };
 }
 
 export function originOfWrites({ writesOf, nextRevision }: ConsumedStream): Origin {
@@ -112,8 +141,11 @@ export function succeeded(
   before: ConsumedStream,
   item: WorkItem,
   { state, writes, timers, cancelled }: Omit<DeliveryDone, 'kind' | 'later'> & Pick<ConsumedStream, 'timers'>,
+  refusalMode?: RefusalMode,
 ): ConsumedStream {
   const replaced = new Set([...cancelled, ...timers.map(({ name }) => name)]);
+  // Refusals have no name, and no handler can cancel them.
+  replaced.delete('');
   const isLeft = ({ name, key }: ConsumerTimer) =>
     !replaced.has(name) && !(item.kind === 'timer' && key === item.timer.key);
   const progress = passed(before, item);
@@ -123,7 +155,7 @@ export function succeeded(
     state: state ?? before.state,
     timers: [...before.timers.filter(isLeft), ...timers],
     writes,
-    writesOf: writes.length === 0 ? undefined : originOf(item, before),
+    writesOf: writes.length === 0 ? undefined : originOf(item, before, refusalMode),
   };
   if (timers.length === 0) return after;
   // A stream that is over a limit already may still replace its timers.
@@ -146,12 +178,36 @@ function tooMuch(limit: string, wanted: number): RingfoldError {
 
 function keptBytes({ timers, parked }: ConsumedStream): number {
   let sizeBytes = 0;
-  for (const { data } of timers) sizeBytes += data.length;
+  for (const timer of timers) sizeBytes += timerBytes(timer);
   for (const { timer, writes } of parked) {
-    sizeBytes += timer?.data.length ?? 0;
+    sizeBytes += timerBytes(timer);
     for (const write of writes) sizeBytes += PARKED_WRITE_OVERHEAD_BYTES + writeSizeBytes(write);
   }
   return sizeBytes;
+}
+
+function timerBytes(timer: ConsumerTimer | undefined): number {
+  if (timer?.refusal === undefined) return timer?.data.length ?? 0;
+  const { write, origin } = timer.refusal;
+  return PARKED_WRITE_OVERHEAD_BYTES + writeSizeBytes(write) + timerBytes(origin.timer);
+}
+
+export function withoutTimer(before: ConsumedStream, { key }: ConsumerTimer): ConsumedStream {
+  return { ...before, timers: before.timers.filter((timer) => timer.key !== key) };
+}
+
+/** Queues a refusal for the program. Returns undefined if there is no room. */
+export function withRefusal(before: ConsumedStream, refusal: PendingRefusal): ConsumedStream | undefined {
+  const timer = refusalTimer(refusal);
+  const after = { ...before, timers: [...withoutTimer(before, timer).timers, timer] };
+  const count = after.timers.filter((one) => one.refusal !== undefined).length;
+  return count <= REFUSALS_PER_STREAM_MAX && keptBytes(after) <= KEPT_PER_STREAM_BYTES_MAX
+    ? after
+    : undefined;
+}
+
+export function refusalMessage({ message }: RingfoldError): string {
+  return `what it led to was refused: ${message}`;
 }
 
 export function withoutFirstWrite(before: ConsumedStream): ConsumedStream {
@@ -162,14 +218,21 @@ export function withoutFirstWrite(before: ConsumedStream): ConsumedStream {
 /**
  * Parks the first pending write, together with its event's other refused writes. Returns undefined if there is no room.
  */
-export function withParkedWrite(before: ConsumedStream, message: string): ConsumedStream | undefined {
+export function withParkedWrite(
+  before: ConsumedStream,
+  message: string,
+  cause?: RefusalCause,
+): ConsumedStream | undefined {
   const origin = originOfWrites(before);
   const known = before.parked.find(
-    ({ revision, timer, writes }) =>
-      writes.length > 0 && revision === origin.revision && timer?.key === origin.timer?.key,
+    ({ revision, timer, writes, needsOperator }) =>
+      writes.length > 0 &&
+      revision === origin.revision &&
+      timer?.key === origin.timer?.key &&
+      needsOperator === origin.needsOperator,
   );
   const writes = [...(known?.writes ?? []), before.writes[0]!];
-  const refused = { ...origin, message: storedMessage(message), isDue: false, writes };
+  const refused = { ...origin, message: storedMessage(message), cause, isDue: false, writes };
   const parked = [...before.parked.filter((one) => one !== known), refused];
   const after = { ...withoutFirstWrite(before), parked };
   return parked.length <= PARKED_PER_STREAM_MAX && keptBytes(after) <= KEPT_PER_STREAM_BYTES_MAX
@@ -185,7 +248,9 @@ export function retried(before: ConsumedStream, nowMs: number): ConsumedStream {
     ...before,
     waiting: waiting && { ...waiting, retryAtMs: 0 },
     timers: [
-      ...timers.map((timer) => (timer.attempts > 0 ? { ...timer, dueAtMs: nowMs } : timer)),
+      ...timers
+        .filter((timer) => !isNotice(timer))
+        .map((timer) => (timer.attempts > 0 ? { ...timer, dueAtMs: nowMs } : timer)),
       ...parkedTimers,
     ],
     parked: parked.filter((one) => !isFailedTimer(one)).map((one) => ({ ...one, isDue: true })),
@@ -199,7 +264,7 @@ export function skipped(before: ConsumedStream): ConsumedStream {
     ...before,
     nextRevision: isWaiting ? nextRevision + 1 : nextRevision,
     waiting: waiting && NEXT_FROM_STREAM,
-    timers: timers.filter(({ attempts }) => attempts === 0),
+    timers: timers.filter((timer) => timer.attempts === 0 && !isNotice(timer)),
     parked: [],
   };
 }
@@ -234,7 +299,14 @@ export function failed(
     const timer = { ...item.timer, attempts, message, dueAtMs: retryAtMs };
     const others = before.timers.filter(({ key }) => key !== timer.key);
     if (!isParked) return { ...before, timers: [...others, timer] };
-    const parked = { revision: before.nextRevision - 1, timer, attempts, message, isDue: false, writes: [] };
+    const parked = {
+      revision: originOf(item, before).revision,
+      timer,
+      attempts,
+      message,
+      isDue: false,
+      writes: [],
+    };
     return { ...before, timers: others, parked: [...before.parked, parked] };
   }
   const { revision } = item.event;

@@ -196,9 +196,12 @@ function withinStream(row: KeyedTotal, { lastRevision }: StreamHead): KeyedTotal
   const nextRevision = lastRevision + 1;
   if (stream.nextRevision > nextRevision) {
     const parked = stream.parked.filter(
-      ({ revision, timer }) => revision < nextRevision && timer === undefined,
+      ({ revision, timer }) =>
+        revision < nextRevision && (timer === undefined || timer.refusal !== undefined),
     );
-    return { ...row, value: encodeConsumedStream({ ...UNKNOWN_STREAM, nextRevision, parked }) };
+    // The refusals of the remaining events stay, because their compensation is still owed.
+    const timers = stream.timers.filter(({ refusal }) => refusal && refusal.origin.revision < nextRevision);
+    return { ...row, value: encodeConsumedStream({ ...UNKNOWN_STREAM, nextRevision, timers, parked }) };
   }
   const isFailureLost = stream.nextRevision === nextRevision && (stream.waiting?.attempts ?? 0) > 0;
   return isFailureLost ? { ...row, value: encodeConsumedStream({ ...stream, waiting: undefined }) } : row;

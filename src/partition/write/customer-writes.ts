@@ -136,23 +136,27 @@ export class CustomerWrites {
 
   /**
    * Checks a write that is stored now and done later, and returns what to store.
+   * @param keepsInvalid leaves an event that fails its schema to be refused when the write is done
    * @throws STAGE_FAILED, and as `prepareWrite`
    */
-  deferred(request: WriteRequest): WriteRequest {
+  deferred(request: WriteRequest, keepsInvalid = false): WriteRequest {
     checkOrdinaryWrite(request);
     const { model, featureLevel } = this.environment;
     const options = this.prepareOptions({ principal: '' });
-    if (!meetsStages(model, request)) {
-      this.checkedEntry(request, { principal: '' });
-      return request;
+    const incoming = meetsStages(model, request) ? new IncomingWrite(model, request) : undefined;
+    const foreseen = incoming && foreseenWrite(incoming);
+    try {
+      const entry = foreseen ? prepareStaged(foreseen, NO_BYTES, options) : prepareWrite(request, options);
+      checkEventLevels(entry.streams, model, featureLevel());
+    } catch (thrown) {
+      // An invalid event may have a secret in a misspelt field, which no stage has hidden.
+      const mayHaveSecrets = incoming?.arrivals.some(({ stages }) =>
+        stages.some(({ kind }) => kind === 'sanitize'),
+      );
+      if (!keepsInvalid || mayHaveSecrets || RingfoldError.from(thrown).code !== 'INVALID_EVENT')
+        throw thrown;
     }
-    const incoming = new IncomingWrite(model, request);
-    checkEventLevels(
-      prepareStaged(foreseenWrite(incoming), NO_BYTES, options).streams,
-      model,
-      featureLevel(),
-    );
-    return incoming.hidden;
+    return incoming?.hidden ?? request;
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
-import { areAlike, type ConsumerFilter, joinFilters } from '../../core/consumer-filter.js';
+import { areAlike, joinFilters } from '../../core/consumer-filter.js';
 import type {
   ConsumerSettings,
   ConsumerStart,
@@ -8,28 +8,33 @@ import type {
   FinishedDelivery,
   FinishRequest,
   TakeRequest,
+  TroubledEvent,
 } from '../../core/consumers.js';
 import { NO_EFFECTS } from '../../core/consumers.js';
-import type { CallContext, CustomerStore, WriteRequest } from '../../core/customer-store.js';
+import type { CallContext, CustomerStore, WriteRequest, WriteResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { onAbort } from '../../lib/async/on-abort.js';
-import type { Consumer } from '../../partition/consumers/consumer-context.js';
+import type { Consumer, RefusalReasons } from '../../partition/consumers/consumer-context.js';
 import type { ConsumerRun } from '../../partition/consumers/consumer-run.js';
 import { isSuspect } from '../../partition/consumers/customer-lanes.js';
 import type { OnFinished, Task } from '../../partition/consumers/dispatcher.js';
+import type { ListedFailure } from '../../partition/consumers/failed-events.js';
 import type { ServedConsumer } from '../../partition/consumers/partition-consumers.js';
-import type { Demand } from '../../partition/consumers/process-filters.js';
+import type { Demand, Interest } from '../../partition/consumers/process-filters.js';
 import { startTimeMs } from '../../partition/consumers/saved-position.js';
+import { refusalMessage } from '../../partition/consumers/stream-progress.js';
 import type { Partition } from '../../partition/partition.js';
 import { messageSizeBytes } from '../../partition/read/message-size.js';
+import { writeSizeBytes } from '../../partition/write/prepare-append.js';
 import type { Clock } from '../../ports/clock.js';
 import type { AccountGate } from '../access/account-gate.js';
 import { ProcessFilters } from './process-filters.js';
 
 export interface ConsumerGroupOptions {
   clock: Clock;
-  gate: Pick<AccountGate, 'accounts'>;
+  gate: Pick<AccountGate, 'accounts' | 'callerOf'>;
+  reasons: RefusalReasons;
   /** The store of the whole cluster, for the writes that handlers return. */
   store: Pick<CustomerStore, 'write'>;
 }
@@ -59,7 +64,7 @@ interface HeldTask {
 
 /** A process of the consumer. */
 interface Session {
-  readonly filter: ConsumerFilter;
+  readonly filter: Interest;
   readonly held: Map<number, HeldTask>;
   lastId: number;
   /** The last delivery that was suspected of ending processes. */
@@ -102,6 +107,10 @@ export class ConsumerGroup implements Consumer {
 
   get name(): string {
     return this.settings.name;
+  }
+
+  get reasons(): RefusalReasons {
+    return this.options.reasons;
   }
 
   get demand(): Demand {
@@ -212,12 +221,13 @@ export class ConsumerGroup implements Consumer {
     };
   }
 
-  async view(limit: number): Promise<ConsumerView> {
+  async view(limit: number, principal: string): Promise<ConsumerView> {
     const all = this.consumptions;
-    const events: ConsumerView['events'][number][] = [];
-    for (const { failures } of all) events.push(...(await failures.events(limit - events.length)));
+    const listed: ListedFailure[] = [];
+    for (const { failures } of all) listed.push(...(await failures.events(limit - listed.length)));
     const { processes: sessions, ...progress } = this.progress;
     const filter = joinFilters(all.length === 0 ? [this.settings] : all.map((one) => one.filter));
+    const events = await Promise.all(listed.map((failure) => this.withReason(failure, principal)));
     return { ...progress, ...filter, sessions, events };
   }
 
@@ -242,10 +252,10 @@ export class ConsumerGroup implements Consumer {
     if (session !== undefined) this.end(sessionId, session, false);
   }
 
-  async write(write: WriteRequest): Promise<void> {
+  async write(write: WriteRequest): Promise<WriteResult> {
     const { clock, gate, store } = this.options;
     const principal = gate.accounts.length > 0 ? `consumer:${this.name}` : '';
-    await store.write(write, { principal, deadlineMs: clock.monotonicMs() + WRITE_DEADLINE_MS });
+    return await store.write(write, { principal, deadlineMs: clock.monotonicMs() + WRITE_DEADLINE_MS });
   }
 
   notifyReady(): void {
@@ -262,6 +272,20 @@ export class ConsumerGroup implements Consumer {
   refuse(error: RingfoldError): void {
     this.refusal = { error, atMs: this.options.clock.monotonicMs() };
     for (const session of this.sessions.values()) session.wake?.();
+  }
+
+  /** Adds a rule's reason to a parked write, if the caller may read the state that it comes from. */
+  private async withReason({ refused, ...event }: ListedFailure, principal: string): Promise<TroubledEvent> {
+    if (refused === undefined) return event;
+    const { write, cause } = refused;
+    try {
+      if (this.options.gate.callerOf(principal)?.seesAllOf(String(cause.error.details.aggregate)) === false)
+        return event;
+      return { ...event, message: refusalMessage(await this.reasons.errorOf(write, cause)) };
+    } catch {
+      // The list must not fail because the target's partition is down.
+      return { ...event, message: refusalMessage(cause.error) };
+    }
   }
 
   private get consumptions(): ConsumerRun[] {
@@ -292,7 +316,12 @@ export class ConsumerGroup implements Consumer {
 
   private sessionOf({ sessionId: id, receivedId, consumer, start }: TakeRequest): Session {
     const known = this.sessions.get(id);
-    if (known !== undefined && areAlike(known.filter, consumer)) return known;
+    if (
+      known !== undefined &&
+      areAlike(known.filter, consumer) &&
+      known.filter.refusalMode === consumer.refusalMode
+    )
+      return known;
     // The process has changed its filter. End its old session, whose deliveries may not pass the new filter.
     if (known !== undefined) this.end(id, known, false);
     if (this.sessions.size >= SESSIONS_MAX) {
@@ -441,6 +470,12 @@ export function takenBack(cause?: RingfoldError): RingfoldError {
 }
 
 function sizeOf({ subject, state }: Task['delivery']): number {
+  if (subject.kind === 'refusal') {
+    const { event, timer, write } = subject.refusal;
+    return (
+      state.length + writeSizeBytes(write) + (event ? messageSizeBytes(event) : (timer?.data.length ?? 0))
+    );
+  }
   return (
     state.length + (subject.kind === 'event' ? messageSizeBytes(subject.event) : subject.timer.data.length)
   );

@@ -119,7 +119,7 @@ export class Consumers implements EventConsumers {
     const groups = [...this.groups.values()].filter(
       ({ settings }) => consumer === undefined || settings.name === consumer,
     );
-    const views = await Promise.all(groups.map((group) => group.view(request.limit)));
+    const views = await Promise.all(groups.map((group) => group.view(request.limit, context.principal)));
     return request.withInventory ? await Promise.all(views.map((view) => this.withInventory(view))) : views;
   }
 
@@ -253,6 +253,12 @@ export class Consumers implements EventConsumers {
         this.engine.catalog.featureLevel,
         FEATURE_LEVELS.importedEvents,
         'leave out imported events',
+      );
+    if (settings.refusalMode === 'handle')
+      checkFeatureLevel(
+        this.engine.catalog.featureLevel,
+        FEATURE_LEVELS.refusedWrites,
+        'hand refused writes to a consumer',
       );
     // A recorded filter was checked before: if this node's model lacks a part of it, the model is at fault.
     const isUnchecked = recorded === undefined || !covers(recorded, settings);

@@ -1,5 +1,10 @@
-import { type ConsumerFilter, filterText } from '../../core/consumer-filter.js';
-import { type Demand, NO_DEMAND, type ProcessFilter } from '../../partition/consumers/process-filters.js';
+import { filterText } from '../../core/consumer-filter.js';
+import {
+  type Demand,
+  type Interest,
+  NO_DEMAND,
+  type ProcessFilter,
+} from '../../partition/consumers/process-filters.js';
 import type { Clock } from '../../ports/clock.js';
 
 /**
@@ -20,21 +25,21 @@ export class ProcessFilters {
     this.clock = clock;
   }
 
-  has(filter: ConsumerFilter): boolean {
-    return this.byText.has(filterText(filter));
+  has(filter: Interest): boolean {
+    return this.byText.has(keyOf(filter));
   }
 
   add(filter: ProcessFilter): void {
-    const known = this.byText.get(filterText(filter));
+    const known = this.byText.get(keyOf(filter));
     if (known !== undefined) return void known.processes++;
-    this.byText.set(filterText(filter), { filter, processes: 1 });
+    this.byText.set(keyOf(filter), { filter, processes: 1 });
     this.unsettle();
   }
 
-  remove(filter: ConsumerFilter): void {
-    const known = this.byText.get(filterText(filter))!;
+  remove(filter: Interest): void {
+    const known = this.byText.get(keyOf(filter))!;
     if (--known.processes > 0) return;
-    this.byText.delete(filterText(filter));
+    this.byText.delete(keyOf(filter));
     this.unsettle();
   }
 
@@ -49,4 +54,8 @@ export class ProcessFilters {
     this.changedAtMs = this.clock.monotonicMs();
     this.demand = { filters: [...this.byText.values()].map(({ filter }) => filter), isSettled: false };
   }
+}
+
+function keyOf(interest: Interest): string {
+  return `${filterText(interest)}/${interest.refusalMode}`;
 }

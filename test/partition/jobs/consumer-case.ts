@@ -73,6 +73,7 @@ async function runProcess(trial: Trial): Promise<never> {
 }
 
 function handle(trial: Trial, { subject, state }: Delivery): DeliveryDone {
+  if (subject.kind === 'refusal') throw new Error('the process has not asked for refusals');
   if (subject.kind === 'timer') {
     firedStates.get(trial)!.set(subject.timer.customerId, utf8Text(state));
     return done();

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Effects } from '../../../src/client/consume-types.js';
 import type { Client } from '../../../src/client/types.js';
 import { customerHash } from '../../../src/core/hash.js';
+import { customer } from '../../../src/core/model/index.js';
 import { collect } from '../../support/collect.js';
 import { TestCluster } from '../../support/restoring.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -98,4 +99,39 @@ describe('every event of a backup takes effect exactly once', () => {
     await target.restore(directory);
     expect(await expectEachOnce(target.client)).toBeGreaterThan(30);
   });
+});
+
+it('a refusal that waits in a backup is compensated for after the restore', async () => {
+  const events = {
+    tagged: {
+      allow: (_: unknown, { customerId }: { customerId: string }) => customerId !== 'bob' || 'closed',
+    },
+  };
+  const aggregates = [customer.extend({ stateVersion: 1, initial: {}, events })];
+  const [source, target] = await Promise.all([
+    TestCluster.start({ partitions: 2, aggregates }),
+    TestCluster.start({ partitions: 3, aggregates }),
+  ]);
+  const start = ({ client }: TestCluster, isBroken: boolean) =>
+    client.for(customer).consume(
+      'gifts',
+      {
+        from: 'beginning',
+        eventTypes: ['tagged'],
+        onError() {},
+        onRefused({ customerId, event, error }) {
+          if (isBroken) throw new Error('not now');
+          const data = { tag: `${event!.data.tag} ${error.details.reason}` };
+          return { append: [{ customerId, events: { type: 'untagged', data } }] };
+        },
+      },
+      ({ data }) => ({ append: [{ customerId: 'bob', events: { type: 'tagged', data } }] }),
+    );
+  start(source, true);
+  await source.client.append('bob', note('untagged', 'old'));
+  await source.client.append('ana', note('tagged', 'gift'));
+  await expect.poll(() => source.client.consumers.list()).toMatchObject([{ waiting: 1 }]);
+  await target.restore(await source.backUp());
+  start(target, false);
+  await expect.poll(() => tagsOf(target.client, ['ana', 'bob'])).toEqual([['gift', 'gift closed'], ['old']]);
 });

@@ -10,7 +10,7 @@ import { customerHash } from '../../../core/hash.js';
 import { decodeKey } from '../../../core/model/ordered-key.js';
 import { SEGMENTS_CHECKPOINT_ID } from '../../../core/model/segment-events.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
-import type { ConsumedStream } from '../../../core/stream/consumer-stream-state.js';
+import type { ConsumedStream, Origin } from '../../../core/stream/consumer-stream-state.js';
 import { headOf } from '../../../core/stream/records.js';
 import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js';
 import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partition/rows/keys.js';
@@ -130,7 +130,20 @@ export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promi
 function withoutLostEvents(stream: ConsumedStream, lastRevision: number): ConsumedStream {
   if (stream.nextRevision <= lastRevision) return stream;
   const parked = stream.parked.filter(
-    ({ revision, timer, writes }) => revision <= lastRevision || timer !== undefined || writes.length > 0,
+    ({ revision, timer, writes }) =>
+      revision <= lastRevision || (timer !== undefined && !timer.refusal) || writes.length > 0,
   );
-  return { ...stream, nextRevision: lastRevision + 1, waiting: undefined, parked };
+  // No handler may compensate for the write of a lost event: it would get the event that reuses the revision.
+  const timers = stream.timers.filter(({ refusal }) => !refusal || refusal.origin.revision <= lastRevision);
+  const marked = <Kept extends Origin>(origin: Kept): Kept =>
+    origin.revision > lastRevision ? { ...origin, needsOperator: true } : origin;
+  const writesOf = stream.writesOf && marked(stream.writesOf);
+  return {
+    ...stream,
+    nextRevision: lastRevision + 1,
+    waiting: undefined,
+    timers,
+    writesOf,
+    parked: parked.map(marked),
+  };
 }
