@@ -1,7 +1,5 @@
 import { withoutTokens } from '../core/access/token-text.js';
 
-export const REQUEST_ID_HEADER = 'x-request-id';
-
 /** @limit grpc Characters in a request id. A longer id is ignored. */
 const REQUEST_ID_LENGTH_MAX = 128;
 /** These characters cannot end a header or a log line, steer a terminal, or spell an email address. */

@@ -2,10 +2,11 @@ import { context, propagation, SpanKind, SpanStatusCode, trace } from '@opentele
 import {
   InMemorySpanExporter,
   NodeTracerProvider,
+  NoopSpanProcessor,
   type ReadableSpan,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { EXCHANGE } from '../../src/api/exchange.js';
 import { type Client, connect, connectAdmin, RingfoldError } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
@@ -175,6 +176,25 @@ it("makes no spans for a consumer's polls, and keeps its handler out of the trac
   });
   expect(names()).toEqual(['Get', 'Get']);
   expect(spans().map(parentOf)).toEqual([undefined, undefined]);
+});
+
+it.each(['onStart', 'onEnd'])("keeps a call's outcome if a span processor throws in %s", async (hook) => {
+  const fail = () => {
+    throw new Error('broken processor');
+  };
+  const register = (next: NodeTracerProvider) => {
+    trace.disable();
+    trace.setGlobalTracerProvider(next);
+  };
+  register(
+    new NodeTracerProvider({ spanProcessors: [Object.assign(new NoopSpanProcessor(), { [hook]: fail })] }),
+  );
+  onTestFinished(() => register(provider));
+  await client.append(hook, TAGGED);
+  await expect(client.append(hook, TAGGED, { expected: 7n })).rejects.toMatchObject({
+    code: 'REVISION_CONFLICT',
+  });
+  expect(await collect(client.read(hook))).toMatchObject([TAGGED]);
 });
 
 function recorded(): string {

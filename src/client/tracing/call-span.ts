@@ -1,6 +1,7 @@
 import type { Attributes, Context, Span, SpanKind, SpanStatusCode, Tracer } from '@opentelemetry/api';
 import { type CallOrigin, type ErrorCode, originOf, RingfoldError } from '../../core/errors.js';
 import { parseHostPort } from '../../lib/network/host-port.js';
+import { trySdk } from './open-telemetry.js';
 
 const CLIENT: SpanKind.CLIENT = 2;
 const ERROR: SpanStatusCode.ERROR = 2;
@@ -18,7 +19,7 @@ interface EndedRequest {
  * because both may name a customer.
  */
 export class CallSpan {
-  readonly #span: Span;
+  readonly #span: Span | undefined;
   readonly #requests: EndedRequest[] = [];
   #requestCount = 0;
   /** The last request that succeeded, or else the first one. */
@@ -31,7 +32,7 @@ export class CallSpan {
       'db.operation.name': call,
       ...(itemCount > 1 && { 'db.operation.batch.size': itemCount }),
     };
-    this.#span = tracer.startSpan(call, { kind: CLIENT, attributes }, parent);
+    this.#span = trySdk(() => tracer.startSpan(call, { kind: CLIENT, attributes }, parent));
   }
 
   /** Records the end of a request. Retries, hedges and the parts of a batch are requests of one call. */
@@ -46,7 +47,10 @@ export class CallSpan {
   }
 
   end(): void {
-    const span = this.#span;
+    trySdk(() => this.#span && this.#finish(this.#span));
+  }
+
+  #finish(span: Span): void {
     const failure = this.#failure;
     span.setAttributes(attributesOf(originOf(failure) ?? this.#decisive, failure?.code));
     if (failure !== undefined) span.setStatus({ code: ERROR });

@@ -4,12 +4,29 @@
  * registered. See docs/internals/decisions/0091-request-ids-and-spans.md.
  */
 import type { Context, ContextManager, Tracer, TracerProvider } from '@opentelemetry/api';
+import { reasonOf } from '../check-arguments.js';
 
 const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 const ACTIVE_SPAN = Symbol.for('OpenTelemetry Context Key SPAN');
 const SUPPRESS_TRACING = Symbol.for('OpenTelemetry SDK Context Key SUPPRESS_TRACING');
 
 const globals = globalThis as { [REGISTRY]?: { trace?: TracerProvider; context?: ContextManager } };
+
+let hasWarned = false;
+
+/** The SDK lets the errors of samplers and span processors through. They must not make a stored write look failed. */
+export function trySdk<Result>(use: () => Result): Result | undefined {
+  try {
+    return use();
+  } catch (thrown) {
+    if (!hasWarned)
+      process.emitWarning(`spans are lost, because the OpenTelemetry SDK has failed: ${reasonOf(thrown)}`, {
+        code: 'RINGFOLD_TRACING_FAILED',
+      });
+    hasWarned = true;
+    return undefined;
+  }
+}
 
 /** Returns undefined while no SDK is registered. */
 export function registeredTracer(): Tracer | undefined {

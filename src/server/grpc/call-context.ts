@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { PeerCertificate } from 'node:tls';
 import type { Metadata } from '@grpc/grpc-js';
 import { CONTROL_CALLS } from '../../api/control-calls.js';
-import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { CUSTOMER_STORE_SERVICE, REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import type { Credentials, Gate } from '../../core/access/authentication-gate.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
@@ -10,7 +10,7 @@ import { Cancellation, type CancelSignal } from '../../lib/async/cancellation.js
 import type { Clock } from '../../ports/clock.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { NO_ROOM } from '../memory-budget.js';
-import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
+import { givenRequestId } from '../request-id.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 

@@ -8,6 +8,7 @@
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { methodNameOf } from '../../api/call.js';
+import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -16,7 +17,6 @@ import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { beforeCoding } from '../before-coding.js';
 import { MonitoredStream, monitorOf } from '../call-monitor.js';
-import { REQUEST_ID_HEADER } from '../request-id.js';
 import { checkOrigin, hostCheck, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';

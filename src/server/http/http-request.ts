@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import { callerCancelled } from '../../ports/call-checks.js';
 import { type CallMemory, NO_ROOM, SMALL_BYTES, TOO_MANY_CALLS } from '../memory-budget.js';
-import { givenRequestId, REQUEST_ID_HEADER } from '../request-id.js';
+import { givenRequestId } from '../request-id.js';
 import type { HttpConnection } from './http-connection.js';
 
 const EMPTY: Buffer = Buffer.alloc(0);
