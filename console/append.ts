@@ -1,5 +1,4 @@
 import { useRef } from 'preact/hooks';
-import type { ReportWarning } from '../src/core/reports.js';
 import { ApiError, ask, type Stream, streamPath } from './api.js';
 import { sentence } from './format.js';
 import type { Outcome } from './parts/outcome.js';
@@ -16,7 +15,11 @@ export function useAppend(): (stream: Stream, body: string) => Promise<void> {
     if (attempt.current?.request !== request)
       attempt.current = { request, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
     const headers = { 'content-type': 'application/json', 'idempotency-key': attempt.current.key };
-    const { warnings } = await ask<{ warnings?: ReportWarning[] }>(path, { method: 'POST', headers, body });
+    const { warnings } = await ask<{ warnings?: { message: string }[] }>(path, {
+      method: 'POST',
+      headers,
+      body,
+    });
     attempt.current = undefined;
     if (warnings)
       throw new Error(['The event is stored.', ...warnings.map(({ message }) => message)].join(' '));

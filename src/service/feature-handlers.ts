@@ -36,7 +36,10 @@ export function featureHandlers(
     clock: people.services.clock,
     redactOne: store.redact.bind(store),
   };
-  const writeChecks = [consentCheck(people.profiles), roomCheck(store, people.profiles, people.services)];
+  const writeChecks = [
+    consentCheck(people.profiles),
+    roomCheck(store, features.peek, people.profiles, people.services),
+  ];
   return {
     ...methodsOf(people, PEOPLE_CALLS),
     ...methodsOf(segments, SEGMENT_CALLS),

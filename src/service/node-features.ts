@@ -2,8 +2,10 @@
  * Builds a node's features: persons, sales, segments, the directory, tracking and webhooks. They work through the
  * store's calls, and node.ts knows them only through this file. feature-handlers.ts connects them to their own calls.
  */
+
 import type { Calls } from '../api/calls.js';
 import type { CustomerReader } from '../core/customer-reading.js';
+import { customerHash } from '../core/hash.js';
 import type { Model } from '../core/model/model.js';
 import { withShopHooks } from '../core/shop/shop-hooks.js';
 import { AccessReports } from '../features/access-report/access-reports.js';
@@ -11,6 +13,7 @@ import { AdmissionQueues } from '../features/admission/admission-queues.js';
 import { Directory } from '../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../features/directory/limits.js';
 import { NodePeople } from '../features/identity/node-people.js';
+import type { PeekState } from '../features/profiles/room-check.js';
 import { Reporter } from '../features/reports/reporter.js';
 import { SaleWriter } from '../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
@@ -73,6 +76,7 @@ export class NodeFeatures {
   /** What stores the vendors' webhooks. */
   readonly deliveryParts: DeliveryParts;
   readonly accessReports: AccessReports;
+  readonly peek: PeekState;
 
   /** Returns the model that a node runs: the user's, with the features' aggregates, indexes and hooks. */
   static modelFor(userModel: Model): Model {
@@ -82,6 +86,8 @@ export class NodeFeatures {
   /** Create it before the engine opens, because it adds jobs to the partitions. */
   constructor(host: FeatureHost, parts: FeatureParts, settings: FeatureSettings) {
     const { engine, local } = host;
+    this.peek = (customerId, type) =>
+      local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type);
     const { catalog } = engine;
     const { model, readCopies, clock, random, digest, logger } = parts;
     const people = new NodePeople(

@@ -25,9 +25,13 @@ interface Writes {
 
 export type StoredWrite = Pick<AppendRequest, 'customerId' | 'isImported' | 'events'> & AppendResult;
 
+type StoredRange = Pick<AppendResult, 'lastRevision'>;
+
 export interface WriteCheck {
   /** Whether a write with this event needs the check. Every append calls it. */
   concerns(event: ProposedEvent): boolean;
+  /** Whether the caches prove that `run` would find nothing. Most writes then need no lookup and no promise. */
+  passesAtOnce?(customerId: string, events: readonly ProposedEvent[], stored: StoredRange): boolean;
   run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]>;
   /** The line that is logged if `run` fails. The write succeeds anyway. */
   readonly failure: string;
@@ -42,6 +46,16 @@ export function withChecks(
   const needsCheck = ({ aggregateType, events }: StreamEvents) => {
     if (aggregateType === CUSTOMER) for (const { concerns } of checks) if (events.some(concerns)) return true;
     return false;
+  };
+  const passesAtOnce = (customerId: string, { events }: StreamEvents, stored: StoredRange) => {
+    try {
+      return checks.every(
+        (check) => !events.some(check.concerns) || check.passesAtOnce?.(customerId, events, stored),
+      );
+    } catch {
+      // The write has succeeded. The full check meets this failure again, and logs it.
+      return false;
+    }
   };
   const withWarnings = async <Result>(result: Result, written: StoredWrite, caller: CallContext) => {
     const warnings: FieldWarning[] = [];
@@ -61,7 +75,10 @@ export function withChecks(
       submit(request, context, reply) {
         if (!needsCheck(request)) return local.append.submit(request, context, reply);
         local.append.submit(request, context, {
-          resolve: (result) => relay(withWarnings(result, { ...request, ...result }, context), reply),
+          resolve: (result) =>
+            passesAtOnce(request.customerId, request, result)
+              ? reply.resolve(result)
+              : relay(withWarnings(result, { ...request, ...result }, context), reply),
           reject: (error) => reply.reject(error),
         });
       },
@@ -82,7 +99,10 @@ export function withChecks(
           };
         };
         local.write.submit(request, context, {
-          resolve: (result) => relay(checked(result), reply),
+          resolve: (result) =>
+            passesAtOnce(request.customerId, streams[at]!, result.streams[at]!)
+              ? reply.resolve(result)
+              : relay(checked(result), reply),
           reject: (error) => reply.reject(error),
         });
       },

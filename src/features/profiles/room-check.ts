@@ -26,16 +26,23 @@ import { fieldWarning, overfullWarning, surplusWarnings } from './warnings.js';
 /** @limit write Time that an appended tag, consent or trait waits for linked customers, to check the person's room. The append succeeds, and the node logs a warning. */
 const LINKED_WAIT_MS_MAX = 500;
 
-/** A shorter stream cannot have filled the part, so its state is not looked up. */
-const REVISION_MIN: Record<BoundedPart, number> = {
-  tags: CUSTOMER_STATE_LIMITS.tagsMax,
+/** So many events always fit an empty part. One event can fill the traits. */
+const EVENTS_THAT_FIT: Record<BoundedPart, number> = {
+  tags: Math.min(CUSTOMER_STATE_LIMITS.tagsMax, CUSTOMER_STATE_LIMITS.removedTagsMax),
   consents: CUSTOMER_STATE_LIMITS.purposesMax,
   traits: 0,
 };
 
+/** Returns a stream's cached state and the number of events after it, or undefined if that is not known at once. */
+export type PeekState = (
+  customerId: string,
+  aggregateType: string,
+) => { state: Uint8Array | undefined; laterEventCount: number } | undefined;
+
 /** @param local the store that has taken the write */
 export function roomCheck(
   local: Pick<FeatureCalls, 'get'>,
+  peek: PeekState,
   profiles: ProfileWriter,
   { model, clock, drops }: IdentityServices,
 ): WriteCheck {
@@ -50,8 +57,27 @@ export function roomCheck(
     return found.status === 'found' ? (parseJsonBytes(found.state) as State) : undefined;
   }
 
+  function hasRoom(customerId: string, lastRevision: number, part: BoundedPart | undefined): boolean {
+    if (part === undefined || lastRevision < EVENTS_THAT_FIT[part]) return true;
+    const cached = part === 'traits' ? undefined : peek(customerId, CUSTOMER);
+    if (cached?.state === undefined) return false;
+    const { tags, consents, changedAtMs } = parseJsonBytes(cached.state) as CustomerState;
+    const { untagged = {}, leftOut } = changedAtMs;
+    const count =
+      part === 'tags' ? Math.max(tags.length, Object.keys(untagged).length) : Object.keys(consents).length;
+    return leftOut?.[part] === undefined && count + cached.laterEventCount < EVENTS_THAT_FIT[part];
+  }
+
+  function isKnownToBeAlone(customerId: string): boolean {
+    const cached = peek(customerId, identity.type);
+    return (
+      cached?.laterEventCount === 0 &&
+      isAlone(cached.state && (parseJsonBytes(cached.state) as IdentityState))
+    );
+  }
+
   async function checkCustomer(written: StoredWrite, parts: readonly BoundedPart[], context: CallContext) {
-    const mayBeFull = parts.some((part) => written.lastRevision >= REVISION_MIN[part]);
+    const mayBeFull = parts.some((part) => written.lastRevision >= EVENTS_THAT_FIT[part]);
     const state = mayBeFull ? await stateAfter<CustomerState>(written, CUSTOMER, context) : undefined;
     if (state === undefined) return { leftOut: [], restored: [] };
     const fields = writtenFields(written.events.map((one) => ({ ...one, data: parseJsonBytes(one.data) })));
@@ -63,8 +89,7 @@ export function roomCheck(
 
   async function checkPerson(written: StoredWrite, context: CallContext): Promise<BoundedPart[]> {
     const own = await stateAfter<IdentityState>(written, identity.type, context);
-    // Most persons are one customer and its devices, and their appends must not wait for other partitions.
-    if (own === undefined || own.links.every(({ isAnonymous }) => isAnonymous)) return [];
+    if (isAlone(own)) return [];
     const deadlineMs = Math.min(context.deadlineMs, clock.monotonicMs() + LINKED_WAIT_MS_MAX);
     const brief = new InnerContext({ principal: context.principal, deadlineMs });
     return overfullParts(await profiles.linkedProfiles(written.customerId, brief));
@@ -72,6 +97,9 @@ export function roomCheck(
 
   return {
     concerns: ({ type }) => isBuiltIn && GROWING_PARTS.has(type),
+    passesAtOnce: (customerId, events, { lastRevision }) =>
+      events.every(({ type }) => hasRoom(customerId, lastRevision, GROWING_PARTS.get(type))) &&
+      isKnownToBeAlone(customerId),
     failure:
       'an appended tag, consent or trait is stored, but it is unknown whether the state had room for it',
     async run(written, context) {
@@ -89,6 +117,11 @@ export function roomCheck(
       ];
     },
   };
+}
+
+/** Most persons are one customer and its devices, and their appends must not wait for other partitions. */
+function isAlone(state: IdentityState | undefined): boolean {
+  return state === undefined || state.links.every(({ isAnonymous }) => isAnonymous);
 }
 
 /** A tag is a value, so a warning does not name it. */

@@ -140,6 +140,24 @@ export class CustomerReads {
       .finally(() => this.checkHere(hash));
   }
 
+  /**
+   * Returns a stream's cached state, however old, without folding or waiting. `laterEventCount` includes applied events
+   * that readers cannot see yet. Returns undefined if this copy cannot tell at once.
+   */
+  peek(
+    customerId: string,
+    hash: number,
+    aggregateType: string,
+  ): { state: Uint8Array | undefined; laterEventCount: number } | undefined {
+    const { copy } = this;
+    const address = customerAddress('', customerId, hash);
+    copy.checkServing();
+    if (!copy.keys.has(hash) || !copy.customers.isLoaded(address)) return undefined;
+    const head = headOf(copy.customers.latest(address, 'peek'), aggregateType);
+    const cached = head && this.lookups.cache.peek(customerId, aggregateType);
+    return { state: cached?.state, laterEventCount: (head?.lastRevision ?? -1) - (cached?.revision ?? -1) };
+  }
+
   /** What another node needs to answer the lookup with its own model. This node's model plays no part. */
   storedStream(request: PlacedRead<GetRequest>, hash: number): AsyncIterable<StoredStreamPart> {
     this.copy.checkServing();
