@@ -18,8 +18,9 @@ import {
 } from '../../core/stream/consumer-stream-state.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import type { ConsumerContext } from './consumer-context.js';
-import type { DueWorkParts } from './due-work.js';
+import type { EventReader } from './event-reader.js';
 import type { Demand } from './process-filters.js';
+import type { ProgressTracker } from './progress-tracker.js';
 import {
   failed,
   isSettled,
@@ -39,7 +40,11 @@ const RETRY_MS = 250;
 const PUT_OFF_MS = 5_000;
 
 type TimerItem = Extract<WorkItem, { kind: 'timer' }>;
-type RefusalsParts = Pick<DueWorkParts, 'progress' | 'reader'>;
+
+interface RefusalsParts {
+  progress: ProgressTracker;
+  reader: EventReader;
+}
 
 /** Returns the mode for a stream's pending writes. The process that returned them counts, and so do the running ones. */
 export function refusalModeOf(stream: ConsumedStream, { filters }: Demand): RefusalMode | undefined {
