@@ -195,6 +195,8 @@ tests:
       - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="GetPerson", port="grpc", result="FOLD_FAILED"}', values: _ 60+60x9 }
       - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="Get", port="grpc", result="ok"}', values: 0+60000x10 }
       - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="TakeEvents", port="grpc", result="UNAVAILABLE"}', values: 0+60x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-us", instance="d", call="ListSegmentMembers", port="grpc", result="UNAVAILABLE"}', values: 0+120x10 }
+      - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="ListSegmentMembers", port="grpc", result="MODEL_OUTDATED"}', values: 0+120x10 }
       - { series: 'ringfold_calls_total{job="ringfold-eu", instance="a", call="DescribeNode", port="control", result="UNAVAILABLE"}', values: 0+60x10 }
       - { series: 'ringfold_calls_total{job="ringfold-us", instance="d", call="Append", port="grpc", result="ok"}', values: 0+60000x10 }
       - { series: 'ringfold_calls_total{job="ringfold-us", instance="d", call="GetPerson", port="grpc", result="ok"}', values: 0+60000x10 }
@@ -204,6 +206,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="RingfoldCallsFailing", job="ringfold-eu", call="Append"}', value: 1 }
           - { labels: '{alertname="RingfoldCallsFailing", job="ringfold-eu", call="GetPerson"}', value: 1 }
+          - { labels: '{alertname="RingfoldCallsFailing", job="ringfold-eu", call="ListSegmentMembers"}', value: 1 }
 
   - name: disks are full, filling, slow or damaged
     interval: 1m

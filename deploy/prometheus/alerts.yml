@@ -95,9 +95,13 @@ groups:
       # Only failures of the cluster and its model count. Conflicts and invalid events are answers.
       # Each call is judged by itself, so that frequent lookups do not hide failing reports. The control port and
       # TakeEvents are left out, because `ringfold status` and consumers keep asking for a node that is down.
+      # ListSegmentMembers is UNAVAILABLE while a caller waits for a segment's build.
       - alert: RingfoldCallsFailing
         expr: |
-          sum by (job, namespace, call) (rate(ringfold_calls_total{port!="control", call!="TakeEvents", result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|RULE_FAILED|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
+          sum by (job, namespace, call) (
+            rate(ringfold_calls_total{port!="control", call!="TakeEvents", result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|RULE_FAILED|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m])
+            unless rate(ringfold_calls_total{call="ListSegmentMembers", result="UNAVAILABLE"}[2m])
+          )
           / sum by (job, namespace, call) (rate(ringfold_calls_total{port!="control"}[2m])) > 0.05
         for: 5m
         labels:

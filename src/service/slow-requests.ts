@@ -1,5 +1,6 @@
 import type { Handler } from '../api/call.js';
 import { RingfoldError } from '../core/errors.js';
+import { LIMITS } from '../core/limits.js';
 import type { Model } from '../core/model/model.js';
 import type { RequestTrace } from '../lib/async/request-trace.js';
 import type { Clock } from '../ports/clock.js';
@@ -104,7 +105,9 @@ export class SlowRequests {
     } = outer.person ?? outer;
     // The caller has chosen the name, so it is logged only if the model has it.
     const requested = this.#store?.model.aggregates.find(({ type }) => type === aggregateType);
-    const hasCustomer = typeof customerId === 'string' && customerId !== '';
+    // A refused request may have an id that is too long to hash.
+    const hasCustomer =
+      typeof customerId === 'string' && customerId !== '' && customerId.length <= LIMITS.customerIdBytesMax;
     const aggregate = slowestFold?.aggregate ?? requested?.type;
     const partition =
       slowestFold?.partition ??

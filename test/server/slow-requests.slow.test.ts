@@ -79,6 +79,11 @@ it('names no aggregate that only the caller knows', async () => {
   expect(JSON.stringify(log.requests)).not.toContain('bob');
 });
 
+it('refuses and logs a request whose customer id is too long to have a partition', async () => {
+  expect((await askHttp(shop.node.httpUrl!, `GET /v1/customers/${'x'.repeat(700)}`)).status).toBe(400);
+  expect(logged()).toMatchObject([{ code: 'INVALID_ARGUMENT' }]);
+});
+
 it("counts the events of a person's merged history", async () => {
   for (const id of ['one', 'two']) await shop.client.append(id, { type: 'tagged', data: { tag: id } });
   await shop.client.link('one', 'two');

@@ -11,10 +11,12 @@ import { LostWebhooks } from '../../src/features/webhooks/lost-webhooks.js';
 import { CopyFoldCache, FoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
+import { CallMonitor } from '../../src/server/call-monitor.js';
 import { ConnectionBudget } from '../../src/server/connection-budget.js';
 import { CallMeters } from '../../src/service/call-meters.js';
 import { LongTurns } from '../../src/service/long-turns.js';
 import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.js';
+import { SlowRequests } from '../../src/service/slow-requests.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';
@@ -127,6 +129,9 @@ describe('the table of metrics', () => {
   it('is shown in full, and every metric has a value when every part is there', async () => {
     const metrics = open();
     new CallMeters(metrics, new ManualClock());
+    const clock = new ManualClock();
+    const slowRequests = new SlowRequests(clock, silentLogger, 100);
+    new CallMonitor({ metrics, clock, slowRequests }, 'grpc', { methodName: 'Get' }).endUntimed(undefined);
     commitMeter(metrics);
     new LongTurns(new ManualClock(), silentLogger, metrics);
     new TrackingMeters(metrics);

@@ -32,7 +32,7 @@ export function reportOf(
     there.some(({ member }) => member.nodeId === nodeId || (database && member.addresses.client === address));
   const members = nodes.filter(({ announced }) => announced !== undefined && isThere(announced));
   const back = members.filter(({ end }) => end !== undefined).map(({ announced }) => announced!.nodeId);
-  // Ignore blocked consumers and failed segments, because they can only be mended once the cluster is ready.
+  // Ignore blocked consumers and failed segments, because they can only be repaired once the cluster is ready.
   const ofNodes = findings.filter(({ kind }) => kind !== 'consumer_blocked' && kind !== 'segment_failed');
   const isReady = members.length === nodeCount && !isDegraded(ofNodes);
   return { nodes, back: new Set(back), status, findings, isReady };

@@ -17,6 +17,8 @@ import { eventsBehind } from '../../core/model/explain-value.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
 import type { ActivityState } from '../../core/shop/activity.js';
+import type { CustomerState } from '../../core/shop/customer-state.js';
+import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
 import type { SalesView } from '../../core/shop/sales/sales-view.js';
 import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
@@ -96,6 +98,28 @@ export class PersonHistories {
         (await continued()) ?? (await this.#fold(person, aggregate, part, undefined, { continued, keep }))
       );
     });
+  }
+
+  /** Folds the built-in fields of an extended customer from the events, without a cache. Use it only if `state` has failed. */
+  async builtInState(customers: readonly CustomerIdentity[], reading: Reading): Promise<CustomerState> {
+    const fold = (
+      ids: Iterable<string>,
+      count = async (history: MergedHistory) => new CountedHistory(history),
+    ) => {
+      const request = {
+        customers: Array.from(ids, (customerId) => ({ customerId })),
+        aggregateType: CUSTOMER,
+      };
+      return this.#withHistory(request, reading, async (history) => {
+        const { state } = await foldPerson(await count(history), builtInPart, reading.trace);
+        return parseJsonBytes<CustomerState>(state);
+      });
+    };
+    const heads = await reading.heads(customers, CUSTOMER);
+    if (isOneHistory(customers, heads)) return await fold(heads.keys());
+    const closedIds: string[] = [];
+    for (const id of heads.keys()) if ((await fold([id])).closed) closedIds.push(id);
+    return await fold(heads.keys(), (history) => countedOf(history, customers, closedIds, builtInPart));
   }
 
   /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
@@ -334,7 +358,7 @@ function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRe
  * Whether a single stream's state is the person's state. With a second known customer, closing the first would not
  * close the person.
  */
-function isOneHistory(customers: readonly CustomerIdentity[], found: ReadonlyMap<string, Found>): boolean {
+function isOneHistory(customers: readonly CustomerIdentity[], found: ReadonlyMap<string, unknown>): boolean {
   return found.size === 1 && customers.filter(isKnown).every(({ customerId }) => found.has(customerId));
 }
 

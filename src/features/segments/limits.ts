@@ -10,8 +10,8 @@ export const SEGMENT_LIMITS = {
   /** @limit segments Conditions in one segment, with `all`, `any` and `not`. `INVALID_ARGUMENT`. */
   conditionsMax: 100,
   /**
-   * @limit segments Events that the `did` and `netSales` conditions of all segments read for one person. The segments that need more are stale for that
-   * person, and `ringfold segments list` reports it. Use a shorter window, or a value of the state.
+   * @limit segments Events that the `did` and `netSales` conditions of all segments read for one person. Later conditions may read 1 % more
+   * each, up to twice the limit. The segments that need more are stale for that person, and `ringfold segments list` reports it. Use a shorter window, or a value of the state.
    */
   readEventsMax: 500_000,
   /** @limit segments Days between a relative time and now. `INVALID_ARGUMENT`. */

@@ -1,6 +1,8 @@
 /** Evaluates a condition of which some parts fail, in Kleene's three-valued logic. `undefined` is the unknown result. */
-import { evaluate, type Facts } from './evaluate.js';
-import { isEvaluationFailure } from './person-facts.js';
+import { isExtension } from '../../core/model/built-in-versions.js';
+import { customer } from '../../core/shop/customer.js';
+import { evaluate } from './evaluate.js';
+import { isEvaluationFailure, type PersonFacts } from './person-facts.js';
 import type { GroupPredicate, Predicate } from './predicate.js';
 
 /** A single condition that does not fit the model. */
@@ -29,9 +31,9 @@ function singlePartsOf(predicate: PartialPredicate): SinglePredicate[] {
 }
 
 /** Whether the condition holds. Undefined if that depends on a part that is unfit, or that fails on these facts. */
-export async function decide(predicate: PartialPredicate, facts: Facts): Promise<boolean | undefined> {
+export async function decide(predicate: PartialPredicate, facts: PersonFacts): Promise<boolean | undefined> {
   if (predicate.kind === 'unfit') return undefined;
-  if (!('parts' in predicate)) return (await evaluate(predicate, facts).catch(unknownIfFailed))?.holds;
+  if (!('parts' in predicate)) return await decideSingle(predicate, facts);
   if (predicate.kind === 'not') {
     const holds = await decide(predicate.parts[0]!, facts);
     return holds === undefined ? undefined : !holds;
@@ -45,6 +47,22 @@ export async function decide(predicate: PartialPredicate, facts: Facts): Promise
     isUnknown ||= holds === undefined;
   }
   return isUnknown ? undefined : !decisive;
+}
+
+async function decideSingle(predicate: Predicate, facts: PersonFacts): Promise<boolean | undefined> {
+  let verdict = await evaluate(predicate, facts).catch(unknownIfFailed);
+  // A mistake in an extension must not hide a withdrawal of consent.
+  if (readsBuiltInFieldOfExtension(predicate))
+    verdict ??= await evaluate(predicate, facts.withoutExtension()).catch(unknownIfFailed);
+  return verdict?.holds;
+}
+
+function readsBuiltInFieldOfExtension(predicate: Predicate): boolean {
+  if (predicate.kind !== 'consent' && predicate.kind !== 'state') return false;
+  const { aggregate, path } = predicate;
+  return (
+    aggregate.type === customer.type && isExtension(aggregate) && Object.hasOwn(customer.initial, path[0]!)
+  );
 }
 
 /** Rethrows an outage or a deadline, because the caller can get a current answer by trying again. */

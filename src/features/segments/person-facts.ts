@@ -1,5 +1,5 @@
 import { eventCountOf, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
-import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer-store.js';
+import type { GetRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
@@ -8,8 +8,6 @@ import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
-import type { Clock } from '../../ports/clock.js';
-import { TimeSlice } from '../../ports/time-slice.js';
 import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { groupsOf, isKnown, linksOf } from '../identity/person-graph.js';
@@ -22,8 +20,8 @@ import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } 
 import type { Definitions } from './definitions.js';
 import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
 import { EventMatches, factEvent, type OnMatches } from './event-matches.js';
-import { SEGMENT_LIMITS } from './limits.js';
 import type { EventPredicate } from './predicate.js';
+import { ReadBudget } from './read-budget.js';
 
 export interface FactSources {
   readonly services: IdentityServices;
@@ -51,29 +49,6 @@ export function isDataFailure(thrown: unknown): boolean {
 /** Errors that fail one segment for one person. The owner of one of its customers may also lack an aggregate. */
 export function isEvaluationFailure(thrown: unknown): boolean {
   return isDataFailure(thrown) || RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE';
-}
-
-/** Bounds the events that one person costs, and lets other calls run between their batches. */
-class ReadBudget {
-  spentEvents = 0;
-  private readonly slices: TimeSlice;
-
-  constructor(clock: Clock, context: CallContext) {
-    this.slices = new TimeSlice(clock, 'segmentFacts', context);
-  }
-
-  /** @throws REQUEST_TOO_LARGE, CANCELLED, DEADLINE_EXCEEDED */
-  async spend(eventCount: number): Promise<void> {
-    const { readEventsMax } = SEGMENT_LIMITS;
-    this.spentEvents += eventCount;
-    if (this.spentEvents > readEventsMax) {
-      const message =
-        `the conditions would read more than ${readEventsMax} events of this person: ` +
-        'use fewer or shorter windows, or compare a value of the state';
-      throw new RingfoldError('REQUEST_TOO_LARGE', message);
-    }
-    if (this.slices.isOver) await this.slices.next();
-  }
 }
 
 /** A person's states and events in a reading, each loaded when a condition asks for it. They have the shapes of this node's model. */
@@ -132,6 +107,7 @@ export class PersonFacts implements Facts {
   }
 
   async remembered(leaf: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict> {
+    this.budget.beginCondition();
     if (this.asOf !== undefined || this.#person.cacheKey === undefined) return await evaluate();
     const { nowMs } = this;
     const { byLeaf } = await this.#verdictsOn(leaf.aggregate);
@@ -182,13 +158,22 @@ export class PersonFacts implements Facts {
 
   /** The same facts, for a verdict with all its reasons. */
   explained(): Facts {
+    return { ...this.#uncached(), eventsBehind: (aggregate, path) => this.explain(aggregate, path) };
+  }
+
+  /** The facts for a condition on a built-in field of an extended customer. They need none of the extension's folds. */
+  withoutExtension(): Facts {
+    const fold = async () => [await this.sources.histories.builtInState(this.customers, this.reading)];
+    return { ...this.#uncached(), states: () => this.once('built-in state', fold) };
+  }
+
+  #uncached(): Facts {
     return {
       nowMs: this.nowMs,
       isKnown: this.isKnown,
       states: (aggregate) => this.states(aggregate),
       events: (aggregate, afterMs) => this.events(aggregate, afterMs),
       orders: () => this.orders(),
-      eventsBehind: (aggregate, path) => this.explain(aggregate, path),
     };
   }
 

@@ -51,5 +51,9 @@ async function isRecordedMember(
   const found = await Promise.all(
     facts.customers.map(({ customerId }) => streams.get(customerId, segmentEvents, facts.reading)),
   );
-  return found.some((one) => one?.state.own.includes(name) && createdRevision <= one.state.revision);
+  // After an unlink or a removal, the stream that has entered may be gone from the person, so `shared` counts too.
+  return found.some((one) => {
+    const { own, shared, revision } = one?.state ?? segmentEvents.initial;
+    return createdRevision <= revision && (own.includes(name) || shared.includes(name));
+  });
 }

@@ -1,8 +1,27 @@
 import { expect, it } from 'vitest';
-import { connect } from '../../../src/client/index.js';
+import { reportOf } from '../../../src/cli/local-cluster/cluster-report.js';
+import type { LocalNode } from '../../../src/cli/local-cluster/local-cluster.js';
+import { askClusterStatus } from '../../../src/cli/status/cluster-status.js';
+import { connect, connectAdmin } from '../../../src/client/index.js';
 import { nodeWithFailedSegment } from '../../support/failed-segment.js';
 import { askHttp } from '../../support/http-api.js';
 import { runAt } from '../../support/real-node.js';
+
+it('`ringfold cluster` is ready with a failed segment', async () => {
+  const node = await nodeWithFailedSegment();
+  const adminAt = (address: string) => connectAdmin({ address });
+  await using admin = adminAt(node.controlAddress);
+  const report = async () => {
+    const status = await askClusterStatus({ admin, connect: adminAt, callOptions: { deadlineMs: 5000 } });
+    const { isReady, findings } = reportOf(
+      [{ announced: { nodeId: status.nodeId } } as LocalNode],
+      1,
+      status,
+    );
+    return { isReady, problems: findings.filter(({ severity }) => severity === 'problem') };
+  };
+  await expect.poll(report).toMatchObject({ isReady: true, problems: [{ kind: 'segment_failed' }] });
+});
 
 it('every entrance names a stale segment, for members and others', async () => {
   const node = await nodeWithFailedSegment();
