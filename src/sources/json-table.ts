@@ -1,6 +1,9 @@
-/** Fields that are nested more deeply, or have longer paths, get no column. */
+/** @limit import Nesting depth of a JSON field that a mapping can name. The summary lists `(further fields)` among the unused columns. */
 const DEPTH_MAX = 32;
+/** @limit import Length of the path of such a field. The summary lists `(further fields)` among the unused columns. */
 const NAME_LENGTH_MAX = 300;
+
+export const FURTHER_FIELDS = '(further fields)';
 
 export interface JsonTable {
   readonly names: readonly string[];
@@ -58,20 +61,32 @@ function collect(
   const isList = Array.isArray(value);
   const hasText = value !== null && (typeof value !== 'object' || (isList && value.every(isPlain)));
   if (name !== '') add({ name, row, value, text: hasText ? [value].flat().join(', ') : '' });
-  if (value === null || hasText || depth === DEPTH_MAX) return 1;
+  if (value === null || hasText) return 1;
+  if (depth === DEPTH_MAX) {
+    add(furtherFields(name, row));
+    return 1;
+  }
   let rowCount = 0;
   if (isList) {
     for (const item of value) rowCount += collect(add, name, item, row + rowCount, depth + 1);
     return rowCount;
   }
   for (const [field, inner] of Object.entries(value as object)) {
-    if (name.length + field.length > NAME_LENGTH_MAX) continue;
+    if (name.length + field.length > NAME_LENGTH_MAX) {
+      add(furtherFields(name, row));
+      continue;
+    }
     rowCount = Math.max(
       rowCount,
       collect(add, name === '' ? field : `${name}.${field}`, inner, row, depth + 1),
     );
   }
   return Math.max(rowCount, 1);
+}
+
+/** Stands for the fields that get no column, so that an import lists them. No trait can take its value. */
+function furtherFields(outer: string, row: number): Field {
+  return { name: `${outer}${outer && '.'}${FURTHER_FIELDS}`, row, value: [{}], text: '…' };
 }
 
 function isPlain(value: unknown): boolean {

@@ -64,6 +64,19 @@ it('warns a report whose trait fits into its customer, but not into the person',
   ]);
 });
 
+it('warns a late report that may restore a trait whose deletion is forgotten', async () => {
+  const { node, append } = await open();
+  const warningsOf = async (traits: object, asOf?: string) => {
+    const report = { source: 'app', customerId: 'ada', asOf, profile: { traits } };
+    return (await node.store.report({ report }, anyCall)).warnings.map(({ code }) => code);
+  };
+  await append('ada', onDay(2, 'traits-changed', { traits: { old: null } }));
+  expect(await warningsOf({ early: 1 }, '2010-01-01T00:00:00Z')).toEqual([]);
+  await append('ada', ...names(DELETED_TRAITS_MAX).map((name) => trait(name, null)));
+  expect(await warningsOf({ old: 1 }, '2010-01-01T00:00:00Z')).toEqual(['maybe-removed']);
+  expect(await warningsOf({ fresh: 1 })).toEqual([]);
+});
+
 it('warns a late event that may undo a forgotten removal', async () => {
   const { append } = await open();
   await append(

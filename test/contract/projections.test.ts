@@ -173,6 +173,21 @@ describe('a total with expiresAfterMs', () => {
     return { totals, nextPageToken };
   }
 
+  it('logs once that a key has too many bursts to expire separately', async () => {
+    const lines: string[] = [];
+    const warn = (_: object, line: string) => void (line.includes('bursts') && lines.push(line));
+    const logger = { debug() {}, info() {}, warn, error() {} };
+    node = await openNode({ database, model: createModel([customer]), clock });
+    for (let count = 0; count < 131; count++) {
+      nowMs += EXPIRES_AFTER_MS;
+      await tag('ada', 'a');
+    }
+    await node.close();
+    node = await openNode({ database, model: createModel([customer], [countByTag(1)]), clock, logger });
+    await onceBuilt(() => node.queries.readProjection({ ...all, projection: 'recent' }, anyCall));
+    expect(lines).toHaveLength(1);
+  });
+
   it('fills pages past the keys that have expired', async () => {
     await openVersion(1);
     for (const name of ['a', 'b', 'd', 'f', 'h']) await tag(name, name);

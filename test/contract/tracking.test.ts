@@ -193,6 +193,18 @@ describe('messages', () => {
     expect((await events('ana')).map(({ metadata }) => metadata.messageId)).toEqual(['next', 'last']);
   });
 
+  it('get a warning if a retry after a login is too far back to be found', async () => {
+    const visit = (at: number) => page({ anonymousId: 'device', messageId: `visit-${at}` });
+    await send(
+      Array.from({ length: 101 }, (_, at) => visit(at)),
+      BROWSER,
+    );
+    await send([{ ...visit(1), userId: 'ana' }], BROWSER);
+    expect(await metrics.text()).not.toContain('maybe-repeated');
+    await send([{ ...visit(0), userId: 'ana' }], BROWSER);
+    expect(await metrics.text()).toContain('maybe-repeated');
+  });
+
   it('that are bad are rejected by name, and the rest of their batch is stored', async () => {
     const ana = (fields: Fields) => page({ userId: 'ana', ...fields });
     const cases: [unknown, string | undefined][] = [

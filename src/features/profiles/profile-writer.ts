@@ -30,7 +30,7 @@ import {
 } from '../../core/shop/profile/earlier-addresses.js';
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
-import { GROWING_PARTS, overfullParts } from '../../core/shop/profile/full-state.js';
+import { GROWING_PARTS, maybeRestoredTraits, overfullParts } from '../../core/shop/profile/full-state.js';
 import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
@@ -401,13 +401,16 @@ export class ProfileWriter {
     });
     const tags =
       tagged && decideFittingTags(tagged, withoutRedactedListTags(tagged, statement.tags!), statement.asOfMs);
+    const restored = maybeRestoredTraits(own.state, decision.events).map(
+      (path) => ({ code: 'maybe-removed', path }) as const,
+    );
     const address = own.keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
     return {
       ...decision,
       changesAddress: address?.isNews,
       events: [...decision.events, ...email.events, ...(consents?.events ?? []), ...(tags?.events ?? [])],
       times: { ...decision.times, ...email.times, ...consents?.times, ...tags?.times, ...address?.times },
-      notices: [...owned.notices, ...redacted.notices, ...email.notices],
+      notices: [...owned.notices, ...redacted.notices, ...email.notices, ...restored],
       outdated: [
         ...decision.outdated,
         ...redacted.outdated,

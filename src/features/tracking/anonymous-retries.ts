@@ -9,6 +9,14 @@ import type { WriterParts } from './message-writer.js';
 /** The allowance for a message's time in transit, by which the corrected times of two attempts can differ. */
 const TRANSIT_MS_MAX = 60_000;
 
+interface AnonymousAppends {
+  readonly ids: ReadonlySet<string>;
+  /** A message up to this time may be among the events that were not searched. */
+  readonly unsearchedUntilMs: number;
+}
+
+const NONE: AnonymousAppends = { ids: new Set(), unsearchedUntilMs: Number.NEGATIVE_INFINITY };
+
 /**
  * Returns the append ids of a device's latest anonymous messages, in hexadecimal. The browser's library adds the `userId`
  * to a message that it sends again after a login, so the retry names another customer than the first attempt.
@@ -22,21 +30,26 @@ export async function anonymousAppendIds(
   sinceMs: number,
   isWanted: (appendId: string) => boolean,
   context: CallContext,
-): Promise<ReadonlySet<string>> {
+): Promise<AnonymousAppends> {
   const { hiddenIds, claims } = people.services;
-  const ids = new Set<string>();
   const device = normalized({ kind: ANONYMOUS, value: anonymousId });
-  if (isJunk(device) || !(await hiddenIds.load(context))) return ids;
+  if (isJunk(device) || !(await hiddenIds.load(context))) return NONE;
   const customerId = (await claims.lookUp(device, context).claim())?.state.customerId;
-  if (customerId === undefined) return ids;
+  if (customerId === undefined) return NONE;
   const stream = { customerId, aggregateType: ACTIVITY, ...LINEARIZABLE };
   const last = await store.get(stream, context);
-  if (last.status !== 'found' || last.recordedAtMs < sinceMs - TRANSIT_MS_MAX) return ids;
-  const request = { ...stream, direction: 'backwards', limit: TRACKING_LIMITS.deviceEventsMax } as const;
+  if (last.status !== 'found' || last.recordedAtMs < sinceMs - TRANSIT_MS_MAX) return NONE;
+  const request = { ...stream, direction: 'backwards', limit: TRACKING_LIMITS.deviceEventsMax + 1 } as const;
+  const found = { ...NONE, ids: new Set<string>() };
+  let count = 0;
   for await (const { events } of store.read(request, context))
-    for (const id of events.map(({ appendId }) => hexText(appendId)).filter(isWanted)) ids.add(id);
-  if (ids.size === 0) return ids;
+    for (const { appendId, recordedAtMs } of events) {
+      const id = hexText(appendId);
+      if (++count === request.limit) found.unsearchedUntilMs = recordedAtMs + TRANSIT_MS_MAX;
+      else if (isWanted(id)) found.ids.add(id);
+    }
+  if (found.ids.size === 0) return found;
   // Verify that the customer really holds the device. This runs only for retries, which are rare.
   const holder = await people.identify({ identifiers: [device], isPassive: true, isDryRun: true }, context);
-  return holder.customerId === customerId ? ids : new Set();
+  return holder.customerId === customerId ? found : NONE;
 }

@@ -44,7 +44,7 @@ export const TRACKING_LIMITS = {
   sendersBytesMax: 32 * 1024 * 1024,
   /**
    * @limit tracking Recent anonymous events of a device that tracking searches to recognise a retry after a login. The
-   * retried message is stored a second time.
+   * retried message is stored a second time, with the warning `maybe-repeated`.
    */
   deviceEventsMax: 100,
   /** @limit tracking Time for which `status` shows a fault of the model after it last failed on a message. The finding ends. */

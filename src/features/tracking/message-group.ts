@@ -31,7 +31,7 @@ import {
   senderOf,
   type TrackedMessage,
 } from './tracked-message.js';
-import { ledgerWarning, OLD_MESSAGE, type Warning } from './warnings.js';
+import { ledgerWarning, MAYBE_REPEATED, OLD_MESSAGE, type Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. `crawler`: its key has dropped it. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | 'crawler' | Rejection;
@@ -236,7 +236,11 @@ export class MessageGroup {
         this.#context,
       );
       for (const [at, { index }] of items.entries())
-        if (stored.has(ids[at]!)) this.#outcomes[index] = 'repeated';
+        if (stored.ids.has(ids[at]!)) this.#outcomes[index] = 'repeated';
+      const doubtful = items.find(
+        ({ tracked }, at) => !stored.ids.has(ids[at]!) && tracked.earliestAtMs <= stored.unsearchedUntilMs,
+      );
+      if (doubtful !== undefined) this.#warnings.push([doubtful.index, MAYBE_REPEATED]);
     } catch (thrown) {
       // A junk or blocked anonymous id has no customer.
       if (!(asRejection(thrown, 'no-identity') instanceof Rejection))

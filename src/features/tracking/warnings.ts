@@ -4,7 +4,14 @@ import { SALE_WARNINGS, type SaleWarning } from '../reports/warnings.js';
 
 /** Says that an accepted message may not count as its sender expects. */
 export interface Warning {
-  readonly reason: SaleWarning | 'only-activity' | 'bad-products' | 'bad-field' | 'wrong-clock' | 'old-fact';
+  readonly reason:
+    | SaleWarning
+    | 'only-activity'
+    | 'bad-products'
+    | 'bad-field'
+    | 'wrong-clock'
+    | 'old-fact'
+    | 'maybe-repeated';
   readonly detail: string;
 }
 
@@ -30,6 +37,12 @@ export const CLOCK_CORRECTED: Warning = {
 export const CLOCK_DOUBTED: Warning = {
   reason: 'wrong-clock',
   detail: "The message keeps its time, although sentAt is more than a day ago. Check the server's clock.",
+};
+
+export const MAYBE_REPEATED: Warning = {
+  reason: 'maybe-repeated',
+  detail:
+    'The device has sent too many anonymous messages since this one to search them all. If it was also sent before the login, it is stored twice.',
 };
 
 export const OLD_MESSAGE: Warning = { reason: OLD_FACT.code, detail: OLD_FACT.message };

@@ -16,7 +16,7 @@ import {
 
 /**
  * @limit model Bursts of events that expire separately under `expiresAfterMs`, per key and partition. The oldest bursts
- * are merged and expire together.
+ * are merged, so a total may include expired events. The node logs a warning when it counts such a key.
  */
 const EXPIRING_RUNS_MAX = 128;
 /** The estimated size of a run without its total. */
@@ -36,15 +36,21 @@ export class ExpiringTotals {
   private readonly expiresAfterMs: number;
   private readonly totalRowOf: (key: Uint8Array) => Uint8Array | undefined;
   private readonly keepsRuns: boolean;
+  private readonly onMerged: () => void;
   private readonly counted = new Map<string, Counted>();
   sizeBytes = 0;
 
-  /** @param areRunsKnown every node of the cluster can read runs */
+  /**
+   * @param areRunsKnown every node of the cluster can read runs
+   * @param onMerged is called when a key has too many runs to keep them apart
+   */
   constructor(
     definition: Projection,
     totalRowOf: (key: Uint8Array) => Uint8Array | undefined,
     areRunsKnown: boolean,
+    onMerged: () => void,
   ) {
+    this.onMerged = onMerged;
     this.definition = definition;
     this.expiresAfterMs = definition.expiresAfterMs!;
     this.totalRowOf = totalRowOf;
@@ -71,6 +77,7 @@ export class ExpiringTotals {
       : hasGrown
         ? boundedRuns(runs, this.definition, encoded)
         : runs;
+    if (counted.keepsRuns && counted.runs.length < runs.length) this.onMerged();
     if (known === undefined) this.sizeBytes += encoded.length + sizeOf(counted.runs);
     else if (hasGrown) this.sizeBytes += sizeOf(runs.slice(-1));
     this.counted.set(name, counted);

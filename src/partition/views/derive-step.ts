@@ -103,6 +103,7 @@ export class DeriveStep {
                 this.guarded(definition),
                 rowsOf('total'),
                 environment.featureLevel() >= FEATURE_LEVELS.totalRuns,
+                () => environment.viewProblems.recordMergedRuns(this.listed(definition)),
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {

@@ -17,6 +17,7 @@ const NO_PROBLEMS: Problems = { failures: 0, lastFailure: '', isChanged: false, 
 export class ViewProblems {
   private readonly logger: Logger;
   private readonly byView = new Map<View, Problems>();
+  private readonly withMergedRuns = new Set<View>();
 
   constructor(logger: Logger) {
     this.logger = logger;
@@ -46,6 +47,16 @@ export class ViewProblems {
   recordDroppedKeys(index: View): void {
     const message = `a customer has more than ${LIMITS.eventKeysPerCustomerMax} keys, so its oldest ones no longer find it`;
     this.recordFailure(index, new RingfoldError('RESOURCE_EXHAUSTED', message));
+  }
+
+  /** This is only logged, because most builds from a long history merge runs, and their totals are rarely affected. */
+  recordMergedRuns(projection: View): void {
+    if (this.withMergedRuns.has(projection)) return;
+    this.withMergedRuns.add(projection);
+    this.warn(
+      projection,
+      "has merged a key's oldest bursts of events. If the key last expired between them, its total is too high until it expires again",
+    );
   }
 
   /** A function of the view blocked the node for one event. */

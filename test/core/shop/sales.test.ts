@@ -267,6 +267,56 @@ describe.each([
   });
 });
 
+describe('warns only past the limit on', () => {
+  const paid = (at: number, fields = {}) => order(1, { id: `${1000 + at}`, paidMinor: 50, ...fields });
+  const paymentId = 'placeholder-1';
+  it.for<[string, number, (ana: Stream, at: number) => unknown, SaleReport]>([
+    [
+      'orders with one number',
+      31,
+      (ana, at) => ana.report({ ...order(1), shop: `s${at}` }),
+      { ...order(1), shop: 'last' },
+    ],
+    ['payments of one amount', 32, (ana, at) => ana.report(paid(at)), payment('a', 50, { orderId: '9999' })],
+    [
+      'payments with one reference',
+      // Each order has three entries: itself, its payments and its cancellation.
+      66,
+      (ana, at) => ana.report(paid(at, { paymentId })),
+      payment(paymentId, 7, {}),
+    ],
+  ])('%s', ([, count, add, report]) => {
+    const isWarned = (length: number) => {
+      const ana = new Stream();
+      for (let at = 0; at < length; at++) add(ana, at);
+      return ana.report(report).warnings.includes('not-compared');
+    };
+    expect([isWarned(count), isWarned(count + 2)]).toEqual([false, true]);
+  });
+});
+
+it('warns an imported instalment that equals too many appended ones', () => {
+  const line = { ...reportOf(payment('a', 5), sha256Digest), entrance: 'file' } as const;
+  const areWarned = [31, 33].map((count) => {
+    const ana = new Stream();
+    for (let at = 0; at < count; at++) ana.append(money('payment-received', 5));
+    const target = { customerId: 'ana', nowMs: day(100), supports: () => true };
+    return decide(ledgerOf(ana.events, sha256Digest), line, target).lines[0]!.warnings.has('not-compared');
+  });
+  expect(areWarned).toEqual([false, true]);
+});
+
+it('does not warn of years of weekly payments of one amount', () => {
+  const ana = new Stream();
+  for (let week = 0; week < 60; week++) {
+    const [id, atMs] = [`${1000 + week}`, day(-7 * week)];
+    expect(ana.report(payment(id, 50, { orderId: id, paidAtMs: atMs })).warnings).not.toContain(
+      'not-compared',
+    );
+    expect(ana.report(order(1, { id, placedAtMs: atMs, paidMinor: 50 })).warnings).toEqual([]);
+  }
+});
+
 it('a move out is overtaken by a later statement for the former buyer', () => {
   const ana = new Stream();
   const ledger = () => ledgerOf(ana.events, sha256Digest);

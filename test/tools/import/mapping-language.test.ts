@@ -247,7 +247,7 @@ describe('a JSON record', () => {
 
   it('has no column for a path of more than 300 characters', () => {
     const longest = 'a'.repeat(300);
-    expect(jsonTableOf([{ [longest]: 1, [`${longest}a`]: 2 }]).names).toEqual([longest]);
+    expect(jsonTableOf([{ [longest]: 1, [`${longest}a`]: 2 }]).names).toEqual([longest, '(further fields)']);
   });
 
   it('that is broken is refused with the row that continues it, and the others are imported', async () => {

@@ -59,7 +59,30 @@ export function isLeftOut(state: CustomerState, field: WrittenField): boolean {
 
 /** Whether the field is older than all removals that the state remembers, so that a forgotten one may be later. */
 export function mayBeRestored(state: CustomerState, field: WrittenField): boolean {
-  if (field.part === 'consents' || !holds(state, field)) return false;
+  return field.part !== 'consents' && holds(state, field) && precedesRemovals(state, field);
+}
+
+/**
+ * Returns the paths of the traits that a statement's events may restore. Its tags need no such check, because they are
+ * decided from the person's events.
+ */
+export function maybeRestoredTraits(
+  before: Partial<CustomerState> | undefined,
+  events: readonly WrittenEvent[],
+): string[] {
+  const { changedAtMs, profile = {} } = before ?? {};
+  const times = changedAtMs?.traits;
+  if (changedAtMs === undefined || times === undefined) return [];
+  return writtenFields(events)
+    .filter(({ part, name }) => part === 'traits' && !Object.hasOwn(times, name))
+    .filter((field) => precedesRemovals({ changedAtMs, profile }, field))
+    .map(({ name }) => `traits.${name}`);
+}
+
+function precedesRemovals(
+  state: Pick<CustomerState, 'changedAtMs' | 'profile'>,
+  field: WrittenField,
+): boolean {
   const { untagged = {}, traits = {} } = state.changedAtMs;
   const [removals, countMax] =
     field.part === 'tags'

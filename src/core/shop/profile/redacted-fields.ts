@@ -17,7 +17,13 @@ import { NEVER, redactedAtMs } from './redaction-times.js';
 
 /** Something that the sender of a statement must be told about a field. */
 export interface FieldNotice {
-  readonly code: 'before-redaction' | 'after-redaction' | 'email-deleted' | 'email-kept' | 'email-passed-on';
+  readonly code:
+    | 'before-redaction'
+    | 'after-redaction'
+    | 'email-deleted'
+    | 'email-kept'
+    | 'email-passed-on'
+    | 'maybe-removed';
   readonly path: string;
 }
 

@@ -21,7 +21,7 @@ export const TRAIT_TEXT_LENGTH_MAX = 1000;
  */
 export const TRAIT_ITEMS_MAX = 50;
 /**
- * @limit write Deleted traits whose times a state keeps. An older event can restore a trait. An append then has the
+ * @limit write Deleted traits whose times a state keeps. An older event can restore a trait. An append, report or message then has the
  * warning `maybe-removed`.
  */
 export const DELETED_TRAITS_MAX = 100;

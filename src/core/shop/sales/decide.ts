@@ -19,6 +19,7 @@ import {
   statedBy,
 } from './ledger-entry.js';
 import { canBeEmbedded, hasOtherSums, lineEvents } from './line-events.js';
+import { exceedsMatchLimits } from './match-limits.js';
 import { salesOf } from './match-payments.js';
 import { itemsIn, orderValueOf } from './order-value.js';
 import { hasOrder, matchesOf } from './possible-duplicates.js';
@@ -53,6 +54,7 @@ export function decide(ledger: Ledger, report: Report, target: Target): Decision
   for (const settlement of own) {
     const drafted = settlement.drafted!;
     recordMatches(drafted, settlement, draft);
+    if (exceedsMatchLimits(drafted, draft, ledger)) drafted.decision.warnings.add('not-compared');
     if (embedded.includes(settlement)) continue;
     const inMetadata = settlement === main ? embedded.map(({ owner }) => owner) : [];
     drafted.decision.events = lineEvents(drafted, settlement.balance, settlement.events, inMetadata, target);

@@ -1,11 +1,12 @@
 import { CompactMultimap } from '../../../lib/collections/compact-multimap.js';
 import { isAdHoc, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
 import { isMoney } from './report.js';
-import { Timeline } from './timeline.js';
+import { NEAREST_MAX, Timeline } from './timeline.js';
 
 /**
- * @limit write Payments of a person with one reference. A reference that more share is a placeholder, and proves
- * nothing. All payments are stored.
+ * @limit write Orders and payments of a person with one reference, where an order counts up to four times.
+ * A reference that more share is a placeholder, and proves nothing. If another source has payments too,
+ * a report has the warning `not-compared`.
  */
 export const ENTRIES_PER_REFERENCE_MAX = 200;
 
@@ -44,6 +45,15 @@ export class EntryIndex {
     return this.#byKey.get(`order ${number}`);
   }
 
+  withReference(reference: string): readonly LedgerEntry[] {
+    return this.#byKey.get(`reference ${reference}`);
+  }
+
+  /** Whether another source group than the entry's has payments or refunds. */
+  hasOtherMoney(entry: LedgerEntry): boolean {
+    return this.#money.size > Number(this.#money.has(sourceGroupOf(entry)));
+  }
+
   /**
    * Returns the stored entries that share an id, a reference or an order number with the given ones, directly or
    * through other entries. Returns undefined if there are more than `countMax`.
@@ -60,7 +70,7 @@ export class EntryIndex {
   }
 
   /** Returns the payments or refunds of other source groups that have had this entry's amount, and are nearest in time. */
-  withAmountOf(entry: LedgerEntry): LedgerEntry[] {
+  withAmountOf(entry: LedgerEntry, countPerGroup = NEAREST_MAX): LedgerEntry[] {
     const found: LedgerEntry[] = [];
     for (const [sourceGroup, { waiting, byAmount }] of this.#money) {
       if (sourceGroup === sourceGroupOf(entry)) continue;
@@ -69,7 +79,7 @@ export class EntryIndex {
         byAmount.set(amountKey(other), timeline);
         timeline.add(other.seenAtMs, other);
       }
-      found.push(...(byAmount.get(amountKey(entry))?.nearest(entry.seenAtMs) ?? []));
+      found.push(...(byAmount.get(amountKey(entry))?.nearest(entry.seenAtMs, countPerGroup) ?? []));
     }
     return [...new Set(found)];
   }

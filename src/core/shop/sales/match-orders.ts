@@ -17,8 +17,8 @@ const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
  */
 export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
-/** Only this many orders with one internal id are compared. If more have it, it is a placeholder. */
-const ORDERS_PER_ID_MAX = 16;
+/** @limit write Orders of a customer with one internal id. Only the latest are compared, with the warning `not-compared`. */
+export const ORDERS_PER_ID_MAX = 16;
 
 export interface Order {
   /** The entries that say the order was placed. Empty while only its payments, refunds or changes are known. */

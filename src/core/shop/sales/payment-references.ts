@@ -14,8 +14,12 @@ export const STRIPE_ID = /^(?:ch|pi|py)_/;
 const INTERNAL_ID = 'id:';
 /** Excel keeps six digits of a number that has twelve or more. */
 const ROUNDED_ID = /^id:\d{6}0{6,}$/;
-/** This limit and the next keep the keys of any event within what an index accepts. */
-const IDS_MAX = 100;
+/**
+ * This limit and the next keep the keys of any event within what an index accepts.
+ * @limit write References, or order numbers, that are read from one payment. The others match nothing, with the
+ * warning `not-compared`.
+ */
+export const IDS_MAX = 100;
 const KEY_LENGTH_MAX = 160;
 
 /** Normalizes an order id for comparisons, because one source writes `#1001` and another `1001`. */

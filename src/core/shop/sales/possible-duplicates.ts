@@ -17,7 +17,10 @@ import { isSameMoney } from './sums.js';
 const SIMULTANEOUS_WITHIN_MS = 10 * 60_000;
 const METHOD_WITHOUT_STRIPE =
   /cash|\bcod\b|bacs|bank|transfer|che(?:que|ck)\b|money.order|manual|paypal|ppcp|gift|vorkasse|berweisung|nachnahme/;
-/** If a possible duplicate is connected to more entries than this, it is judged alone, without its sale. */
+/**
+ * If a possible duplicate is connected to more entries than this, it is judged without its sale. That hides no
+ * duplicate, because a sale can only rule one out.
+ */
 const EXAMINED_ENTRIES_MAX = 100;
 
 /** Returns the entries in which other source groups report the same sale's payments, or its refunds. */
@@ -55,7 +58,7 @@ export function hasOrder({ orders }: Sale): boolean {
  * Whether two entries of different sales can be the same money. They cannot if they have one source, or if each is tied
  * to its own order.
  */
-function mayOverlap(one: LedgerEntry, other: LedgerEntry): boolean {
+export function mayOverlap(one: LedgerEntry, other: LedgerEntry): boolean {
   const isOfOrder = (entry: LedgerEntry) => entry.scope === 'order' || entry.entrance === 'tracking';
   const isOwnAppend = one.source === other.source && (isAdHoc(one) || isAdHoc(other));
   return sourceGroupOf(one) !== sourceGroupOf(other) && !isOwnAppend && !(isOfOrder(one) && isOfOrder(other));
@@ -81,7 +84,7 @@ export function areCompatible(one: LedgerEntry, other: LedgerEntry): boolean {
 }
 
 /** Returns the time between two entries, or zero if either time is unknown. */
-function apartMs({ atMs: one }: LedgerEntry, { atMs: other }: LedgerEntry): number {
+export function apartMs({ atMs: one }: LedgerEntry, { atMs: other }: LedgerEntry): number {
   return one === undefined || other === undefined ? 0 : Math.abs(one - other);
 }
 

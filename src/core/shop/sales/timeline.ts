@@ -1,8 +1,8 @@
 /**
  * @limit write Orders with one number, or payments of one amount, that a report is compared with. Only the nearest
- * in time are compared. All are stored.
+ * in time are compared, with the warning `not-compared`.
  */
-const NEAREST_MAX = 32;
+export const NEAREST_MAX = 32;
 
 /** Items in order of time. It keeps a search short for a customer with many equal orders or payments. */
 export class Timeline<Item> {
@@ -14,16 +14,16 @@ export class Timeline<Item> {
     this.#entries.push({ atMs, item });
   }
 
-  nearest(atMs: number): Item[] {
+  nearest(atMs: number, count = NEAREST_MAX): Item[] {
     const entries = this.#entries;
     if (!this.#isSorted) entries.sort((one, other) => one.atMs - other.atMs);
     this.#isSorted = true;
-    let [low, high] = [0, entries.length - NEAREST_MAX];
+    let [low, high] = [0, entries.length - count];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (atMs - entries[middle]!.atMs >= entries[middle + NEAREST_MAX]!.atMs - atMs) low = middle + 1;
+      if (atMs - entries[middle]!.atMs >= entries[middle + count]!.atMs - atMs) low = middle + 1;
       else high = middle;
     }
-    return entries.slice(low, low + NEAREST_MAX).map(({ item }) => item);
+    return entries.slice(low, low + count).map(({ item }) => item);
   }
 }

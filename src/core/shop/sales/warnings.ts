@@ -25,6 +25,8 @@ export const WARNINGS = {
     "Several sources list single payments or refunds of this order, and only the highest sum counts. If they are parts of one total, report the order's own sums.",
   'may-count-twice':
     'Another source has reported the same amount at about the same time, and both count. If it is the same money, report it with its order id.',
+  'not-compared':
+    "Too many of the customer's orders or payments share a number, a reference or an amount, so only some were compared. The sale may count twice. Give each order and payment an id of its own, and name the order in each payment.",
   'order-unknown':
     'The customer has no such order or payment yet. The report is kept, and joins it when it arrives.',
   'price-unknown':

@@ -33,11 +33,16 @@ export class FileTally {
   readonly customers = new CustomerCounts();
   readonly #balances = new OrderBalances();
   readonly #keys = new OccurrenceCounter();
+  readonly #keysMax: number;
   #keyCount = 0;
   readonly #refused = new WeakSet<SourceRecord>();
   #last: SourceRecord | undefined;
   /** The internal id of the last record's order. It keeps two orders with one number apart. */
   #internalId = '';
+
+  constructor(keysMax = KEYS_MAX) {
+    this.#keysMax = keysMax;
+  }
 
   get rowsUsed(): number {
     return [...this.leftOut.values()].reduce(
@@ -108,7 +113,7 @@ export class FileTally {
       );
     const total =
       inTotal.length === 0 ? [] : [`More refunded than paid in the whole file: ${inTotal.join('; ')}.`];
-    if (this.#keyCount === KEYS_MAX)
+    if (this.#keyCount === this.#keysMax)
       total.push(
         'The file has too many events to find all repeats, so the sums in this summary may be too high.',
       );
@@ -121,7 +126,12 @@ export class FileTally {
     internalId: string,
   ): boolean {
     // Export lines are never repeats, because the lines of one exported append share their id.
-    if (!isNamed || stored !== undefined || exportedRevision !== undefined || this.#keyCount === KEYS_MAX)
+    if (
+      !isNamed ||
+      stored !== undefined ||
+      exportedRevision !== undefined ||
+      this.#keyCount === this.#keysMax
+    )
       return false;
     if (this.#keys.next(digestOf(`${customerId}\0${appendId}${internalId}`)) > 1) return true;
     this.#keyCount++;

@@ -1,4 +1,5 @@
 import { shorten } from '../../../lib/text/shorten.js';
+import { FURTHER_FIELDS } from '../../../sources/json-table.js';
 
 /** Limits the tracked columns, because JSON records can have any number of field names. */
 const COLUMNS_MAX = 10_000;
@@ -80,6 +81,8 @@ export class ColumnUse {
 
 /** Returns the rank of the column's topic, or -1 if it is not about consent, status or money. */
 function topicOf({ name, examples }: UnusedColumn): number {
+  // Fields without a column may be about anything.
+  if (name.endsWith(FURTHER_FIELDS)) return TOPICS.length;
   const words = wordsOf(name);
   const topic = TOPICS.findIndex((pattern) => pattern.test(words));
   const isMoney = examples.every((text) => AMOUNT.test(text) && !DOTTED_DATE.test(text));

@@ -6,7 +6,7 @@ import { hasOnlyPhone } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { Remarks } from '../report/remarks.js';
 import { type CustomerNumbers, isNamedByNumber, readCustomerNumbers } from './customer-numbers.js';
-import { IndexLookup } from './index-lookup.js';
+import { COMMON_ID, IndexLookup, isCommon } from './index-lookup.js';
 import { type KnownCustomer, storedCustomer } from './known-customer.js';
 import { NOT_CHECKED } from './match-remarks.js';
 import { localBuyerId, provesNumber } from './number-match.js';
@@ -124,6 +124,10 @@ export class EvidenceFinder {
       const record = records[at]!;
       const others = (ids: readonly (string | undefined)[] = []) =>
         [...new Set(ids)].filter((id): id is string => id !== undefined && id !== idOf(record));
+      // Colleagues share a phone number, which matters only if the record has no address.
+      const byContact = record.person.email === '' ? phones.get(phone) : emails.get(email);
+      if (isCommon(orders.get(order)) || isCommon(byContact))
+        this.#remarks.add(COMMON_ID, record.appends[0]!);
       // Older versions stored the phone number of an order only as the customer id.
       const phoneIds = phone === '' ? [] : [...(phones.get(phone) ?? []), phone, record.person.writtenPhone];
       return {

@@ -1,12 +1,29 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
+import type { Remark } from '../../../sources/remark.js';
 
 /** Reading this many entries in pages costs about as much as looking up one key. */
 const ENTRIES_PER_KEY = 50;
 const ENTRIES_MAX = 500_000;
 const LOOKUPS_AT_ONCE_MAX = 64;
+/**
+ * @limit import Stored customers with one order number, payment id, email address or phone number. Only some are
+ * compared with a record, and the import warns with `common-id`.
+ */
 const CUSTOMERS_PER_KEY_MAX = 20;
+
+export const COMMON_ID: Remark = {
+  code: 'common-id',
+  text: () =>
+    `More than ${CUSTOMERS_PER_KEY_MAX} stored customers share a record's order number, payment id, email address or phone ` +
+    'number, so only some were compared. A sale or a person may count twice. Use the same customer ids in all sources.',
+};
+
+/** Whether the customers that were found for a key may be only a part of those who have it. */
+export function isCommon(customerIds: readonly string[] = []): boolean {
+  return customerIds.length > CUSTOMERS_PER_KEY_MAX;
+}
 
 /**
  * Finds the customers for many keys of an index. It also scans the index, in proportion to the number of keys
@@ -70,7 +87,7 @@ export class IndexLookup {
     for await (const { key, customerId } of pages) {
       const normal = this.#normalize(String(key));
       const customerIds = this.#entries.get(normal) ?? [];
-      if (customerIds.length < CUSTOMERS_PER_KEY_MAX) this.#entries.set(normal, [...customerIds, customerId]);
+      if (!isCommon(customerIds)) this.#entries.set(normal, [...customerIds, customerId]);
       this.#entryCount++;
     }
     this.#pageToken = pages.nextPageToken;
@@ -79,7 +96,7 @@ export class IndexLookup {
 
   async #lookUp(key: string): Promise<readonly string[]> {
     if (this.#isComplete) return this.#entries.get(this.#normalize(key)) ?? [];
-    const options = { ...this.#callOptions, limit: CUSTOMERS_PER_KEY_MAX };
+    const options = { ...this.#callOptions, limit: CUSTOMERS_PER_KEY_MAX + 1 };
     return (await this.#client.find(this.#index, key, options).toArray()).map(({ customerId }) => customerId);
   }
 }

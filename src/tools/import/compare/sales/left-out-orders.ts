@@ -23,7 +23,7 @@ import type { Remark } from '../../../../sources/remark.js';
 import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { LeftOut, UnplacedOrder } from '../../read/read-lines.js';
 import type { Remarks } from '../../report/remarks.js';
-import { IndexLookup } from '../../resolve/index-lookup.js';
+import { COMMON_ID, IndexLookup, isCommon } from '../../resolve/index-lookup.js';
 import type { WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
 import { unlessOlderNode } from './other-holders.js';
@@ -106,6 +106,9 @@ export class LeftOutOrders {
   async #holdersOf(orders: readonly ListedOrder[]): Promise<Map<ListedOrder, Map<string, Holder>>> {
     const byNumber = await this.#orders.find(orders.map(({ orderId }) => orderId));
     const byId = await this.#internalIds.find(orders.map(idKeyOf));
+    for (const order of orders)
+      if (isCommon(byNumber.get(order.orderId)) || isCommon(byId.get(idKeyOf(order))))
+        this.#parts.remarks.add(COMMON_ID, { ...order, customerId: '' });
     const candidates = orders.flatMap((order) =>
       [...(byNumber.get(order.orderId) ?? []), ...(byId.get(idKeyOf(order)) ?? [])].map((customerId) => ({
         order,

@@ -13,7 +13,7 @@ import { WRITE_KEYS_STREAM } from '../../../../core/write-keys.js';
 import { mapInBatches } from '../../../../lib/async/batches.js';
 import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
-import { IndexLookup } from '../../resolve/index-lookup.js';
+import { IndexLookup, isCommon } from '../../resolve/index-lookup.js';
 import { readStoredFeed } from '../stored-feed.js';
 import { saleEventOf } from './planned-ledger.js';
 
@@ -22,7 +22,6 @@ import { saleEventOf } from './planned-ledger.js';
  * are not recognised if they are stored under another customer. The import warns with `payments-not-searched`.
  */
 const PAYMENT_IDS_MAX = 2_000_000;
-const CUSTOMERS_PER_ID_MAX = 20;
 const PERSONS_AT_ONCE_MAX = 64;
 
 export interface Candidate {
@@ -37,6 +36,8 @@ export interface Holders {
   /** Describes the customer that the record names. */
   readonly buyer: Buyer | undefined;
   readonly candidates: readonly Candidate[];
+  /** Whether further customers may have one of its ids. */
+  readonly hasMore?: boolean;
 }
 
 interface Wanted {
@@ -77,13 +78,13 @@ export class OtherHolders {
     );
     const byOrder = await this.#orders.find(keys.flatMap(({ orders }) => orders));
     const byPayment = await this.#findPayments(keys.flatMap(({ payments }) => payments));
-    const found = keys.map(({ orders, payments }, at) => {
-      const ids = [
-        ...orders.flatMap((key) => byOrder.get(key) ?? []),
-        ...payments.flatMap((key) => byPayment.get(key) ?? []),
-      ];
-      return [...new Set(ids)].filter((id) => id !== wanted[at]!.customerId);
-    });
+    const byKey = keys.map(({ orders, payments }) => [
+      ...orders.map((key) => byOrder.get(key) ?? []),
+      ...payments.map((key) => byPayment.get(key) ?? []),
+    ]);
+    const found = byKey.map((ids, at) =>
+      [...new Set(ids.flat())].filter((id) => id !== wanted[at]!.customerId),
+    );
     const persons = await this.#personsOf(
       wanted.flatMap(({ customerId }, at) =>
         found[at]!.length > 0 ? [customerId, ...(mayMove ? found[at]! : [])] : [],
@@ -94,6 +95,7 @@ export class OtherHolders {
       const own = persons.get(ownId);
       return {
         buyer: mayMove ? buyerOf(ownId, own, appends[0]!.person) : undefined,
+        hasMore: byKey[at]!.some(isCommon),
         candidates: ids.map((customerId) => ({
           customerId,
           aggregate: 'customer',
@@ -129,7 +131,7 @@ export class OtherHolders {
     const isWhole = await readStoredFeed(this.#store, this.#callOptions, types, (event) => {
       for (const key of paymentKeysOf(saleEventOf(event))) {
         const ids = customerIds.get(key) ?? [];
-        if (ids.length < CUSTOMERS_PER_ID_MAX && !ids.includes(event.customerId))
+        if (!isCommon(ids) && !ids.includes(event.customerId))
           customerIds.set(key, [...ids, event.customerId]);
       }
       return customerIds.size < PAYMENT_IDS_MAX;

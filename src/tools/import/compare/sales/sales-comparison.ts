@@ -20,6 +20,7 @@ import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
 import type { Identities } from '../../resolve/identity-calls.js';
+import { COMMON_ID } from '../../resolve/index-lookup.js';
 import type { Comparison, Decision, WritePolicy } from '../comparison.js';
 import { reportOf } from '../lists/row-statement.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
@@ -221,6 +222,8 @@ export class SalesComparison implements Comparison {
       parts,
       policy.asOfMs !== undefined && policy.onChange === 'correct',
     );
+    for (const [at, { hasMore }] of holders.entries())
+      if (hasMore) this.#remarks.add(COMMON_ID, parts[at]!.appends[0]!);
     if (this.#holders.isIncomplete) this.#remarks.add(PAYMENTS_NOT_SEARCHED, sales[0]!);
     return new Map(
       parts.map(({ record, appends }, at) => [appends[0]!, { record, appends, ...holders[at]! }]),
