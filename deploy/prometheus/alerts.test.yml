@@ -22,6 +22,8 @@ tests:
       - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="NOT_OWNER"}', values: 0+3000x60 }
       - { series: 'ringfold_store_stopped{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_changed_folds{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_failed_folds{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_limit_drops_total{job="ringfold", instance="a", limit="tags"}', values: 3x60 }
       - { series: 'ringfold_lost_webhooks{job="ringfold", instance="a", key="shop", cause="model"}', values: 0x60 }
       - { series: 'ringfold_store_free_bytes{job="ringfold", instance="a"}', values: 50000000000-10000000x60 }
