@@ -65,7 +65,8 @@ export interface AggregateClient<Defined extends Aggregate> {
    * Like `Client.consume`, for the events of this aggregate. `eventTypes` narrows their type. The type of the
    * consumer's own state comes from the handler: `(event, { state }: Attempt<{ orders: number }>) => …`.
    *
-   * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names.
+   * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names. Set it
+   * anyway to have the compiler check their data.
    */
   consume<State = unknown, Result extends TypedResult<Defined> = never>(
     name: string,
@@ -116,7 +117,8 @@ export interface TypedChanges<Defined extends Aggregate, Targets extends readonl
 interface TypedAppend<Target, Event> {
   /** A definition or a name. The events of another aggregate have types only with its definition. */
   aggregate?: Target | undefined;
-  events: OneOrMany<Event>;
+  // The list's absent fields make an error compare a wrong event with all events, instead of an arbitrary one.
+  events: Event | (readonly Event[] & { type?: never; data?: never });
   expected?: Expected | undefined;
 }
 

@@ -10,11 +10,12 @@
  */
 
 import type { Aggregate } from '../core/model/aggregate.js';
-import type { EventOf, EventTypeOf } from '../core/model/aggregate-definition.js';
+import type { DefaultVersionOf, EventOf, EventTypeOf } from '../core/model/aggregate-definition.js';
 import type { customer } from '../core/shop/customer.js';
 
 /** A handler has this type only if there is no message. Use it without an alias, so that errors show the message. */
-export type Mistake<Message extends string> = { [Name in Message]: unknown };
+// biome-ignore lint/suspicious/noExplicitAny: with `unknown`, any other error in a result would cause a second one
+export type Mistake<Message extends string> = { [Name in Message]: any };
 
 export type MistakesIn<Defined extends Aggregate, Result> = ResultMistakes<Defined, Result>[number];
 
@@ -30,44 +31,40 @@ type AppendMistakes<Defined extends Aggregate, Append> = Append extends { events
 
 type EventMistakes<Defined extends Aggregate, Target, Event> = Defined extends unknown
   ? Event extends { type: infer Type extends string }
-    ? [Target] extends [Defined['type'] | undefined]
-      ? TypeMistakes<Defined, Target, Listed<Type>, Event>
-      : []
+    ? [EventTypeOf<Defined>] extends [never]
+      ? []
+      : [Target extends undefined ? 'customer' : Target] extends [Listed<Defined['type']>]
+        ? OwnEventMistakes<Defined, Listed<Type>, Event>
+        : [Target] extends [undefined]
+          ? Misspellings<Defined, Listed<Type>>
+          : []
     : []
   : [];
 
-type TypeMistakes<Defined extends Aggregate, Target, Type extends string, Event> =
-  Type extends Unjudged<Defined, Target>
-    ? []
-    : Type extends Listed<EventTypeOf<Defined>>
-      ? DataMistakes<Event, Extract<EventOf<Defined>, { type: FieldOf<Event, 'type'> }>, Type>
-      : string extends EventTypeOf<Defined>
-        ? []
-        : MayBeUnknownCustomer<Defined, Target> extends true
-          ? Misspellings<Type, EventTypeOf<Defined>>
-          : [`${Defined['type']} has no event '${Type}'`];
+/** Checks an event that is certain to go to the consumer's own aggregate. */
+type OwnEventMistakes<Defined extends Aggregate, Type extends string, Event> = Type extends ''
+  ? []
+  : Type extends Listed<EventTypeOf<Defined>>
+    ? DataMistakes<Defined, Type, Event>
+    : Type extends EventTypeOf<Defined>
+      ? []
+      : // The node's model may extend the built-in `customer`.
+        [Defined['type'], EventTypeOf<Defined>] extends ['customer', CustomerEventType]
+        ? Misspellings<Defined, Type>
+        : [`${Defined['type']} has no event '${Type}'`];
 
-/** Whether the event may go to a `customer` whose definition the compiler has not seen. */
-type MayBeUnknownCustomer<Defined extends Aggregate, Target> = Defined['type'] extends 'customer'
-  ? EventTypeOf<Defined> extends EventTypeOf<typeof customer>
-    ? true
-    : false
-  : undefined extends Target
-    ? true
-    : false;
+type CustomerEventType = EventTypeOf<typeof customer>;
 
-/** The event types that go to another aggregate, or all types if the definition has lost its own. */
-type Unjudged<Defined extends Aggregate, Target> = [EventTypeOf<Defined>] extends [never]
-  ? string
-  : Defined['type'] extends 'customer' | (undefined extends Target ? never : Target)
-    ? ''
-    : '' | EventTypeOf<typeof customer>;
-
-/** An event with a `version` may have an older shape. */
-type DataMistakes<Event, Wanted, Type extends string> =
-  FieldOf<Event, 'version'> extends undefined
-    ? ValueMistakes<FieldOf<Event, 'data'>, FieldOf<Wanted, 'data'>, Type>
-    : [];
+/** With a `version` or a `defaultVersion`, the data may have an older shape. */
+type DataMistakes<Defined extends Aggregate, Type extends string, Event> =
+  | FieldOf<Event, 'version'>
+  | DefaultVersionOf<Defined> extends undefined
+  ? ValueMistakes<
+      FieldOf<Event, 'data'>,
+      FieldOf<Extract<EventOf<Defined>, { type: FieldOf<Event, 'type'> }>, 'data'>,
+      Type
+    >
+  : [];
 
 /** `Fits` is `unknown` instead of `true`, so that its constraint is `unknown` too if the data is generic. */
 type ValueMistakes<
@@ -87,8 +84,11 @@ type WrongPaths<Given, Wanted> = [Given, Wanted] extends [object, Record<string,
     : `data.${WrongFields<Given, Wanted> & string}`
   : 'data';
 
-/** Includes `true` if some value of the given type has the wanted type as JSON. A `string` may be the wanted literal. */
-type MayFit<Given, Wanted, Depth extends 0[] = []> = unknown extends Given
+/**
+ * Includes `true` if some value of the given type has the wanted type as JSON. A `string` may be the wanted literal,
+ * and `{}` may be anything.
+ */
+type MayFit<Given, Wanted, Depth extends 0[] = []> = object extends Given
   ? true
   : Depth['length'] extends DepthMax
     ? true
@@ -103,16 +103,13 @@ type MayFit<Given, Wanted, Depth extends 0[] = []> = unknown extends Given
         : [Given, Wanted] extends [object, object]
           ? [WrongFields<Given, Wanted, [...Depth, 0]>] extends [never]
             ? true
-            : IsAnyObject<Given>
+            : false
           : Wanted extends Given
             ? true
             : false;
 
 /** Ends the comparison of recursive types. */
 type DepthMax = 5;
-
-/** True for `object`, and false for `{}`, which is also the type of an empty literal. */
-type IsAnyObject<Given> = [keyof Given] extends [never] ? (string extends Given ? false : true) : false;
 
 type WrongFields<Given, Wanted, Depth extends 0[] = []> = keyof {
   [Name in keyof Wanted as true extends MayFit<FieldOf<Given, Name>, Wanted[Name], Depth>
@@ -122,7 +119,14 @@ type WrongFields<Given, Wanted, Depth extends 0[] = []> = keyof {
       : Name]: true;
 };
 
-type Misspellings<Type extends string, Known extends string> = Known extends unknown
+type Misspellings<Defined extends Aggregate, Type extends string> = Type extends
+  | ''
+  | EventTypeOf<Defined>
+  | CustomerEventType
+  ? []
+  : Suggestions<Type, EventTypeOf<Defined>>;
+
+type Suggestions<Type extends string, Known extends string> = Known extends unknown
   ? IsOneEditApart<Lowercase<Type>, Lowercase<Known>> extends true
     ? [`there is no event '${Type}': did you mean '${Known}'?`]
     : []

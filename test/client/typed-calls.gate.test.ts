@@ -21,6 +21,7 @@ const wallet = defineAggregate({
     opened: { schema: z.strictObject({}), fold: (state) => state },
     closed: { schema: z.strictObject({}), fold: (state) => state },
     received: { schema: amount, fold: ({ cents }, { data }) => ({ cents: cents + data.cents }) },
+    frozen: { schema: z.strictObject({}), allow: () => 'it is never allowed', fold: (state) => state },
     won: {
       schema: amount,
       version: 2,
@@ -115,6 +116,18 @@ it("a result's events go to the consumer's aggregate if `customer` lacks them", 
     .poll(() => eventsOf(client, 'bo'))
     .toEqual(['customer tagged', 'wallet received', 'wallet closed', 'wallet won']);
   expect(await client.for(wallet).get('bo')).toMatchObject({ state: { cents: 12 } });
+});
+
+it("the result of `onRefused` goes to the consumer's aggregate too", async () => {
+  await using client = await openClient();
+  await using _consumer = client
+    .for(wallet)
+    .consume(
+      'refund',
+      { ...onOpening, onRefused: ({ customerId }) => ({ append: [{ customerId, events: received }] }) },
+      () => ({ append: [{ customerId: 'bo', events: { type: 'frozen', data: {} } }] }),
+    );
+  await expect.poll(() => eventsOf(client, 'ana')).toEqual(['wallet opened', 'wallet received']);
 });
 
 it('an ambiguous result means what it does in an untyped consumer, and causes a warning', async () => {

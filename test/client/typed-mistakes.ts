@@ -16,6 +16,7 @@ declare const client: Client;
 const wallets = client.for(wallet);
 const customers = client.for(customer);
 const customerId = 'ana';
+const aggregate = 'wallet';
 const data = { amount: 1 };
 const events = { type: 'received', data } as const;
 
@@ -32,6 +33,8 @@ wallets.write('ana', {
   ],
 });
 wallets.write('ana', { appends: [{ events: [{ type: 'rated', data: { tier: 'tin' } }], expected: 'any' }] });
+// @ts-expect-error Did you mean '"received"'?
+wallets.write('ana', { appends: [{ events: [events, { type: 'recieved', data }] }] });
 // @ts-expect-error Did you mean '"received"'?
 wallets.write('ana', { appends: [{ events: { type: 'recieved', data } }] });
 // @ts-expect-error Type 'string' is not assignable to type 'number'
@@ -60,12 +63,16 @@ wallets.consume('a', () => ({
 }));
 // @ts-expect-error the event 'received' has wrong or missing data.amount
 wallets.consume('a', (_) => ({
-  append: [{ customerId, events: { type: 'received', data: { amount: '1' } } }],
+  append: [{ customerId, aggregate: 'wallet', events: { type: 'received', data: { amount: '1' } } }],
 }));
 // @ts-expect-error the event 'received' has wrong or missing data.amount
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: {} } }] }));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: { amont: 1 } } }],
+}));
 // @ts-expect-error the event 'rated' has wrong or missing data.tier
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'rated', data: { tier: 'lead' } } }] }));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'rated', data: { tier: 'lead' } } }],
+}));
 // @ts-expect-error there is no event 'taged': did you mean 'tagged'?
 customers.consume('a', () => ({ append: [{ customerId, events: { type: 'taged', data } }] }));
 // @ts-expect-error the event 'tagged' has wrong or missing data.tag
@@ -87,7 +94,15 @@ const member = customer.extend({
 });
 // @ts-expect-error customer has no event 'lost'
 client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'lost', data } }] }));
+// @ts-expect-error the event 'tagged' has wrong or missing data.tag
+client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'tagged', data } }] }));
 
+wallets.consume(
+  'a',
+  // @ts-expect-error the event 'rated' has wrong or missing data.tier
+  { onRefused: (_) => ({ append: [{ customerId, aggregate, events: { type: 'rated', data } }] }) },
+  () => {},
+);
 wallets.consume(
   'a',
   // @ts-expect-error there is no event 'ratted': did you mean 'rated'?

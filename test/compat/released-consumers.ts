@@ -13,7 +13,14 @@ import {
   type TypedConsumeOptions,
   type TypedEvent,
 } from '../../src/client/index.js';
-import { type Aggregate, activity, z } from '../../src/core/model/index.js';
+import {
+  type Aggregate,
+  type AggregateDefinition,
+  activity,
+  type DefinedAggregate,
+  type EventOf,
+  z,
+} from '../../src/core/model/index.js';
 
 const wallet = defineAggregate({
   type: 'wallet',
@@ -37,6 +44,8 @@ declare const text: string;
 declare const loose: {
   unknown: unknown;
   object: object;
+  // biome-ignore lint/complexity/noBannedTypes: programs use this type
+  empty: {};
   record: Record<string, unknown>;
   some?: { amount?: number };
 };
@@ -79,17 +88,28 @@ wallets.consume('a', () => ({
 wallets.consume('a', () => ({
   append: [{ customerId, aggregate, events: { type: 'rated', version: 1, data: 1 } }],
 }));
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: loose.unknown } }] }));
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: loose.object } }] }));
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: loose.record } }] }));
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: loose.some } }] }));
 wallets.consume('a', () => ({
-  append: [{ customerId, events: { type: 'received', data: JSON.parse(text) } }],
+  append: [{ customerId, aggregate, events: { type: 'received', data: loose.unknown } }],
+}));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: loose.object } }],
+}));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: loose.empty } }],
+}));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: loose.record } }],
+}));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: loose.some } }],
+}));
+wallets.consume('a', () => ({
+  append: [{ customerId, aggregate, events: { type: 'received', data: JSON.parse(text) } }],
 }));
 wallets.consume('a', () => ({ append: [{ customerId, aggregate, events: JSON.parse(text) }] }));
 wallets.consume('a', ({ type, data }) => ({ append: [{ customerId, aggregate, events: { type, data } }] }));
 wallets.consume('a', () => ({
-  append: [{ customerId, events: { type: text ? 'received' : 'rated', data: rating } }],
+  append: [{ customerId, aggregate, events: { type: text ? 'received' : 'rated', data: rating } }],
 }));
 
 // Other results, annotations and explicit type arguments.
@@ -139,8 +159,12 @@ export function genericResult<
   wallets.consume('a', () => ({ state: data }));
   wallets.consume('a', () => ({ append: [{ customerId, events }] }));
   wallets.consume('a', () => ({ append: [{ customerId, events: { type, data } }] }));
-  wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data } }] }));
-  wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'received', data: { amount } } }] }));
+  wallets.consume('a', () => ({ append: [{ customerId, aggregate, events }] }));
+  wallets.consume('a', () => ({ append: [{ customerId, aggregate, events: { type, data } }] }));
+  wallets.consume('a', () => ({ append: [{ customerId, aggregate, events: { type: 'received', data } }] }));
+  wallets.consume('a', () => ({
+    append: [{ customerId, aggregate, events: { type: 'received', data: { amount } } }],
+  }));
 }
 
 export const widened: AggregateClient<Aggregate> = wallets;
@@ -153,3 +177,57 @@ wallets.consume(
   { eventTypes: ['received'] },
   wrapped(({ data }) => data.amount),
 );
+
+// The node's `customer` may have an event with the name of a wallet's event, and with other data.
+wallets.consume('a', () => ({
+  append: [{ customerId, events: { type: 'received', data: { parcel: text } } }],
+}));
+
+// An event without `version` has the shape of its `defaultVersion`.
+const won = { type: 'won', data: { euros: 2 } } as const;
+const prizes = defineAggregate({
+  type: 'prizes',
+  stateVersion: 1,
+  initial: 0,
+  events: {
+    lost: { schema: z.object({}), fold: () => 0 },
+    won: {
+      schema: z.object({ cents: z.number() }),
+      version: 2,
+      defaultVersion: 1,
+      upcast: { 1: ({ euros }: { euros: number }) => ({ cents: euros * 100 }) },
+      fold: (sum, { data }) => sum + data.cents,
+    },
+  },
+});
+client.for(prizes).consume('a', () => ({ append: [{ customerId, aggregate: 'prizes', events: won }] }));
+const annotated: DefinedAggregate<'prizes', number, EventOf<typeof prizes>> = prizes;
+client.for(annotated).consume('a', () => ({ append: [{ customerId, aggregate: 'prizes', events: won }] }));
+const winner = customer.extend({
+  stateVersion: 1,
+  initial: { cents: 0 },
+  events: {
+    tagged: { allow: () => true },
+    won: {
+      schema: z.object({ cents: z.number() }),
+      version: 2,
+      defaultVersion: 1,
+      upcast: { 1: ({ euros }: { euros: number }) => ({ cents: euros * 100 }) },
+      fold: (_, { data }) => data,
+    },
+  },
+});
+client.for(winner).consume('a', () => ({ append: [{ customerId, events: won }] }));
+
+// A `defaultVersion` does not keep one aggregate from taking the place of another.
+const counter = { type: 'counter', stateVersion: 1, initial: null } as const;
+const counted = { schema: z.number(), fold: () => null };
+[defineAggregate({ ...counter, events: { counted } })].push(
+  defineAggregate({ ...counter, events: { counted: { ...counted, defaultVersion: 1 } } }),
+);
+export const genericDefinition = <State, Schemas extends Record<string, unknown>>(
+  definition: AggregateDefinition<'counter', State, Schemas>,
+) => defineAggregate(definition);
+
+// The annotation turns the check off.
+wallets.consume('a', (): Effects => ({ append: [{ customerId, events: { type: 'receive', data: 1 } }] }));

@@ -143,6 +143,33 @@ describe('ringfold-client', () => {
     ];
     await run(join(ROOT, 'node_modules', '.bin', 'tsc'), [...options, 'program.mts'], directory);
   });
+
+  it("compiles released consumers, and explains a typed client's mistakes", async () => {
+    const directory = await project();
+    const source = (path: string) =>
+      readFileSync(join(ROOT, 'test', path), 'utf8')
+        .replace('../../src/client/index.js', 'ringfold-client')
+        .replace('../../src/core/model/index.js', 'ringfold-client/model');
+    const compile = (program: string) => {
+      writeFileSync(join(directory, 'program.mts'), program);
+      const options = [
+        '--noEmit',
+        '--strict',
+        '--exactOptionalPropertyTypes',
+        '--skipLibCheck',
+        '--module',
+        'nodenext',
+      ];
+      return run(join(ROOT, 'node_modules', '.bin', 'tsc'), [...options, 'program.mts'], directory);
+    };
+    await compile(source('compat/released-consumers.ts'));
+    const mistakes = source('client/typed-mistakes.ts');
+    const quotes = /@ts-expect-error (.*)/g;
+    const output = await compile(mistakes.replace(quotes, '')).then(() => '', String);
+    expect(output.match(/error TS.*/g)).toEqual(
+      [...mistakes.matchAll(quotes)].map(([, quote]) => expect.stringContaining(quote!)),
+    );
+  });
 });
 
 /** Without blocking, for the server in this process. */

@@ -107,13 +107,25 @@ export interface EventOfType<Name extends string, Data> extends FoldedEvent {
 }
 
 /** An aggregate that still knows its types: see `StateOf` and `EventOf`. */
-export interface DefinedAggregate<Type extends string, State, Event, Stored = Event> extends Aggregate {
+export interface DefinedAggregate<Type extends string, State, Event, Stored = Event, DefaultVersion = number>
+  extends Aggregate {
   readonly type: Type;
   readonly initial: State;
   /** These two carry types for `EventOf` and `StoredEventOf`. They do not exist at run time. */
   readonly '~event'?: Event;
   readonly '~stored'?: Stored;
+  /** Carries the type for `DefaultVersionOf`. It is a method, so that it makes no aggregate unassignable. */
+  '~defaultVersion'?(version: DefaultVersion): void;
 }
+
+/** Lets the compiler infer `Version` from a definition's events. It is always `unknown`, so it demands nothing. */
+export type InferDefaultVersion<Version> = [Version] extends [unknown]
+  ? unknown
+  : { events: Record<string, { defaultVersion?: Version }> };
+
+/** `never` if it is certain that no event of the aggregate has a `defaultVersion`. */
+export type DefaultVersionOf<Defined extends Aggregate> =
+  Defined extends DefinedAggregate<string, unknown, unknown, unknown, infer Version> ? Version : number;
 
 /**
  * The events that can be appended: the union of `{ type, data }` with each schema's input. `*` adds any other type.

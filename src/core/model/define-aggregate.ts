@@ -7,6 +7,7 @@ import type {
   AggregateDefinition,
   AppendableEvent,
   DefinedAggregate,
+  InferDefaultVersion,
   ReadableEvent,
 } from './aggregate-definition.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
@@ -39,9 +40,15 @@ import type { KeepLiterals } from './literal-inference.js';
  * Give `initial` a type (`initial: empty as Cart`) if too little can be inferred from its value, as from `[]`.
  * @throws INVALID_MODEL naming the place in the definition and what is wrong there
  */
-export function defineAggregate<const Type extends string, State, Schemas extends Record<string, unknown>>(
-  definition: AggregateDefinition<Type, State, Schemas, KeepLiterals<State>>,
-): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
+export function defineAggregate<
+  const Type extends string,
+  State,
+  Schemas extends Record<string, unknown>,
+  DefaultVersion = never,
+>(
+  definition: AggregateDefinition<Type, State, Schemas, KeepLiterals<State>> &
+    InferDefaultVersion<DefaultVersion>,
+): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>, DefaultVersion> {
   const checked = checkDefinition(definition);
   return aggregateOf(checked, new FoldGuard(), fingerprintsOfDefinition(checked));
 }

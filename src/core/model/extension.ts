@@ -4,6 +4,7 @@ import type {
   DefinedAggregate,
   EventDefinition,
   EventOfType,
+  InferDefaultVersion,
   ReadableEvent,
   SchemaOf,
 } from './aggregate-definition.js';
@@ -16,7 +17,7 @@ interface TypedData {
 
 /** A built-in aggregate that a model file can add to. */
 export interface ExtensibleAggregate<Type extends string, State, Event, Stored extends TypedData>
-  extends DefinedAggregate<Type, State, Event, Stored> {
+  extends DefinedAggregate<Type, State, Event, Stored, never> {
   /**
    * Returns this aggregate with more fields, events and rules. Export the result from a model file:
    *
@@ -39,13 +40,15 @@ export interface ExtensibleAggregate<Type extends string, State, Event, Stored e
   extend<
     Schemas extends Record<string, unknown> = Record<never, never>,
     Fields extends object = Record<never, never>,
+    DefaultVersion = never,
   >(
-    definition: ExtensionDefinition<State, Stored, Fields, Schemas>,
+    definition: ExtensionDefinition<State, Stored, Fields, Schemas> & InferDefaultVersion<DefaultVersion>,
   ): DefinedAggregate<
     Type,
     State & Fields,
     Event | AppendableEvent<Omit<Schemas, Stored['type']>>,
-    Stored | ReadableEvent<Omit<Schemas, Stored['type']>>
+    Stored | ReadableEvent<Omit<Schemas, Stored['type']>>,
+    DefaultVersion
   >;
 }
 
