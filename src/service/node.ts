@@ -263,6 +263,7 @@ export class RingfoldNode {
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
       engine,
+      logger,
       partitions: local,
       store: { write: (request, context) => this.store.write(request, context) },
       reasons: new RuleReasons({

@@ -170,3 +170,17 @@ it('a consumer needs no right for `customer` to append to its own aggregate', as
   }));
   await expect.poll(() => eventsOf(node.root, 'bo')).toEqual(['wallet received']);
 });
+
+it('a copy of the handled event fails if `customer` cannot take it, and is not credited again', async () => {
+  await using client = await openClient();
+  const wallets = client.for(wallet);
+  await wallets.append('ana', received);
+  const errors: unknown[] = [];
+  await using _consumer = wallets.consume(
+    'mirror',
+    { from: 'beginning', eventTypes: ['received'], onError: (error) => void errors.push(error) },
+    ({ customerId }) => ({ append: [{ customerId, events: received }] }),
+  );
+  await expect.poll(() => errors[0]).toMatchObject({ code: 'UNKNOWN_EVENT' });
+  expect(await wallets.get('ana')).toMatchObject({ state: { cents: 5 } });
+});

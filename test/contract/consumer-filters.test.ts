@@ -4,6 +4,7 @@ import { activity, createModel, customer } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
+import { RecordingLogger } from '../support/recording-logger.js';
 import { anEvent } from '../support/store-requests.js';
 import { onEmbeddedEngine, openConsumedNode } from './engine.js';
 
@@ -228,4 +229,18 @@ onEmbeddedEngine(() => {
       expect(recorded()).toEqual([['order-placed'], ['tagged']]);
     });
   });
+});
+
+it('logs once that a stopped process leaves events unhandled, and not that a wider one replaces it', async () => {
+  const logger = new RecordingLogger();
+  const mail = await openConsumedNode({ model: MODEL, logger });
+  const warnings = () => logger.lines.filter((line) => line.includes('skips events'));
+  mail.request = ORDERS;
+  await settle(mail);
+  await replace(mail, BOTH);
+  await settle(mail);
+  expect(warnings()).toEqual([]);
+  await replace(mail, TAGS);
+  await settle(mail);
+  expect(warnings()).toHaveLength(1);
 });

@@ -5,7 +5,7 @@ import { DELETED_TRAITS_MAX, TRAITS_MAX } from '../../src/core/shop/profile/trai
 import { anyCall } from '../support/open-node.js';
 import { onDay, peopleOf } from '../support/people.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
-import { openNode } from './engine.js';
+import { onEmbeddedEngine, openNode } from './engine.js';
 
 const { tagsMax, purposesMax, removedTagsMax } = CUSTOMER_STATE_LIMITS;
 
@@ -91,4 +91,18 @@ it('warns a late event that may undo a forgotten removal', async () => {
   expect((await append('ada', ...late)).warnings).toEqual([
     { code: 'maybe-removed', message: expect.stringContaining('"tags", "traits.old"') },
   ]);
+});
+
+onEmbeddedEngine(() => {
+  it('looks no state up for a tag while the cached one leaves room, and warns when the room is used up', async () => {
+    const { node, append } = await open();
+    await append('ada', ...names(tagsMax + 1).map(() => tagged('n0')));
+    const lookups = () => node.foldCache.hits + node.foldCache.misses;
+    const before = lookups();
+    for (const tag of names(20)) await append('ada', tagged(tag));
+    // The full check makes two lookups for each append. Background jobs may make a few.
+    expect(lookups() - before).toBeLessThan(20);
+    expect((await append('ada', ...names(tagsMax).map(tagged))).warnings).toBeUndefined();
+    expect((await append('ada', tagged('more'))).warnings).toMatchObject([{ code: 'too-many-tags' }]);
+  });
 });

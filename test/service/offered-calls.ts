@@ -47,7 +47,7 @@ function pythonCalls(): Set<CallName> {
   return new Set(
     CALL_NAMES.filter((name) => {
       const field = name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-      const byMethod = `\\.(unary|stream|_pages)\\(\\s*"${CALLS[name].methodName}"`;
+      const byMethod = `\\.(unary|stream|_pages)\\(\\s*(Origin\\()?"${CALLS[name].methodName}"`;
       return new RegExp(`${byMethod}|ExchangeCall\\(\\s*${field}=`).test(code);
     }),
   );

@@ -9,6 +9,8 @@ import type { Client, NewEvent } from '../types.js';
 
 type Result = Awaited<ReturnType<EventHandler>>;
 type Append = NonNullable<Effects['append']>[number];
+/** A timer or a refusal has no `type`. */
+type Handled = { readonly customerId: string; readonly type?: string };
 
 /** After these refusals, `customer` would refuse the event whatever its data. */
 const REFUSALS_OF_TYPE: readonly ErrorCode[] = ['UNKNOWN_EVENT', 'UNKNOWN_AGGREGATE', 'PERMISSION_DENIED'];
@@ -38,22 +40,23 @@ export class ResultRouter {
     if (typeof handler !== 'function') return handler;
     return (subject, attempt) => {
       const result = handler(subject, attempt);
-      return isThenable(result) ? Promise.resolve(result).then(this.#routeAll) : this.#routeAll(result);
+      const route = (settled: Result) => this.#routeAll(settled, subject as Handled);
+      return isThenable(result) ? Promise.resolve(result).then(route) : route(result);
     };
   }
 
-  readonly #routeAll = (result: Result): Result | Promise<Result> => {
+  #routeAll(result: Result, handled: Handled): Result | Promise<Result> {
     const appends = (result as Effects | undefined)?.append;
     if (!Array.isArray(appends)) return result;
     for (const append of appends) this.#warnOfOlderVersion(append);
     if (!appends.some((append) => this.#mayBeOwn(append))) return result;
-    return this.#route(appends).then((append) => ({ ...(result as Effects), append }));
-  };
+    return this.#route(appends, handled).then((append) => ({ ...(result as Effects), append }));
+  }
 
-  async #route(appends: readonly Append[]): Promise<Append[]> {
+  async #route(appends: readonly Append[], handled: Handled): Promise<Append[]> {
     const routed: Append[] = [];
     for (const append of appends) {
-      const isOwn = this.#mayBeOwn(append) && !(await this.#staysWithCustomer(append));
+      const isOwn = this.#mayBeOwn(append) && !(await this.#staysWithCustomer(append, handled));
       routed.push(
         isOwn
           ? { ...append, aggregate: this.#own.type, events: withVersions(this.#own, append.events) }
@@ -70,9 +73,11 @@ export class ResultRouter {
     return events.length > 0 && events.every((event) => eventVersions.has(event?.type));
   }
 
-  async #staysWithCustomer(append: Append): Promise<boolean> {
+  async #staysWithCustomer(append: Append, handled: Handled): Promise<boolean> {
     const types = eventsOf(append).map(({ type }) => type);
-    for (const type of types) {
+    // A copy of the handled event is meant for `customer`. In its own stream, it would count twice and be handled again.
+    const isCopy = append.customerId === handled.customerId && types.some((type) => type === handled.type);
+    for (const type of isCopy ? [] : types) {
       if (!(this.#answers.get(type) ?? (await this.#customerTakes(append.customerId, type)))) return false;
     }
     this.#warnOnce(

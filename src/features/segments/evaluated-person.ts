@@ -3,9 +3,9 @@ import { isAsStored } from '../identity/presumed-links.js';
 import type { Reading } from '../reading/reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
-import { decide, type PartialPredicate, unknownIfFailed, workingPartsOf } from './partial-predicate.js';
+import { decide, unknownIfFailed, workingPartsOf } from './partial-predicate.js';
 import { type FactSources, PersonFacts } from './person-facts.js';
-import type { Predicate } from './predicate.js';
+import type { PartialPredicate, Predicate } from './predicate.js';
 
 /** A person whose segments a caller asks for. */
 export class EvaluatedPerson {

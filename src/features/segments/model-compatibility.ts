@@ -10,11 +10,11 @@ import { shorten } from '../../lib/text/shorten.js';
 import type { InitialPath, StoredDefinition } from './aggregates.js';
 import { checkEventPaths } from './check-paths.js';
 import { valuesAt } from './comparison.js';
-import type { PartialPredicate } from './partial-predicate.js';
 import {
   invalidCondition,
   type LeafPredicate,
   leavesOf,
+  type PartialPredicate,
   type Predicate,
   parsePredicate,
 } from './predicate.js';

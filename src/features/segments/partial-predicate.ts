@@ -3,20 +3,7 @@ import { isExtension } from '../../core/model/built-in-versions.js';
 import { customer } from '../../core/shop/customer.js';
 import { evaluate } from './evaluate.js';
 import { isEvaluationFailure, type PersonFacts } from './person-facts.js';
-import type { GroupPredicate, Predicate } from './predicate.js';
-
-/** A single condition that does not fit the model. */
-export interface UnfitPredicate {
-  readonly kind: 'unfit';
-  /** The model may lack this aggregate. */
-  readonly aggregateType: string;
-}
-
-type SinglePredicate = Exclude<Predicate, GroupPredicate> | UnfitPredicate;
-
-export type PartialPredicate =
-  | SinglePredicate
-  | { readonly kind: GroupPredicate['kind']; readonly parts: readonly PartialPredicate[] };
+import type { PartialPredicate, Predicate, SinglePredicate, UnfitPredicate } from './predicate.js';
 
 export function workingPartsOf(predicate: PartialPredicate): Predicate[] {
   return singlePartsOf(predicate).filter((part) => part.kind !== 'unfit');

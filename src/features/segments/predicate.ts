@@ -399,3 +399,16 @@ function at<Result>(place: string, read: () => Result): Result {
     throw invalidCondition(place, (thrown as Error).message);
   }
 }
+
+/** A single condition that does not fit the model. */
+export interface UnfitPredicate {
+  readonly kind: 'unfit';
+  /** The model may lack this aggregate. */
+  readonly aggregateType: string;
+}
+
+export type SinglePredicate = Exclude<Predicate, GroupPredicate> | UnfitPredicate;
+
+export type PartialPredicate =
+  | SinglePredicate
+  | { readonly kind: GroupPredicate['kind']; readonly parts: readonly PartialPredicate[] };

@@ -102,7 +102,7 @@ class Exchange {
   constructor(stream: Stream, environment: ExchangeEnvironment, monitors: Monitors) {
     this.stream = stream;
     this.environment = environment;
-    this.#requestId = requestIdOf(stream);
+    this.#requestId = environment.monitoring && requestIdOf(stream);
     this.#monitors = monitors;
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;

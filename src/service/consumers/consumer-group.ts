@@ -28,11 +28,13 @@ import type { Partition } from '../../partition/partition.js';
 import { messageSizeBytes } from '../../partition/read/message-size.js';
 import { writeSizeBytes } from '../../partition/write/prepare-append.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
 import type { AccountGate } from '../access/account-gate.js';
 import { ProcessFilters } from './process-filters.js';
 
 export interface ConsumerGroupOptions {
   clock: Clock;
+  logger: Logger;
   gate: Pick<AccountGate, 'accounts' | 'callerOf'>;
   reasons: RefusalReasons;
   /** The store of the whole cluster, for the writes that handlers return. */
@@ -139,7 +141,12 @@ export class ConsumerGroup implements Consumer {
   /** Serves these partitions and no others. */
   serve(partitions: ReadonlySet<Partition>): void {
     this.endSilent();
-    this.filters.poll();
+    const narrowed = this.filters.poll();
+    if (narrowed !== undefined)
+      this.options.logger.warn(
+        narrowed,
+        `consumer '${this.name}' skips events that only a stopped process has asked for; start it again if you need them`,
+      );
     this.adapt();
     for (const [partition, { job, handle }] of this.served) {
       if (partitions.has(partition) && (job.consumption !== undefined || this.hasWorkIn(partition))) continue;

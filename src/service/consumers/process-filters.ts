@@ -1,4 +1,4 @@
-import { filterText } from '../../core/consumer-filter.js';
+import { type ConsumerFilter, covers, filterText, joinFilters } from '../../core/consumer-filter.js';
 import {
   type Demand,
   type Interest,
@@ -9,7 +9,7 @@ import type { Clock } from '../../ports/clock.js';
 
 /**
  * @limit consumer Time that an event waits for a process whose filter matches it. The filters of the running processes
- * take effect, and the event is skipped.
+ * take effect, the event is skipped, and the node logs a warning.
  */
 const SETTLE_MS = 5_000;
 
@@ -20,6 +20,8 @@ export class ProcessFilters {
   private readonly clock: Clock;
   private readonly byText = new Map<string, { filter: ProcessFilter; processes: number }>();
   private changedAtMs = 0;
+  /** The joint filter of the processes that have left since the demand last settled. */
+  #departed: ConsumerFilter | undefined;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -40,14 +42,22 @@ export class ProcessFilters {
     const known = this.byText.get(keyOf(filter))!;
     if (--known.processes > 0) return;
     this.byText.delete(keyOf(filter));
+    this.#departed = joinFilters([filter, this.#departed ?? filter]);
     this.unsettle();
   }
 
-  /** Marks the demand as settled once the filters have not changed for `SETTLE_MS`. Call it often. */
-  poll(): void {
+  /**
+   * Marks the demand as settled once the filters have not changed for `SETTLE_MS`. Call it often.
+   * @returns both filters as texts, if the running processes ask for less than the departed ones did
+   */
+  poll(): { before: string; now: string } | undefined {
     const { filters, isSettled } = this.demand;
-    if (isSettled || filters.length === 0 || this.clock.monotonicMs() - this.changedAtMs < SETTLE_MS) return;
+    if (isSettled || filters.length === 0 || this.clock.monotonicMs() - this.changedAtMs < SETTLE_MS)
+      return undefined;
     this.demand = { filters, isSettled: true };
+    const [before, now] = [this.#departed, joinFilters(filters)];
+    this.#departed = undefined;
+    return before && !covers(now, before) ? { before: filterText(before), now: filterText(now) } : undefined;
   }
 
   private unsettle(): void {
