@@ -9,13 +9,13 @@ import type {
   ReplicaMove,
 } from '../core/cluster/cluster-record.js';
 import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
-import type { RecordedFolds } from '../core/cluster/recorded-folds.js';
 import { RingfoldError } from '../core/errors.js';
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
 import { originFromMessage, originToMessage } from './origin.js';
 import { Reader } from './protobuf-runtime.js';
+import { foldsFromMessage, foldsToMessage } from './recorded-folds.js';
 import { finishedRestoreFromMessage } from './restore-step.js';
 import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
 import { recordedBackupFromWire } from './wire/recorded-backup.js';
@@ -126,7 +126,8 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
     case 'finish_restore': {
       const { restoreId, atMs, accounts } = command;
       const origins = command.origins.map(originToMessage);
-      return { finishRestore: { restoreId, atMs, origins, ...accountsToWire(accounts) } };
+      const folds = command.folds.map(foldsToMessage);
+      return { finishRestore: { restoreId, atMs, origins, folds, ...accountsToWire(accounts) } };
     }
     case 'change_access':
       return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
@@ -176,13 +177,14 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     case 'moveReplica':
       return { kind: 'move_replica', ...moveFromMessage(message.moveReplica ?? {}) };
     case 'finishRestore': {
-      const { restoreId, atMs, accounts, origins } = message.finishRestore ?? {};
+      const { restoreId, atMs, accounts, origins, folds } = message.finishRestore ?? {};
       return {
         kind: 'finish_restore',
         restoreId: restoreId ?? '',
         atMs: atMs ?? 0,
         accounts: accountsFromWire({ accounts }),
         origins: (origins ?? []).map(originFromMessage),
+        folds: (folds ?? []).map(foldsFromMessage),
       };
     }
     case 'setSessionKey':
@@ -207,27 +209,6 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     default:
       return undefined;
   }
-}
-
-function foldsToMessage(folds: RecordedFolds): ringfold.internal.IRecordedFolds {
-  return { ...folds, events: [...folds.events] };
-}
-
-function foldsFromMessage({
-  aggregate,
-  stateVersion,
-  initial,
-  events,
-}: ringfold.internal.IRecordedFolds): RecordedFolds {
-  return {
-    aggregate: aggregate ?? '',
-    stateVersion: stateVersion ?? 0,
-    initial: initial ?? '',
-    events: (events ?? []).map(({ type, fingerprint }) => ({
-      type: type ?? '',
-      fingerprint: fingerprint ?? '',
-    })),
-  };
 }
 
 function signedOutFromMessage({ id, expiresAtMs }: ringfold.internal.ISignedOutSession): SignedOutSession {

@@ -8,6 +8,7 @@ import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { coding } from './method.js';
 import { decodeOrigin, encodeOrigin } from './origin.js';
+import { decodeFolds, encodeFolds } from './recorded-folds.js';
 import { accountsFromWire, accountsToWire } from './wire/access.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './wire/model-summary.js';
 
@@ -29,7 +30,13 @@ function kindToMessage(step: RestoreStep): ringfold.internal.IRestoreStep {
     case 'keepers':
       return { keepers: step.content };
     case 'finish':
-      return { finish: { ...accountsToWire(step.accounts), origins: step.origins.map(encodeOrigin) } };
+      return {
+        finish: {
+          ...accountsToWire(step.accounts),
+          origins: step.origins.map(encodeOrigin),
+          folds: step.folds?.map(encodeFolds),
+        },
+      };
     case 'begin_partition':
       return { beginPartition: step };
     default:
@@ -56,7 +63,8 @@ export function decodeRestoreStep(bytes: Uint8Array): RestoreStep {
   if (keepers != null) return { kind: 'keepers', restoreId, hash, content: keepers };
   if (finish != null) {
     const origins = (finish.origins ?? []).map(decodeOrigin);
-    return { kind: 'finish', restoreId, accounts: accountsFromWire(finish), origins };
+    const folds = (finish.folds ?? []).map(decodeFolds);
+    return { kind: 'finish', restoreId, accounts: accountsFromWire(finish), origins, folds };
   }
   if (beginPartition != null) return { kind: 'begin_partition', restoreId, hash, ...basesOf(beginPartition) };
   const kind = partition == null ? undefined : PARTITION_ACTIONS[partition.action ?? 0];

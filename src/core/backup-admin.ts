@@ -1,6 +1,7 @@
 /** The calls with which `ringfold backup` reads the rows of a cluster. See docs/internals/decisions/0035-backups-hold-rows.md. */
 
 import type { Account } from './access/account.js';
+import type { RecordedFolds } from './cluster/recorded-folds.js';
 import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import { RingfoldError } from './errors.js';
@@ -37,6 +38,7 @@ export interface BackupMoment {
   readonly model: ModelSummary;
   readonly accounts: readonly Account[];
   readonly origins: readonly Origin[];
+  readonly folds: readonly RecordedFolds[];
   /** In the order of their ranges, without a gap. */
   readonly parts: readonly OpenPart[];
 }

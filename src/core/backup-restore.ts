@@ -1,6 +1,7 @@
 /** The restore of a whole backup into an empty cluster (docs/internals/decisions/0036). */
 import type { Account } from './access/account.js';
 import type { FinishedRestore } from './cluster/cluster-record.js';
+import type { RecordedFolds } from './cluster/recorded-folds.js';
 import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import type { KeyRange } from './key-range.js';
@@ -26,7 +27,12 @@ export type ClusterRestoreStep = StepBase &
   (
     | { readonly kind: 'check'; readonly cutVersions: readonly TruncationVersion[] }
     | ({ readonly kind: 'begin' } & RestoreBases)
-    | { readonly kind: 'finish'; readonly accounts: readonly Account[]; readonly origins: readonly Origin[] }
+    | {
+        readonly kind: 'finish';
+        readonly accounts: readonly Account[];
+        readonly origins: readonly Origin[];
+        readonly folds?: readonly RecordedFolds[];
+      }
   );
 
 /** A step for the partition that covers `hash`. Callers send `rows` and `keepers`. Only nodes send the other kinds. */

@@ -3,7 +3,7 @@ import { printable } from '../lib/text/printable.js';
 
 const NAMED_PARTS_MAX = 5;
 
-/** An aggregate whose folds differ from those with which its `stateVersion` was first run. */
+/** An aggregate whose `stateVersion` has been run with different folds. */
 export interface ChangedFold {
   readonly aggregate: string;
   /** The number in the model file. */

@@ -25,6 +25,7 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   change_access: { kind: 'change_access', change: { kind: 'turn_off' }, by: 'ops', atMs: 1_800_000_000_000 },
   finish_restore: {
     kind: 'finish_restore',
+    folds: [{ aggregate: 'wallet', stateVersion: 1, initial: 'a1', events: [] }],
     restoreId: 'r',
     atMs: 1_800_000_000_000,
     accounts: [],

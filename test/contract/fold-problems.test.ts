@@ -45,7 +45,7 @@ describe('a changed fold', () => {
   const extension = (events: object) => customer.extend({ stateVersion: 1, initial: { total: 0 }, events });
   const counting = { registered: { fold: () => ({ total: 1 }) } };
 
-  it('is reported after every restart, until it is undone or has a new stateVersion', async () => {
+  it('is reported after every restart, also if it is undone, until it has a new stateVersion', async () => {
     await start(aWallet());
     await recorded();
     for (let restart = 0; restart < 2; restart++) {
@@ -59,9 +59,9 @@ describe('a changed fold', () => {
     await start(aWallet({ stateVersion: 2, events: { paid: paidTwice } }));
     expect([await changed(), logged]).toEqual([[], []]);
     await start(aWallet());
-    expect([await changed(), logged]).toEqual([[], []]);
+    expect(await changed()).toMatchObject([{ events: ['paid'] }]);
     await start(withEvents({ paid, tipped: paidTwice }));
-    expect(await changed()).toMatchObject([{ events: ['tipped'] }]);
+    expect(await changed()).toMatchObject([{ events: ['paid', 'tipped'] }]);
   });
 
   it.for<[string, Aggregate, Aggregate, object[]]>([
@@ -107,21 +107,9 @@ describe('a changed fold', () => {
     await recorded();
     await start(after);
     expect(await changed()).toMatchObject(expected);
-  });
-
-  it('is adopted after a restore, which folds all events anew', async () => {
-    await start(aWallet());
-    await recorded();
-    await start(withEvents({ paid: paidTwice }));
-    await node.engine.catalog.propose({
-      kind: 'finish_restore',
-      restoreId: 'r',
-      atMs: 1,
-      accounts: [],
-      origins: [],
-    });
-    await recorded();
-    expect(await changed()).toEqual([]);
+    if (expected.length > 0) await recorded('mixed');
+    await start(before);
+    expect(await changed()).toMatchObject(expected);
   });
 
   it('is adopted in silence by an older store, which records nothing before its upgrade', async () => {

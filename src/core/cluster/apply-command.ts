@@ -150,7 +150,7 @@ function withSessions(record: ClusterRecord, command: SessionCommand, index: num
 
 function withRestore(
   record: ClusterRecord,
-  { restoreId, atMs, origins, accounts: given }: Extract<ClusterCommand, { kind: 'finish_restore' }>,
+  { restoreId, atMs, origins, folds, accounts: given }: Extract<ClusterCommand, { kind: 'finish_restore' }>,
   index: number,
 ): Change {
   if (record.restore?.restoreId === restoreId) return record;
@@ -158,9 +158,9 @@ function withRestore(
   try {
     const accounts = hasTakenAccounts ? restoredAccounts(given) : record.accounts;
     // Restored accounts must not revive sessions. The next sign-in creates a new key.
-    // Restored events are folded anew, so the nodes record their folds again.
     const { sessions: _sessions, folds: _folds, ...kept } = record;
-    return { ...kept, index, accounts, origins, restore: { restoreId, atMs, hasTakenAccounts } };
+    const restore = { restoreId, atMs, hasTakenAccounts };
+    return { ...kept, index, accounts, origins, restore, ...(folds.length > 0 && { folds }) };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;
     throw thrown;

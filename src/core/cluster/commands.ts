@@ -78,13 +78,15 @@ export type ClusterCommand =
       readonly atMs: number;
       readonly accounts: readonly Account[];
       readonly origins: readonly Origin[];
+      /** The folds that have made the states of the restored truncated streams. */
+      readonly folds: readonly RecordedFolds[];
     }
   /**
    * Replaces the last recorded backup even if that has a later time, so that a clock that was once ahead cannot hide
    * later backups.
    */
   | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
-  /** Adds the state versions and events of a node's model that the record lacks. */
+  /** Adds the state versions, events and changes of a node's model that the record lacks. */
   | { readonly kind: 'record_folds'; readonly folds: readonly RecordedFolds[] }
   | ({ readonly kind: 'change_access' } & AccessCommand)
   | SessionCommand;

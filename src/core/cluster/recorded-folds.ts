@@ -1,12 +1,15 @@
 /**
- * The cluster record keeps the folds with which each state version was first run. A fingerprint is never replaced. See
+ * The cluster record keeps the folds with which each state version has been run. See
  * docs/internals/decisions/0088-fold-fingerprints.md.
  */
 import type { FoldFingerprints } from '../model/aggregate.js';
-import { addedEvents } from '../model/fold-fingerprints.js';
+import { addedEvents, changedEvents } from '../model/fold-fingerprints.js';
 
 /** @limit model State versions of earlier models whose folds the cluster remembers. It forgets the oldest, and takes that version for a new one if it returns. */
 export const EARLIER_FOLDS_MAX = 32;
+
+/** Stands for a part that has been run with several fingerprints. It matches no model, because states of each remain. */
+const MIXED = 'mixed';
 
 export interface RecordedFolds extends FoldFingerprints {
   readonly aggregate: string;
@@ -20,15 +23,15 @@ export function sameVersionIn(
   return all.find((one) => one.aggregate === aggregate && one.stateVersion === stateVersion);
 }
 
-/** Whether a model has a state version or an event that is not recorded. */
+/** Whether a model has a state version, an event or a change that is not recorded. */
 export function hasNewFolds(recorded: readonly RecordedFolds[], model: readonly RecordedFolds[]): boolean {
   return model.some((folds) => {
     const known = sameVersionIn(recorded, folds);
-    return known === undefined || addedEvents(known, folds).length > 0;
+    return known === undefined || JSON.stringify(merged(known, folds)) !== JSON.stringify(known);
   });
 }
 
-/** Adds a model's new state versions and events. */
+/** Adds a model's new state versions and events, and marks what it has changed. */
 export function withNewFolds(
   recorded: readonly RecordedFolds[],
   model: readonly RecordedFolds[],
@@ -36,7 +39,14 @@ export function withNewFolds(
   const earlier = recorded.filter((folds) => sameVersionIn(model, folds) === undefined);
   const current = model.map((folds) => {
     const known = sameVersionIn(recorded, folds);
-    return known ? { ...known, events: [...known.events, ...addedEvents(known, folds)] } : folds;
+    return known ? merged(known, folds) : folds;
   });
   return [...earlier.slice(-EARLIER_FOLDS_MAX), ...current];
+}
+
+function merged(known: RecordedFolds, folds: RecordedFolds): RecordedFolds {
+  const events = new Map([...known.events, ...addedEvents(known, folds)].map((event) => [event.type, event]));
+  for (const type of changedEvents(known, folds)) events.set(type, { type, fingerprint: MIXED });
+  const initial = known.initial === folds.initial ? known.initial : MIXED;
+  return { ...known, initial, events: [...events.values()] };
 }

@@ -7,6 +7,7 @@ import type { CheckedDefinition } from './check-definition.js';
 import type { CheckedExtension } from './check-extension.js';
 import { fingerprintOf } from './fingerprint.js';
 import { UNLISTED } from './known-events.js';
+import { sourceTokens } from './source-tokens.js';
 
 export function fingerprintsOfDefinition({ initial, events }: CheckedDefinition): FoldFingerprints {
   const unlisted = events.unlisted ? [{ ...events.unlisted, type: UNLISTED }] : [];
@@ -14,7 +15,7 @@ export function fingerprintsOfDefinition({ initial, events }: CheckedDefinition)
     initial: fingerprintOf(initial),
     events: [...events.byType.values(), ...unlisted].map(({ type, fold, upcasters }) => ({
       type,
-      fingerprint: fingerprintOf(fold, upcasters),
+      fingerprint: fingerprintOfCode(fold, ...upcasters),
     })),
   };
 }
@@ -26,11 +27,17 @@ export function fingerprintsOfExtension(
 ): FoldFingerprints {
   const byType = new Map([...builtIn.events.byType.keys()].map((type) => [type, '']));
   for (const { type, fold, upcasters } of added.events)
-    if (fold) byType.set(type, fingerprintOf(fold, builtIn.events.byType.has(type) ? [] : upcasters));
+    if (fold)
+      byType.set(type, fingerprintOfCode(fold, ...(builtIn.events.byType.has(type) ? [] : upcasters)));
   return {
     initial: fingerprintOf(added.initial),
     events: [...byType].map(([type, fingerprint]) => ({ type, fingerprint })),
   };
+}
+
+/** Ignores the layout, because only a new `stateVersion` ends a false warning. */
+function fingerprintOfCode(...functions: readonly unknown[]): string {
+  return fingerprintOf(functions.map((code) => sourceTokens(String(code))));
 }
 
 /** Returns the types of the events that both definitions accept, but fold differently. */

@@ -73,8 +73,16 @@ export class NodeBackups implements BackupAdmin {
       await this.askOwners({ step: 'hold', momentId, digestsOnly }, owned, context);
       const parts = await this.askOwners({ step: 'open', momentId }, owned, context);
       await this.askOwners({ step: 'release', momentId }, owned, context);
-      const { foundedPartitionCount, accounts, origins = [] } = this.recordOf(clusterId);
-      return { momentId, foundedPartitionCount, model, accounts, origins, parts: inOrder(parts, fromHash) };
+      const { foundedPartitionCount, accounts, origins = [], folds = [] } = this.recordOf(clusterId);
+      return {
+        momentId,
+        foundedPartitionCount,
+        model,
+        accounts,
+        origins,
+        folds,
+        parts: inOrder(parts, fromHash),
+      };
     } catch (thrown) {
       // End the moment without waiting. A node that has just failed to answer must not delay the next attempt.
       void this.end({ momentId, nodeIds: [...owned.keys()] }, context);

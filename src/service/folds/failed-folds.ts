@@ -18,6 +18,10 @@ export const RECHECK_INTERVAL_MS = 10_000;
 const READ_MS_MAX = 5000;
 /** `ringfold status` gives a node half a second to answer. */
 const REFRESH_MS_MAX = 200;
+/** A failing state is never cached, so each check folds it again. Checks may take this share of the time. */
+const CHECK_SHARE = 0.02;
+/** Unused time for checks is saved up over this period. */
+const CHECK_WINDOW_MS = 100_000;
 
 interface Failure {
   readonly fold: FailedFold;
@@ -35,6 +39,7 @@ export class FailedFolds {
   readonly #logger: Logger;
   readonly #failures = new Map<string, Failure>();
   #checking: Promise<unknown> | undefined;
+  #nextCheckAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host, clock: Clock, logger: Logger) {
     this.#host = host;
@@ -60,10 +65,8 @@ export class FailedFolds {
 
   /** Forgets the failures that are mended. It waits only briefly, and never rejects. */
   async refresh(): Promise<void> {
-    if (this.#failures.size === 0) return;
-    this.#checking ??= Promise.all(
-      [...this.#failures].map(([key, failure]) => this.#check(key, failure)),
-    ).finally(() => {
+    if (this.#failures.size === 0 || this.#clock.monotonicMs() < this.#nextCheckAtMs) return;
+    this.#checking ??= this.#checkAll().finally(() => {
       this.#checking = undefined;
     });
     await within(this.#clock, REFRESH_MS_MAX, this.#checking);
@@ -80,6 +83,13 @@ export class FailedFolds {
     }
     const owners = this.#failures.get(key)?.owners;
     if (owners !== undefined && owners.size < OWNERS_MAX) owners.set(owner.customerId, owner);
+  }
+
+  async #checkAll(): Promise<void> {
+    const beganAtMs = this.#clock.monotonicMs();
+    await Promise.all([...this.#failures].map(([key, failure]) => this.#check(key, failure)));
+    const spentMs = Math.min(this.#clock.monotonicMs() - beganAtMs, READ_MS_MAX);
+    this.#nextCheckAtMs = Math.max(this.#nextCheckAtMs, beganAtMs - CHECK_WINDOW_MS) + spentMs / CHECK_SHARE;
   }
 
   /** Reads until a state still fails. That one is checked last next time, so that no removed customer's id stays. */

@@ -159,7 +159,8 @@ export class NodeRestores implements BackupRestores {
       await engine.catalog.requireLevel(FEATURE_LEVELS.signIn, 'restore accounts that list people');
     const atMs = Math.floor(clock.nowMs());
     const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
-    await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins });
+    const folds = engine.catalog.featureLevel < FEATURE_LEVELS.foldFingerprints ? [] : (step.folds ?? []);
+    await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins, folds });
     logger.info({ restoreId, by: context.principal }, 'a backup was restored');
     return await this.open(restoreId, context);
   }

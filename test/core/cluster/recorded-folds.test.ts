@@ -16,5 +16,5 @@ it('forgets the oldest state version, but none that the model still has', () => 
   for (let version = 1; version <= EARLIER_FOLDS_MAX + 2; version++)
     recorded = withNewFolds(recorded, [folds('cart', 1, `edit ${version}`), folds('wallet', version)]);
   expect(recorded[0]).toEqual(folds('wallet', 2));
-  expect(recorded).toContainEqual(folds('cart', 1, 'edit 1'));
+  expect(recorded).toContainEqual(folds('cart', 1, 'mixed'));
 });

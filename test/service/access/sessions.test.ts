@@ -65,7 +65,14 @@ describe('a session', () => {
     const { gate, record, session } = signedIn();
     const renew = { kind: 'set_session_key', key: 'next' } as const;
     expect(applyClusterCommand(record, renew, 2).record).toBe(record);
-    const restore = { kind: 'finish_restore', restoreId: 'r', atMs: 1, accounts: [], origins: [] } as const;
+    const restore = {
+      kind: 'finish_restore',
+      restoreId: 'r',
+      atMs: 1,
+      accounts: [],
+      origins: [],
+      folds: [],
+    } as const;
     gate.learn(applyClusterCommand(applyClusterCommand(record, restore, 2).record, renew, 3).record!);
     expect(() => gate.admit({ session })).toThrow('before a restore');
   });

@@ -267,7 +267,14 @@ export async function repairRaftRows(
     const partitions = divided.length === 0 ? renewed.partitions : divided;
     recovery.put(
       new SlotKeys(replica.slot).record(),
-      encodeClusterRecord({ ...renewed, partitions, splits: [], restore, accounts: record?.accounts ?? [] }),
+      encodeClusterRecord({
+        ...renewed,
+        partitions,
+        splits: [],
+        restore,
+        accounts: record?.accounts ?? [],
+        folds: record?.folds ?? [],
+      }),
     );
   }
   // The node clears the discarded slots when it runs.

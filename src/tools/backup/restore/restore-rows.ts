@@ -43,7 +43,8 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
     .update(JSON.stringify([manifest.id, untilMs ?? null, removalsDigest]))
     .digest('hex')
     .slice(0, RESTORE_ID_LENGTH);
-  const target = await checkTarget(options, restoreId);
+  const cutVersions = await truncationVersionsOf(options);
+  const target = await checkTarget(options, restoreId, cutVersions);
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
@@ -54,7 +55,14 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   try {
     const totals = await loadRows({ ...options, restoreId, checkpoints });
     const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
-    return { totals, finished: await finish(options, { kind: 'finish', restoreId, accounts, origins }) };
+    // Only truncated streams keep their states. All others are folded anew.
+    const folds = (manifest.folds ?? []).filter(({ aggregate, stateVersion }) =>
+      cutVersions.some((cut) => cut.aggregateType === aggregate && cut.stateVersion === stateVersion),
+    );
+    return {
+      totals,
+      finished: await finish(options, { kind: 'finish', restoreId, accounts, origins, folds }),
+    };
   } catch (thrown) {
     // Advise running the command again, except after a refusal or damage, whose messages give other advice. Printing
     // may fail, because the output may be closed after an interruption.
@@ -75,9 +83,12 @@ async function finish(options: RowRestoreOptions, step: RestoreStep): Promise<Fi
   throw new RingfoldError('UNAVAILABLE', "the nodes do not agree yet on the cluster's accounts");
 }
 
-async function checkTarget(options: RowRestoreOptions, restoreId: string): Promise<RestoreAnswer> {
+async function checkTarget(
+  options: RowRestoreOptions,
+  restoreId: string,
+  cutVersions: readonly TruncationVersion[],
+): Promise<RestoreAnswer> {
   const { client, callOptions } = options;
-  const cutVersions = await truncationVersionsOf(options);
   try {
     return await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
   } catch (thrown) {

@@ -9,7 +9,10 @@ import { PartWriter } from '../format/part-writer.js';
 import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';
 import { ClusterSnapshot } from './cluster-snapshot.js';
 
-type RowContents = Pick<Manifest, 'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'parts'>;
+type RowContents = Pick<
+  Manifest,
+  'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'folds' | 'parts'
+>;
 
 /**
  * Writes the parts of format 2. When a part breaks off, the remaining parts are read from a new snapshot. With
@@ -49,12 +52,19 @@ export async function takeRows(run: BackupRun): Promise<RowContents> {
 }
 
 function contentsOf(moment: BackupMoment, parts: BackupPart[]): RowContents {
-  const { foundedPartitionCount, model, accounts, origins } = moment;
+  const { foundedPartitionCount, model, accounts, origins, folds } = moment;
   const withRecentMarks = (part: BackupPart) => ({
     ...part,
     marks: recentMarks(part.marks ?? [], parts.length),
   });
-  return { foundedPartitionCount, model, accounts, origins, parts: parts.map(withRecentMarks) };
+  return {
+    foundedPartitionCount,
+    model,
+    accounts,
+    origins,
+    ...(folds.length > 0 && { folds }),
+    parts: parts.map(withRecentMarks),
+  };
 }
 
 async function takePart(

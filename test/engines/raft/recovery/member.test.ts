@@ -160,6 +160,13 @@ describe('a member that is forced to be a cluster of its own', () => {
     expect(await hurt.look()).toMatchObject({ healthy: true, findings: [], lost: {} });
   });
 
+  it('remembers the folds that have made its states', async () => {
+    const folds = [{ aggregate: 'wallet', stateVersion: 1, initial: 'a1', events: [] }];
+    await hurt.put(clusterKeys.record(), encodeClusterRecord({ ...(await record()), folds }));
+    await hurt.accept();
+    expect((await record()).folds).toEqual(folds);
+  });
+
   it('applies what is in its logs: it may have been acknowledged', async () => {
     await addEntries(3);
     expect(verdictOf(await hurt.look())).toEqual({ healthy: false, lost: {} });
