@@ -133,6 +133,35 @@ describe('a refused write that the program handles', () => {
     expect(await centsOf(mail, 'bob')).toBeUndefined();
   });
 
+  it.each(['retry', 'skip'] as const)(
+    "is refunded once if an operator's %s meets the handler",
+    async (action) => {
+      const mail = await open('handle');
+      await mail.handle('ana', credit('bob'));
+      await mail.finish(await mail.take(1), failure({ retryAfterMs: 0 }));
+      const taken = await mail.take(1);
+      await lock(mail, 'bob', '');
+      await Promise.all([mail.change(action), mail.finish(taken, credit('ana')), mail.change(action)]);
+      await mail.append('ana');
+      expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
+      expect([await centsOf(mail, 'ana'), await centsOf(mail, 'bob')]).toEqual([5, 0]);
+    },
+  );
+
+  it('does not count as stored when a process without the handler gets its event again', async () => {
+    const mail = await open('handle');
+    await mail.handle('ana', credit('bob'));
+    await mail.take(1);
+    await switchTo(mail, 'report');
+    await mail.change('forget');
+    await mail.finish(await mail.take(1), credit('bob'));
+    await mail.append('ana');
+    const notice = await mail.take(1);
+    expect(refusalIn(notice).error.message).toContain('refused when its event was first handled');
+    await mail.finish(notice, done());
+    expect(await mail.view()).toMatchObject({ parkedCount: 1 });
+  });
+
   it('parks a refund that is refused too', async () => {
     const mail = await open('handle');
     await lock(mail, 'ana', 'closed');

@@ -184,24 +184,28 @@ describe('a section of views and consumers', () => {
     });
   });
 
-  it('turns a write to a removed customer into a refusal without its data, if the program handles those', async () => {
-    const writesOf = { revision: 0, timer: undefined, attempts: 1, refusalMode: 'handle' } as const;
-    const totals = [
-      total('stayer', encodeConsumedStream({ ...ofStayer, writesOf, writes: [write('LEAVER', 'shop')] })),
-    ];
-    async function* pending() {
-      yield* [chunks[0]!, rows('consumer/mail/shop', { totals })].map(encodeCheckpointsChunk);
-    }
-    const left = await collect(checkpointsWithout(checkpointsWithout(pending(), isRemoved), isRemoved));
-    expect(Buffer.concat(left).includes('for LEAVER')).toBe(false);
-    const [row] = (decodeCheckpointsChunk(left[1]!) as DerivedRowsChunk).totals;
-    expect(decodeConsumedStream(row!.value)).toMatchObject({
-      writes: [],
-      timers: [
-        { refusal: { isFinal: true, origin: writesOf, cause: { error: { code: 'CUSTOMER_REMOVED' } } } },
-      ],
-    });
-  });
+  it.each(['pending', 'parked'])(
+    'turns a %s write to a removed customer into a refusal without its data, if the program handles those',
+    async (kind) => {
+      const writesOf = { revision: 0, timer: undefined, attempts: 1, refusalMode: 'handle' } as const;
+      const writes = [write('LEAVER', 'shop')];
+      const parked = [{ ...writesOf, writes, message: '', isDue: false }];
+      const unfinished = kind === 'pending' ? { writesOf, writes } : { parked, writes: [] };
+      const totals = [total('stayer', encodeConsumedStream({ ...ofStayer, ...unfinished }))];
+      async function* pending() {
+        yield* [chunks[0]!, rows('consumer/mail/shop', { totals })].map(encodeCheckpointsChunk);
+      }
+      const left = await collect(checkpointsWithout(checkpointsWithout(pending(), isRemoved), isRemoved));
+      expect(Buffer.concat(left).includes('for LEAVER')).toBe(false);
+      const [row] = (decodeCheckpointsChunk(left[1]!) as DerivedRowsChunk).totals;
+      expect(decodeConsumedStream(row!.value)).toMatchObject({
+        writes: [],
+        timers: [
+          { refusal: { isFinal: true, origin: writesOf, cause: { error: { code: 'CUSTOMER_REMOVED' } } } },
+        ],
+      });
+    },
+  );
 
   it('keeps the position of a scan that stood at a removed customer', async () => {
     const [list] = (await collect(checkpointsWithout(section(), isRemoved))).map(decodeCheckpointsChunk);

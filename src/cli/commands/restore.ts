@@ -145,8 +145,10 @@ async function restoreOne(
       `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +
         'statements out, or the model refuses the move to a later buyer.',
     );
-  if (totals.movedEvents > 0 && !settings.json)
-    await notes.prose('Consumers, subscribers and projections treat these events as new.');
+  if (totals.movedEvents > 0)
+    await notes.prose(
+      'Consumers, subscribers and projections treat these events as new. So consumers repeat their writes, such as transfers.',
+    );
   return EXIT.ok;
 }
 

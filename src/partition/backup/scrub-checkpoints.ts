@@ -106,7 +106,7 @@ class RemovalFilter {
 
   /**
    * Drops a consumer's pending and parked writes to removed customers and streams. Otherwise they could be sent after a
-   * restore, and bring their targets back. If the program handles refusals, a dropped pending write becomes one.
+   * restore, and bring their targets back. If the program handles refusals, a dropped write becomes one.
    */
   private async consumerRow(row: KeyedTotal): Promise<KeyedTotal> {
     const stream = decodeConsumedStream(row.value);
@@ -114,10 +114,7 @@ class RemovalFilter {
     const writes = await this.writes(stream.writes);
     const timers: ConsumerTimer[] = [];
     for (const timer of stream.timers) timers.push(...(await this.timer(timer)));
-    if (stream.writesOf?.refusalMode === 'handle' && !stream.writesOf.needsOperator)
-      for (const write of stream.writes)
-        if (!writes.some(({ appendId }) => appendId === write.appendId))
-          timers.push(refusalTimer(removedTargetRefusal(write, stream.writesOf)));
+    timers.push(...refusalsOfDropped(stream.writes, writes, stream.writesOf));
     const parked = [];
     for (const one of stream.parked) {
       if (one.timer?.refusal !== undefined) {
@@ -126,6 +123,7 @@ class RemovalFilter {
         continue;
       }
       const left = await this.writes(one.writes);
+      timers.push(...refusalsOfDropped(one.writes, left, one));
       const hasLost = left.length < one.writes.length || left.some((write, at) => write !== one.writes[at]);
       // If a write was dropped, replace the error message too, because it may quote the write or name its customer.
       if (!hasLost) parked.push(one);
@@ -166,6 +164,17 @@ class RemovalFilter {
     this.dropped += items.length - left.length;
     return left;
   }
+}
+
+function refusalsOfDropped(
+  writes: readonly WriteRequest[],
+  left: readonly WriteRequest[],
+  origin: Origin | undefined,
+): ConsumerTimer[] {
+  if (origin?.refusalMode !== 'handle' || origin.needsOperator) return [];
+  return writes
+    .filter((write) => !left.some(({ appendId }) => appendId === write.appendId))
+    .map((write) => refusalTimer(removedTargetRefusal(write, origin)));
 }
 
 /** Keeps only the write's ids. They are needed to find out whether it was stored before the removal. */

@@ -28,6 +28,8 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
 /** Further refusals, if the program handles them. A used append id may be one that was voided. */
 const HANDLED_REFUSALS: ReadonlySet<ErrorCode> = new Set(['CUSTOMER_REMOVED', 'APPEND_ID_REUSED']);
 
+const VOIDED_MESSAGE = 'the write was refused when its event was first handled, and can only go to onRefused';
+
 interface FailedAttempt {
   readonly error: RingfoldError;
   readonly isRefusal: boolean;
@@ -144,17 +146,26 @@ export class Outbox {
   private async judge(
     name: StreamName,
     write: WriteRequest,
-    error: RingfoldError,
+    answer: RingfoldError,
   ): Promise<FailedAttempt | undefined> {
     const { consumer, environment } = this.context;
-    const isHandled = refusalModeOf(this.progress.get(name), consumer.demand) === 'handle';
+    const mode = refusalModeOf(this.progress.get(name), consumer.demand);
+    const isHandled = mode === 'handle';
+    const hasRefusals = environment.featureLevel() >= FEATURE_LEVELS.refusedWrites;
+    const isVoided = hasRefusals && mode !== undefined && wasVoided(write, answer);
+    const error = isVoided ? new RingfoldError(answer.code, VOIDED_MESSAGE) : answer;
     // An earlier attempt at the same event has written a different result under this id.
-    if (error.code === 'APPEND_ID_REUSED' && !isHandled) return undefined;
-    const isRefusal = REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
-    if (!isRefusal || environment.featureLevel() < FEATURE_LEVELS.refusedWrites) return { error, isRefusal };
+    if (error.code === 'APPEND_ID_REUSED' && !isHandled && !isVoided) return undefined;
+    const isRefusal = isVoided || REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
+    if (!isRefusal || !hasRefusals) return { error, isRefusal };
     return await consumer.reasons.causeOf(write, error).then(
       (cause) => ({ error, isRefusal, cause }),
       (thrown) => ({ error: RingfoldError.from(thrown), isRefusal: false }),
     );
   }
+}
+
+/** Whether the target has used up the write's append id without storing an event. An event that is handled again meets this. */
+function wasVoided({ streams }: WriteRequest, { code, details }: RingfoldError): boolean {
+  return code === 'APPEND_ID_REUSED' && streams.length > 0 && details.firstRevision === undefined;
 }

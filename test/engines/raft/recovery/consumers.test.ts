@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import { encodeKey } from '../../../../src/core/model/ordered-key.js';
 import { utf8Text } from '../../../../src/lib/binary/bytes.js';
-import { ConsumedNode, done, HOUR_MS, nameOf } from '../../../support/consumed-node.js';
+import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../../../support/consumed-node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import { testSettings } from '../../../support/open-node.js';
+import { anEvent, aWrite } from '../../../support/store-requests.js';
 
 const ada = keysOf('ada');
 
@@ -40,6 +41,26 @@ it('a consumer gets a new event that has the revision of a lost one', async () =
   const { hurt, recoverAndAppend } = await begin();
   await hurt.damage(ada.commit(1));
   expect(await recoverAndAppend()).toEqual([['ada 1', '3']]);
+});
+
+it('a refusal stays only if its event does', async () => {
+  const hurt = new HurtStore();
+  const options = { store: hurt.store, settings: testSettings };
+  const consumed = await ConsumedNode.open(options);
+  consumed.request = { consumer: { ...MAIL, refusalMode: 'handle' } };
+  const streams = [
+    { aggregateType: 'customer', expected: { kind: 'any' }, events: [anEvent('tagged', {})] },
+  ] as const;
+  for (const isParked of [false, true, false, true]) {
+    await consumed.handle('ada', done({ writes: [aWrite('bob', [], { streams })] }));
+    await consumed.finish(await consumed.take(1), failure({ isParked }));
+  }
+  await consumed.node.close();
+  await hurt.damage(ada.commit(2));
+  await hurt.accept();
+  await consumed.restart(options);
+  await consumed.handle('ada', done());
+  expect((await consumed.view())!.events.map(({ revision }) => revision)).toEqual([0, 1]);
 });
 
 it('a damaged state of a consumer is reported as a loss', async () => {
