@@ -83,7 +83,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
     region: 'refused',
     meaning:
       "The model failed on the event at `details.revision`, the state exceeds its [size limit](limits.md), or a projection's `merge` failed.",
-    remedy: 'Correct the model. The events are intact.',
+    remedy: '[Correct the fold or the event](../guides/mend-a-stream.md). The events are intact.',
   },
   MODEL_OUTDATED: {
     region: 'refused',

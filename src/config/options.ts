@@ -256,7 +256,7 @@ export const OPTIONS = {
     '1ms',
     '1d',
     '1s',
-    'Requests that take longer are logged at the level info, with the time of each phase.',
+    'Requests that take longer, or miss their deadline, are logged at the level info, with the time of each phase.',
   ),
   logLevel: choice(['debug', 'info', 'warn', 'error', 'silent'], 'info', 'Lowest severity that is logged.'),
   logFormat: choice(

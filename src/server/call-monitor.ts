@@ -40,7 +40,6 @@ export class CallMonitor {
   readonly #monitoring: Monitoring;
   readonly #port: PortName;
   readonly #call: MonitoredCall;
-  readonly #slowMs: number;
   readonly #successes: Counter;
   // These series are made on first use, because most calls and errors never occur.
   readonly #failures = new Map<string, Counter>();
@@ -50,7 +49,6 @@ export class CallMonitor {
     this.#monitoring = monitoring;
     this.#port = port;
     this.#call = call;
-    this.#slowMs = call.kind === 'long_poll' ? Number.POSITIVE_INFINITY : monitoring.slowRequests.slowMs;
     this.#successes = this.#newCounter('ok');
   }
 
@@ -74,7 +72,7 @@ export class CallMonitor {
       this.count(context, failure, nowMs);
       this.#observe(nowMs - startedAtMs);
     }
-    if (nowMs - startedAtMs > this.#slowMs) this.#log(context, codeOf(context, undefined, nowMs));
+    this.#logIfSlow(nowMs - startedAtMs, context, codeOf(context, undefined, nowMs));
   }
 
   count(context: MonitoredContext, failure: unknown, nowMs = this.#monitoring.clock.monotonicMs()): void {
@@ -90,7 +88,7 @@ export class CallMonitor {
     nowMs = this.#monitoring.clock.monotonicMs(),
   ): void {
     this.#observe(nowMs - startedAtMs);
-    if (nowMs - startedAtMs > this.#slowMs) this.#log(context, codeOf(context, failure, nowMs));
+    this.#logIfSlow(nowMs - startedAtMs, context, codeOf(context, failure, nowMs));
   }
 
   #observe(durationMs: number): void {
@@ -100,9 +98,12 @@ export class CallMonitor {
     this.#seconds.observe(durationMs / 1000);
   }
 
-  #log({ trace }: MonitoredContext, code: string | undefined): void {
-    const { methodName, logName = methodName } = this.#call;
-    if (trace !== undefined) this.#monitoring.slowRequests.ended(this.#port, logName, trace, code);
+  #logIfSlow(durationMs: number, context: MonitoredContext, code: string | undefined): void {
+    const { slowRequests } = this.#monitoring;
+    if (!slowRequests.isSlow(durationMs, code)) return;
+    const { kind, methodName, logName = methodName } = this.#call;
+    if (kind !== 'long_poll' && context.trace !== undefined)
+      slowRequests.ended(this.#port, logName, context.trace, code);
   }
 
   #newCounter(result: string): Counter {

@@ -29,7 +29,7 @@ interface StoreLayout {
 
 /** Logs the requests that take longer than `--slow-ms`. docs/guides/troubleshooting.md explains the fields. */
 export class SlowRequests {
-  readonly slowMs: number;
+  readonly #slowMs: number;
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #store: StoreLayout | undefined;
@@ -40,8 +40,13 @@ export class SlowRequests {
   constructor(clock: Clock, logger: Logger, slowMs: number, store?: StoreLayout) {
     this.#clock = clock;
     this.#logger = logger;
-    this.slowMs = slowMs;
+    this.#slowMs = slowMs;
     this.#store = store;
+  }
+
+  /** A request that has missed its deadline was too slow for its caller, who will search the log for its id. */
+  isSlow(durationMs: number, code: string | undefined): boolean {
+    return durationMs > this.#slowMs || (code === 'DEADLINE_EXCEEDED' && Number.isFinite(this.#slowMs));
   }
 
   /**
@@ -51,7 +56,7 @@ export class SlowRequests {
    */
   ended(port: PortName | 'peer', call: string, trace: RequestTrace, code?: string): void {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - trace.startedAtMs <= this.slowMs) return;
+    if (!this.isSlow(nowMs - trace.startedAtMs, code)) return;
     if (nowMs >= this.#windowEndMs) {
       this.#windowEndMs = nowMs + WINDOW_MS;
       this.#lineCount = 0;

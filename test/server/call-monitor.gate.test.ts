@@ -7,7 +7,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js'
 import { collect } from '../support/collect.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
-import { slowGame } from '../support/slow-log.js';
+import { SlowLog, slowGame } from '../support/slow-log.js';
 import { aGet } from '../support/store-requests.js';
 import { TrackedShop } from '../support/tracked-shop.js';
 
@@ -16,12 +16,18 @@ const PLAYED = { type: 'played', data: {} };
 const GAME = { aggregate: 'game' };
 const REPORT = { source: 'app', customerId: 'ada', profile: { email: 'ada@example.com' } };
 
+const log = new SlowLog();
 let shop: TrackedShop;
 let onFold: () => void;
 
 beforeAll(async () => {
   const ports = { httpListen: '127.0.0.1:0', controlHttpListen: '127.0.0.1:0' };
-  shop = await TrackedShop.start({ ...ports, aggregates: [slowGame(() => onFold())] });
+  shop = await TrackedShop.start({
+    ...ports,
+    logger: log,
+    slowMs: 60_000,
+    aggregates: [slowGame(() => onFold())],
+  });
   await shop.client.report(REPORT);
   await collect(shop.client.find('email', 'ada@example.com'));
 });
@@ -119,16 +125,17 @@ it('counts a subscription when it begins, and not again when its caller leaves',
   expect(counts).toEqual({ 'Subscribe grpc ok': 1 });
 });
 
-it('counts an answer after the deadline as a timeout', async () => {
-  await shop.client.append('late', PLAYED, GAME);
-  onFold = () => {
-    onFold = () => undefined;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600);
-  };
-  await shop.client.get('late', { ...GAME, deadlineMs: 500 }).catch(() => undefined);
+it('counts an answer after the deadline as a timeout, and logs it under the id of the error', async () => {
+  await shop.client.append('late', Array(100).fill(PLAYED), GAME);
+  onFold = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+  const { requestId } = await shop.client.get('late', { ...GAME, deadlineMs: 500 }).catch((error) => error);
+  onFold = () => undefined;
   await expect
     .poll(() => scrape(shop.node))
     .toContain('{call="Get",port="grpc",result="DEADLINE_EXCEEDED"} 1');
+  expect(log.requests).toMatchObject([
+    { requestId, code: 'DEADLINE_EXCEEDED', aggregate: 'game', foldedEvents: 100 },
+  ]);
 });
 
 it('shows failing calls in the load that the console reads', async () => {

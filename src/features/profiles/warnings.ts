@@ -16,7 +16,7 @@ const PATH_LENGTH_MAX = 60;
 const CAUSES = {
   'left-out': 'These fields are left out, because their name or value is unusable',
   'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes`,
-  'too-many-tags': `Some new values of this field are left out, because a person holds ${CUSTOMER_STATE_LIMITS.tagsMax} tags, and one record can state ${STATED_TAGS_MAX}`,
+  'too-many-tags': `Some new tags do not count, because a person holds ${CUSTOMER_STATE_LIMITS.tagsMax} tags, and one record can state ${STATED_TAGS_MAX}. Remove some, and send this field again`,
   'too-many-consents': `These consents count as not given, because a profile holds ${CUSTOMER_STATE_LIMITS.purposesMax} purposes`,
   'maybe-removed':
     'The event is older than all removals that the state remembers, so it may have restored a removed value. Check these fields',

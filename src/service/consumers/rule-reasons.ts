@@ -18,7 +18,7 @@ import type { Clock } from '../../ports/clock.js';
 /** @limit consumer Time to look up the reason of a refused write. The refusal comes without its reason. */
 const LOOKUP_MS_MAX = 3_000;
 const NO_EVENTS = -1;
-const NO_REASON = 'Its reason is not available: the rule has changed, or the state is erased or unreadable';
+const NO_REASON = 'Its reason is not available: the rule has changed, the state is erased, or its fold fails';
 
 export interface RuleReasonsOptions {
   clock: Clock;
