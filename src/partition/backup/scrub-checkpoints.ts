@@ -128,7 +128,7 @@ class RemovalFilter {
       // If a write was dropped, replace the error message too, because it may quote the write or name its customer.
       if (!hasLost) parked.push(one);
       else if (left.length > 0)
-        parked.push({ ...one, writes: left, cause: undefined, message: 'what it led to was refused' });
+        parked.push({ ...one, writes: left, cause: undefined, message: 'its write was refused' });
     }
     if (this.dropped === droppedBefore) return row;
     const writesOf = writes.length === 0 ? undefined : stream.writesOf;

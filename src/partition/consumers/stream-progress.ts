@@ -207,7 +207,7 @@ export function withRefusal(before: ConsumedStream, refusal: PendingRefusal): Co
 }
 
 export function refusalMessage({ message }: RingfoldError): string {
-  return `what it led to was refused: ${message}`;
+  return `its write was refused: ${message}`;
 }
 
 export function withoutFirstWrite(before: ConsumedStream): ConsumedStream {

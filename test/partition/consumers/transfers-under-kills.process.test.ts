@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -6,6 +7,7 @@ import { type Client, connect } from '../../../src/client/index.js';
 import { codeBlocks, ROOT } from '../../docs/markdown.js';
 import { collect } from '../../support/collect.js';
 import { LocalCluster } from '../../support/local-cluster.js';
+import { runRingfold } from '../../support/ringfold-process.js';
 import { seededPrng } from '../../support/seeds.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { times } from '../../support/thorough.js';
@@ -18,14 +20,7 @@ const IDS = Array.from({ length: 12 }, (_, at) => `wallet-${at}`);
 const WALLET = { aggregate: 'wallet', deadlineMs: 60_000 };
 
 it("each of the guide's transfers ends as one credit or one refund, while nodes and the program are killed", async () => {
-  const project = await temporaryDirectory();
-  mkdirSync(join(project, 'node_modules'));
-  symlinkSync(ROOT, join(project, 'node_modules/ringfold'));
-  const [modelFile, programFile] = [join(project, 'wallet.mjs'), join(project, 'transfers.mjs')];
-  writeFileSync(modelFile, guideFile('wallet.mjs'));
-  const cluster = await LocalCluster.start(3, { partitionCount: 4, args: ['--model', modelFile] });
-  const addresses = cluster.nodes.map(({ process }) => process.address);
-  writeFileSync(programFile, guideFile('transfers.mjs').replace('127.0.0.1:7400', addresses.join(',')));
+  const { cluster, addresses, programFile } = await startGuide(3);
   await using client = connect({ addresses });
   const append = (id: string, type: string, data = {}) => client.append(id, { type, data }, WALLET);
   await Promise.all(IDS.map((id) => append(id, 'deposited', { cents: DEPOSIT_CENTS })));
@@ -35,13 +30,10 @@ it("each of the guide's transfers ends as one credit or one refund, while nodes 
   // Wallets open and close all the time, so two attempts at one credit can get different answers.
   const toggle = () => Promise.all(IDS.map((id) => append(id, random.pick(['opened', 'closed']))));
   const send = () => {
-    const transferId = `t${sent.length}`;
+    const transferId = randomUUID();
     sent.push(transferId);
-    return append(random.pick(IDS), 'sent', {
-      transferId,
-      to: random.pick(IDS),
-      cents: 1 + random.below(99),
-    });
+    const data = { transferId, to: random.pick(IDS), cents: 1 + random.below(99) };
+    return client.append(random.pick(IDS), { type: 'sent', data }, { ...WALLET, appendId: transferId });
   };
   for (let round = 0; round < ROUNDS; round++) {
     await Promise.all([toggle(), ...Array.from({ length: TRANSFERS_PER_ROUND }, send)]);
@@ -68,6 +60,44 @@ it("each of the guide's transfers ends as one credit or one refund, while nodes 
   const cents = wallets.reduce((sum, one) => sum + (one.status === 'found' ? one.state.cents : 0), 0);
   expect(cents).toBe(IDS.length * DEPOSIT_CENTS);
 });
+
+it("the guide's program does not pay a restored sender's transfers again", async () => {
+  const { cluster, addresses, programFile } = await startGuide(1);
+  const { address, controlAddress } = cluster.nodes[0]!.process;
+  await using client = connect({ addresses });
+  const [sender, to] = IDS as [string, string];
+  const transferId = randomUUID();
+  await client.append(to, { type: 'opened', data: {} }, WALLET);
+  await client.append(sender, { type: 'deposited', data: { cents: 5 } }, WALLET);
+  await client.append(
+    sender,
+    { type: 'sent', data: { transferId, to, cents: 5 } },
+    { ...WALLET, appendId: transferId },
+  );
+  start(programFile);
+  await expect.poll(() => transferIds(client, 'received')).toEqual([transferId]);
+
+  const backup = join(await temporaryDirectory(), 'backup');
+  expect(await runRingfold('backup', backup, '--control', controlAddress)).toMatchObject({ exitCode: 0 });
+  await client.remove(sender);
+  expect(await runRingfold('restore', backup, '--customer', sender, '--address', address)).toMatchObject({
+    exitCode: 0,
+  });
+  await expect.poll(() => client.consumers.inventory('transfers')).toMatchObject({ kept: { failures: 1 } });
+  expect(await transferIds(client, 'received', 'refunded')).toEqual([transferId]);
+});
+
+async function startGuide(nodeCount: number) {
+  const project = await temporaryDirectory();
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(ROOT, join(project, 'node_modules/ringfold'));
+  const [modelFile, programFile] = [join(project, 'wallet.mjs'), join(project, 'transfers.mjs')];
+  writeFileSync(modelFile, guideFile('wallet.mjs'));
+  const cluster = await LocalCluster.start(nodeCount, { partitionCount: 4, args: ['--model', modelFile] });
+  const addresses = cluster.nodes.map(({ process }) => process.address);
+  writeFileSync(programFile, guideFile('transfers.mjs').replace('127.0.0.1:7400', addresses.join(',')));
+  return { cluster, addresses, programFile };
+}
 
 function guideFile(name: string): string {
   return codeBlocks('docs/guides/transfer-between-customers.md').find(
