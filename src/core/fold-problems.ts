@@ -36,7 +36,8 @@ export function failedFoldText({ aggregate, event }: FailedFold): string {
       : `fails on a stored ${eventText(event)}`;
   return (
     `the fold of aggregate '${aggregate}' ${cause}, so some states cannot be read. ` +
-    'Run `ringfold rehearse` with your model files to find the streams. Then correct the fold or redact the event'
+    'Run `ringfold rehearse` with your model files to find the streams. Then correct the fold, or replace the ' +
+    'wrong value with `ringfold redact --with`. See docs/guides/mend-a-stream.md'
   );
 }
 

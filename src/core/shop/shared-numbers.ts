@@ -7,7 +7,7 @@ import { fieldOf } from './profile/lists/list-history.js';
 /** Systems that count from 1 do not reach this length. */
 const LONG_NUMBER_LENGTH_MIN = 10;
 
-/** Who a record is about. The address and the phone number are in normal form, and a missing value is empty. */
+/** The person that a record describes. The address and the phone number are in normal form, and a missing value is empty. */
 export interface Contact {
   readonly name: string;
   readonly email: string;

@@ -77,7 +77,7 @@ function versionsIn(own: readonly StoredEvent[]): (Contact & { isAsVendor: boole
   return [...groupBy(own.filter(isAboutProfile), ({ appendId }) => appendId).values()].map((events) => {
     const first = events[0]!;
     const dateMs = listDateOf(first);
-    // Of two lists with one date, each field keeps the greater value. So a missing event shows no common value.
+    // If two lists have one date, each field keeps the greater value. So a missing event shows no common value.
     const earlier = dateMs !== undefined && dateMs === lastDateMs ? NOBODY : last;
     const version = contactIn(events, earlier);
     // A list without a column for phone numbers leaves the stored number, so it connects only rows without an address.
