@@ -68,9 +68,12 @@ describe('restore --customer after remove --person', () => {
     await shop.send(order(2));
     await shop.erase(email);
     expect(await undo(backup, id)).toContain('is lifted');
-    const { stdout } = await must('export');
+    // A background job records the restored person's segments, before or after either export.
+    const exported = async () =>
+      (await must('export')).stdout.split('\n').filter((line) => !line.includes('"aggregate":"$segments"'));
+    const before = await exported();
     await undo(backup, id);
-    expect((await must('export')).stdout).toBe(stdout);
+    expect(await exported()).toEqual(before);
     const cancelled = order(1, { cancelled_at: BEFORE_REMOVAL, updated_at: BEFORE_REMOVAL });
     expect(await shop.send(cancelled, order(2), renamed)).toEqual(['stored', 'stored', 'stored']);
     expect((await shop.person(id))!.state).toMatchObject({ orders: { placed: 2, cancelled: 1 } });
