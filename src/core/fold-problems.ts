@@ -37,7 +37,7 @@ export function failedFoldText({ aggregate, event }: FailedFold): string {
   return (
     `the fold of aggregate '${aggregate}' ${cause}, so some states cannot be read. ` +
     'Run `ringfold rehearse` with your model files to find the streams. Then correct the fold, or replace the ' +
-    'wrong value with `ringfold redact --with`. See docs/guides/mend-a-stream.md'
+    'wrong value with `ringfold redact --with`'
   );
 }
 
