@@ -50,7 +50,7 @@ export class TestProvider {
   }
 
   /** Ends all faults, and replaces the signing key. */
-  reset(configuration: Configuration = {}): void {
+  reset(configuration: Configuration = {}, client: { scope?: string } = {}): void {
     [this.claims, this.fault, this.outage] = [{}, undefined, undefined];
     [this.registeredMethod, this.tokenRequests, this.explain] = [undefined, 0, undefined];
     this.plainRefusal = undefined;
@@ -63,6 +63,7 @@ export class TestProvider {
           redirect_uris: [this.#consoleUrl],
           id_token_signed_response_alg: 'ES256',
           token_endpoint_auth_method: [...(configuration.clientAuthMethods ?? [])][0] ?? 'client_secret_post',
+          ...client,
         },
       ],
       jwks: { keys: [key.export({ format: 'jwk' })] },

@@ -11,6 +11,7 @@ import type { VerifiedUser } from '../../core/access/sign-in-lists.js';
 import { RingfoldError } from '../../core/errors.js';
 import { shorten } from '../../lib/text/shorten.js';
 import type { BegunSignIn, IdentityProvider } from '../../ports/identity-provider.js';
+import { authorizationRequest, forbidsScope } from './authorization-request.js';
 import { FailureReasons, isClientRefusal } from './failure-reasons.js';
 import { requestProvider } from './provider-request.js';
 import { type ClaimOptions, UserClaims } from './user-claims.js';
@@ -57,26 +58,14 @@ export class OpenIdProvider implements IdentityProvider {
   async begin(page: URL, needsGroups: boolean): Promise<BegunSignIn> {
     const redirectUri = this.#redirectUriOf(page);
     return await this.#ask(async (provider) => {
-      const state = openid.randomState();
-      const nonce = openid.randomNonce();
-      const verifier = openid.randomPKCECodeVerifier();
-      const groupScopes = needsGroups
-        ? this.#claims.groupScopes(provider.serverMetadata().scopes_supported)
-        : [];
-      const url = openid.buildAuthorizationUrl(provider, {
-        redirect_uri: redirectUri,
-        scope: ['openid', 'email', ...groupScopes].join(' '),
-        code_challenge: await openid.calculatePKCECodeChallenge(verifier),
-        code_challenge_method: 'S256',
-        state,
-        nonce,
-      });
-      return { url: url.href, state, secret: [state, nonce, verifier].join('.') };
+      const groupScopes = needsGroups ? await this.#groupScopes(provider, redirectUri) : [];
+      return await authorizationRequest(provider, redirectUri, groupScopes);
     });
   }
 
   async finish(page: URL, secret: string, needsGroups: boolean): Promise<VerifiedUser> {
-    const answer = new URL(page.search, this.#redirectUriOf(page));
+    const redirectUri = this.#redirectUriOf(page);
+    const answer = new URL(page.search, redirectUri);
     const [expectedState, expectedNonce, pkceCodeVerifier] = secret.split('.');
     // Refuse a missing nonce or verifier, because the library would just skip that check.
     if (!expectedNonce || !pkceCodeVerifier || answer.searchParams.get('state') !== expectedState)
@@ -93,9 +82,16 @@ export class OpenIdProvider implements IdentityProvider {
         hasUserInfo && !this.#claims.isComplete(claims, needsGroups)
           ? await openid.fetchUserInfo(provider, tokens.access_token, claims.sub)
           : {};
-      const scopes = { advertised: provider.serverMetadata().scopes_supported, granted: tokens.scope };
-      return this.#claims.user(claims, userInfo, scopes, needsGroups);
+      // The user can change what the browser carries, so the node works out the scopes again.
+      const requested = needsGroups ? await this.#groupScopes(provider, redirectUri) : [];
+      return this.#claims.user(claims, userInfo, { requested, granted: tokens.scope }, needsGroups);
     });
+  }
+
+  async #groupScopes(provider: openid.Configuration, redirectUri: string): Promise<string[]> {
+    const scopes = this.#claims.groupScopes(provider.serverMetadata().scopes_supported);
+    const omitsProfile = scopes.includes('profile') && (await forbidsScope(provider, redirectUri, 'profile'));
+    return omitsProfile ? scopes.filter((scope) => scope !== 'profile') : scopes;
   }
 
   /**

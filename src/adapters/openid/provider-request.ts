@@ -13,7 +13,7 @@ const PROVIDER_ANSWER_BYTES_MAX = 4 * 2 ** 20;
  */
 export async function requestProvider(
   url: URL,
-  { method, headers, body }: CustomFetchOptions,
+  { method, headers, body }: Partial<CustomFetchOptions>,
 ): Promise<Response> {
   // Plain HTTP is for a provider on loopback. A proxy could read the client's secret.
   const route = new WebRoute(url, url.protocol === 'https:' ? process.env : {}, PROVIDER_ANSWER_MS_MAX);

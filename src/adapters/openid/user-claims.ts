@@ -11,7 +11,8 @@ export interface ClaimOptions {
 }
 
 interface Scopes {
-  advertised: readonly string[] | undefined;
+  /** The scopes that were requested for the groups. */
+  requested: readonly string[];
   /** A provider need not list them if it has granted all that were requested (RFC 6749, section 5.1). */
   granted: string | undefined;
 }
@@ -67,7 +68,7 @@ export class UserClaims {
   }
 
   /** A missing claim can also mean that the user is in no group. */
-  #refuseWithheldGroups(email: string, claims: readonly Claims[], { advertised, granted }: Scopes): void {
+  #refuseWithheldGroups(email: string, claims: readonly Claims[], { requested, granted }: Scopes): void {
     const refusal = (cause: string) =>
       new RingfoldError(
         'PERMISSION_DENIED',
@@ -80,7 +81,7 @@ export class UserClaims {
       );
     // Google and Microsoft can return a scope as a URL that ends with its name.
     const names = granted?.split(' ').map((scope) => scope.split(/[./]/).at(-1));
-    const denied = names && this.groupScopes(advertised).find((scope) => !names.includes(scope));
+    const denied = names && requested.find((scope) => !names.includes(scope));
     if (denied !== undefined)
       throw refusal(
         `because the scope \`${denied}\` was not granted. Sign in again and accept it, or ask an operator to allow it there`,

@@ -165,13 +165,24 @@ describe('a sign-in at the provider', () => {
     expect(await visitor.me()).toMatchObject({ account: 'staff' });
   });
 
-  it('is refused if the scope of the groups was not granted', async () => {
+  it('works with a provider that forbids this client the scope `profile`', async () => {
+    const claims = { email: ['email', 'email_verified', 'groups'], profile: ['name'] };
+    provider.reset({ claims }, { scope: 'openid email' });
+    expect((await new Visitor().signIn()).status).toBe(204);
+    provider.claims = { groups: ['Agents'] };
+    const member = new Visitor();
+    await member.signIn('bo@example.com');
+    expect(await member.me()).toMatchObject({ account: 'staff' });
+  });
+
+  it.each(['groups', 'profile'])('is refused if the scope `%s` was not granted', async (scope) => {
+    provider.reset({ claims: { email: ['email', 'email_verified'], [scope]: ['groups'] } });
     provider.claims = { groups: ['Agents'] };
     const visitor = new Visitor();
     const url = new URL((await visitor.begin()).json.url);
     url.searchParams.set('scope', 'openid email');
     expect(await visitor.finish(await provider.visit(url.href, ANA))).toMatchObject(
-      problem(403, 'the scope `groups` was not granted'),
+      problem(403, `the scope \`${scope}\` was not granted`),
     );
   });
 
