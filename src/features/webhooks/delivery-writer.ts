@@ -33,7 +33,7 @@ import type { DeliveryResult } from './delivery-counts.js';
 import { claimImportedAccount, isAccountRemoved } from './imported-account.js';
 import { WEBHOOK_LIMITS } from './limits.js';
 import type { LostWebhooks } from './lost-webhooks.js';
-import { besideLocalNumber, checkSharedNumber } from './shared-number.js';
+import { besideLocalNumber, checkSharedNumber, checkSharedPhone } from './shared-number.js';
 import type { DeliveredCustomer, DeliveryWarning, DeliveryWrite, Meaning } from './vendors/delivery.js';
 import { withNameOnSale } from './vendors/read-sale.js';
 
@@ -120,6 +120,10 @@ export class DeliveryWriter {
         if (customerId !== '') this.names.push({ kind: CUSTOMER_ID, value: customerId });
         // Drop the warning `outdated`, because webhooks arrive out of order all the time.
         this.warnings.push(...warnings.filter(({ code }) => code !== 'outdated'));
+        if ('customer' in write)
+          this.warnings.push(
+            ...(await checkSharedPhone(this.#parts.people, write.customer, result, this.#context)),
+          );
         if (write.kind === 'profile')
           this.warnings.push(...(await checkSharedNumber(this.#parts, write, result, this.#context)));
       } catch (thrown) {

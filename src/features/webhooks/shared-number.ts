@@ -1,8 +1,12 @@
-/** Handles a webhook whose customer number an import has stored for somebody else, from a merely similar file. */
+/**
+ * Handles a webhook with a number that somebody else has too: a relative's phone number, or a customer number that an
+ * import has stored from a merely similar file.
+ */
 import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { NodeReportResult } from '../../core/reports.js';
 import { customer as aggregate } from '../../core/shop/customer.js';
+import { isSameName } from '../../core/shop/person-names.js';
 import { isBillingName } from '../../core/shop/profile/billing-names.js';
 import {
   fieldOf,
@@ -98,6 +102,32 @@ export async function checkSharedNumber(
     (consents.length > 0 ? "That list's consents are withdrawn. " : '') +
     'If they are two people, save its events, remove it, and import each file with its own --source and --on-removed restore.';
   return [{ code: 'only-number-shared', message }];
+}
+
+/**
+ * Warns if a phone number links a buyer to a person of another name. The link stays, because a deletion request
+ * with that number must reach every order that has nothing else.
+ */
+export async function checkSharedPhone(
+  people: NodePeople,
+  buyer: DeliveredCustomer,
+  { customerId, events: written }: NodeReportResult,
+  context: CallContext,
+): Promise<DeliveryWarning[]> {
+  if (buyer.importedId === undefined) return [];
+  const [name] = namesIn(written);
+  if (name === undefined) return [];
+  const otherIds = (await people.customersOf(customerId, context)).filter((id) => id !== customerId);
+  const others = namesIn(await eventsOf(people, otherIds, context));
+  if (others.length === 0 || others.some((other) => isSameName(name, other))) return [];
+  const message =
+    `Only a phone number links the buyer ${customerId} to a person of another name. ` +
+    'If they are two people, separate them with `ringfold unlink`.';
+  return [{ code: 'only-phone-shared', message }];
+}
+
+function namesIn(events: readonly Omit<ProfileEvent, 'metadata'>[]): string[] {
+  return events.filter(isAboutProfile).flatMap((event) => contactIn([event], NOBODY).name || []);
 }
 
 function namesOwner(events: readonly ProfileEvent[], { owner = NOBODY, number }: DeliveredAccount): boolean {

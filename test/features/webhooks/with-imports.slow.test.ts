@@ -114,10 +114,10 @@ it('an opt-in to text messages gives a member with its phone number', async () =
   expect(await shop.client.segments.member('sms', member!.personId)).toMatchObject({ phone });
 });
 
-it('buyers who share a phone number get customers of their own', async () => {
+it('buyers who share a phone number get customers of their own, and a warning', async () => {
   const { shop, send } = await connected('shopify');
   const { phone } = SHOPIFY_CUSTOMER;
-  for (const [at, name] of ['Ann Lee', 'Bob Lee', 'Ann Lee'].entries())
+  for (const [at, name] of ['Ann Lee', 'A. Lee', 'Ann Lee', 'Bob Lee'].entries())
     await send('orders/create', {
       ...SHOPIFY_ORDER,
       name: `#${at}`,
@@ -126,7 +126,9 @@ it('buyers who share a phone number get customers of their own', async () => {
       phone,
       billing_address: { name },
     });
-  expect((await shop.client.person({ phone }))?.customers).toHaveLength(2);
+  expect((await shop.client.person({ phone }))?.customers).toHaveLength(3);
+  const warnings = await shop.admin.writeKeys.warnings('shopify');
+  expect(warnings.filter(({ reason }) => reason === 'only-phone-shared')).toHaveLength(1);
 });
 
 it('an imported buyer with only a phone number gets later orders, and stays removed', async () => {
