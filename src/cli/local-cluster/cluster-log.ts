@@ -46,7 +46,7 @@ export class ClusterLog implements ClusterDisplay {
     if (end === undefined) {
       const data =
         announced?.database === undefined ? '' : `; its data is in PostgreSQL at ${announced.database}`;
-      return `${name} listens on ${announced?.address}, for operators on ${announced?.controlAddress} (id ${shortId(node.nodeId!)})${data}`;
+      return `${name} listens on ${announced?.address}, for operators on ${announced?.controlAddress}${data}\n  its id is ${shortId(node.nodeId!)}`;
     }
     const line = `${name} ${endText(end)}`;
     return this.#isStopping ? line : `${line}\n${restartHint(node, `node ${plan.number}`, this.#ringfold)}`;
