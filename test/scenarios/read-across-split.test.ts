@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { Semaphore } from '../../src/lib/async/semaphore.js';
 import { anyCall } from '../support/open-node.js';
-import { aRead, stateOf } from '../support/store-requests.js';
+import { aGet, aRead, stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
-import { LEAVING, placeOrders, tracesOf } from './support/customers.js';
+import { LEAVING, placeOrders, STAYING, tracesOf } from './support/customers.js';
 import { ERASE_SOON, GROUP } from './support/steps.js';
 
 const CUSTOMER = LEAVING[0]!;
@@ -48,4 +49,21 @@ test('events that a split clears under a lookup are not taken for damage', async
   fold.end();
   expect((await cluster.run(lookup)).state.orders.placed).toBe(APPENDS);
   expect(a.node.quarantined).toEqual([]);
+});
+
+test('lookups that wait during a whole split are answered, in both halves', async () => {
+  const { cluster, a, splitAndClear } = await startWithLongStream();
+  await cluster.run(placeOrders(a, STAYING[0]!, 'first', 'second'));
+  // The lookups wait behind a long fold of their connection.
+  const room = { folds: new Semaphore(1), check() {}, claim() {} };
+  let endFold = () => {};
+  void room.folds.run(() => new Promise<void>((resolve) => (endFold = resolve)));
+  const lookups = [CUSTOMER, STAYING[0]!].map((id) => a.node.store.get(aGet(id), { ...anyCall, room }));
+
+  await splitAndClear();
+  endFold();
+  expect(await cluster.run(Promise.all(lookups))).toMatchObject([
+    { status: 'found', revision: APPENDS - 1 },
+    { status: 'found', revision: 1 },
+  ]);
 });
