@@ -1,4 +1,4 @@
-import { ABSENT_IF_EMPTY, callCodec, EMPTY, plain, v1 } from '../codec/plain.js';
+import { ABSENT_IF_EMPTY, callCodec, plain, v1 } from '../codec/plain.js';
 import { restoreBackupCodec } from '../codec/restore-step.js';
 import { appendCodec } from '../codec/wire/append.js';
 import { checkAppendsCodec } from '../codec/wire/check-appends.js';
@@ -284,7 +284,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'stream',
     isEndless: true,
     codec: callCodec(
-      EMPTY,
+      plain(v1.WatchRoutesRequest, { sendsClusterId: ABSENT_IF_EMPTY }),
       plain(v1.WatchRoutesResponse, { featureLevel: ABSENT_IF_EMPTY, isDemo: ABSENT_IF_EMPTY }),
     ),
     route: 'any_node',

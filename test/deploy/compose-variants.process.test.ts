@@ -20,6 +20,14 @@ http.createServer(async (request, response) => {
   console.log(request.url, (await request.toArray()).join(''));
   response.end();
 }).listen(8080, () => console.log('listening'));`;
+/** Asks for routes as a client that sends no cluster id. */
+const UNCHECKED_ROUTES = `
+import { Client, credentials } from '@grpc/grpc-js';
+const client = new Client('127.0.0.1:7400', credentials.createInsecure());
+client.makeServerStreamRequest('/ringfold.v1.CustomerStore/WatchRoutes', Buffer.from, String, '').on('data', (routes) => {
+  console.log(routes.match(/(ringfold-.|127.0.0.1):..../g).sort().join());
+  process.exit();
+});`;
 
 const hasPython = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
 if (!hasPython) reportNotInstalled(`grpc for ${PYTHON} (see clients/python/README.md)`);
@@ -68,6 +76,8 @@ describe.runIf(hasNamespaces())(FILE, () => {
     const client = startClient(project);
     for (const tag of ['a', 'b', 'c']) await client.tagAll(tag);
     expect(await client.tags()).toEqual(['a,b,c']);
+    const unchecked = project.onHost([process.execPath, '--input-type=module', '--eval', UNCHECKED_ROUTES]);
+    expect((await finished(unchecked)).stdout).toBe('ringfold-1:7400,ringfold-2:7400,ringfold-3:7400\n');
     const tail = ['tail', '--from-beginning', '--until-caught-up', '--address', '127.0.0.1:7500'];
     expect(await finished(project.onHost([...RINGFOLD, ...tail]))).toMatchObject({ exitCode: 0, stdout: '' });
   });

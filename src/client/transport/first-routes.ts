@@ -7,7 +7,8 @@ import type { Connection } from './connection.js';
 /** Asks a node once for its routes. @throws RingfoldError */
 export async function firstRoutes(connection: Connection, bounds: CallBounds): Promise<RouteUpdate> {
   const { watchRoutes } = CUSTOMER_STORE_SERVICE;
-  for await (const update of connection.serverStream(watchRoutes, watchRoutes.requestSerialize({}), bounds))
+  const request = watchRoutes.requestSerialize({ sendsClusterId: true });
+  for await (const update of connection.serverStream(watchRoutes, request, bounds))
     if (update.isComplete) return update;
   throw new RingfoldError('UNAVAILABLE', `${connection.address} belongs to no cluster yet`);
 }

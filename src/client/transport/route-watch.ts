@@ -62,7 +62,7 @@ export class RouteWatch {
   private async run(bounds: CallBounds): Promise<void> {
     const { next, pauses, onUpdate, onFailure, onSilence } = this.options;
     const { watchRoutes } = CUSTOMER_STORE_SERVICE;
-    const request = watchRoutes.requestSerialize({});
+    const request = watchRoutes.requestSerialize({ sendsClusterId: true });
     for (let failures = 0; ; ) {
       pauses.throwIfEnded(bounds);
       const connection = next(failures > 0 ? this.connection : undefined);

@@ -122,7 +122,10 @@ function bindRoutes(
   const bound = (handler: typeof watchRoutes) =>
     bind(DATA_CALLS.watchRoutes as AnyCall, handler as Handler, environment, 'grpc') as GrpcHandler;
   const inside = bound(watchRoutes);
-  const outside = bound((request, context) => published.translate(watchRoutes(request, context)));
+  const outside = bound((request, context) => {
+    const updates = watchRoutes(request, context);
+    return request.sendsClusterId ? published.translate(updates) : updates;
+  });
   return (call) => (published.isFor(call as typeof call & DialledCall) ? outside : inside)(call);
 }
 

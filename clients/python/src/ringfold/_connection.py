@@ -46,7 +46,8 @@ class Connection:
         return failure
 
     async def _watch_routes(self, on_routes: Callable[["Connection"], None]) -> None:
-        async for update in self.channel.stream(Origin("WatchRoutes"), b""):
+        request = pb.WatchRoutesRequest(sends_cluster_id=True).SerializeToString()
+        async for update in self.channel.stream(Origin("WatchRoutes"), request):
             self._patience_seconds = SILENCE_SECONDS_MAX
             self.routes.apply(pb.WatchRoutesResponse.FromString(update))
             # gRPC reconnects by itself, and another cluster may have the address by then.

@@ -19,7 +19,8 @@ REFUSAL_MODE_REPORT: int
 REFUSAL_MODE_HANDLE: int
 
 class WatchRoutesRequest(_Message):
-    def __init__(self) -> None: ...
+    sends_cluster_id: bool
+    def __init__(self, *, sends_cluster_id: bool | None = ...) -> None: ...
 
 class WatchRoutesResponse(_Message):
     version: int
