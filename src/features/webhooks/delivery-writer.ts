@@ -120,10 +120,6 @@ export class DeliveryWriter {
         if (customerId !== '') this.names.push({ kind: CUSTOMER_ID, value: customerId });
         // Drop the warning `outdated`, because webhooks arrive out of order all the time.
         this.warnings.push(...warnings.filter(({ code }) => code !== 'outdated'));
-        if ('customer' in write)
-          this.warnings.push(
-            ...(await checkSharedPhone(this.#parts.people, write.customer, result, this.#context)),
-          );
         if (write.kind === 'profile')
           this.warnings.push(...(await checkSharedNumber(this.#parts, write, result, this.#context)));
       } catch (thrown) {
@@ -131,6 +127,9 @@ export class DeliveryWriter {
       }
     }
     if (this.#unreached !== undefined) throw this.#unreached;
+    const [first] = writes;
+    if (first?.kind === 'sale' && !results.includes('suppressed'))
+      this.warnings.push(...(await checkSharedPhone(this.#parts.people, first.customer, this.#context)));
     return (
       (['rejected', 'stored', 'suppressed'] as const).find((one) => results.includes(one)) ?? 'unchanged'
     );

@@ -7,7 +7,7 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import type { NodeReportResult } from '../../core/reports.js';
 import { customer as aggregate } from '../../core/shop/customer.js';
 import { isSameName } from '../../core/shop/person-names.js';
-import { isBillingName } from '../../core/shop/profile/billing-names.js';
+import { isBillingName, RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import {
   fieldOf,
   GIVEN,
@@ -105,29 +105,30 @@ export async function checkSharedNumber(
 }
 
 /**
- * Warns if a phone number links a buyer to a person of another name. The link stays, because a deletion request
- * with that number must reach every order that has nothing else.
+ * Warns at a buyer's first order if a phone number links them to a customer with a different name. The link stays,
+ * because a deletion request with that number must reach every order that has nothing else.
  */
 export async function checkSharedPhone(
   people: NodePeople,
-  buyer: DeliveredCustomer,
-  { customerId, events: written }: NodeReportResult,
+  { importedId, customerId }: DeliveredCustomer,
   context: CallContext,
 ): Promise<DeliveryWarning[]> {
-  if (buyer.importedId === undefined) return [];
-  const [name] = namesIn(written);
-  if (name === undefined) return [];
-  const otherIds = (await people.customersOf(customerId, context)).filter((id) => id !== customerId);
-  const others = namesIn(await eventsOf(people, otherIds, context));
-  if (others.length === 0 || others.some((other) => isSameName(name, other))) return [];
+  if (importedId === undefined || customerId === undefined) return [];
+  const namesOf = async (id: string) =>
+    (await eventsOf(people, [id], context))
+      .filter(isAboutProfile)
+      .map((event) => contactIn([event], NOBODY).name)
+      .filter((name) => name !== '' && name !== RETRACTED_NAME);
+  // Each order stores its billing name.
+  const [name, ...later] = await namesOf(customerId);
+  if (name === undefined || later.length > 0) return [];
+  const linked = await Promise.all((await people.customersOf(customerId, context)).map(namesOf));
+  if (linked.every((names) => names.length === 0 || names.some((other) => isSameName(name, other))))
+    return [];
   const message =
-    `Only a phone number links the buyer ${customerId} to a person of another name. ` +
+    `A phone number links the buyer to a customer with a different name; see \`ringfold person ${customerId}\`. ` +
     'If they are two people, separate them with `ringfold unlink`.';
   return [{ code: 'only-phone-shared', message }];
-}
-
-function namesIn(events: readonly Omit<ProfileEvent, 'metadata'>[]): string[] {
-  return events.filter(isAboutProfile).flatMap((event) => contactIn([event], NOBODY).name || []);
 }
 
 function namesOwner(events: readonly ProfileEvent[], { owner = NOBODY, number }: DeliveredAccount): boolean {

@@ -117,9 +117,10 @@ it('an opt-in to text messages gives a member with its phone number', async () =
 it('buyers who share a phone number get customers of their own, and a warning', async () => {
   const { shop, send } = await connected('shopify');
   const { phone } = SHOPIFY_CUSTOMER;
-  for (const [at, name] of ['Ann Lee', 'A. Lee', 'Ann Lee', 'Bob Lee'].entries())
+  for (const [at, name] of ['Ann Lee', 'A. Lee', 'Abe Lee', 'Ann Lee', 'Abe Lee'].entries())
     await send('orders/create', {
       ...SHOPIFY_ORDER,
+      id: at + 1,
       name: `#${at}`,
       email: null,
       customer: null,
