@@ -2,8 +2,8 @@ import { ApiError, ask, CALLER_CHANGED, type Caller, send, TOKEN_ITEM } from './
 
 /** The view to show when the browser is back from the provider. */
 const VIEW_ITEM = 'ringfold-view';
-/** The node asks the provider up to six times, and its problem says more than a timeout here. */
-const FINISH_MS_MAX = 35_000;
+/** The node asks the provider up to five times, and its problem says more than a timeout here. */
+const FINISH_MS_MAX = 30_000;
 const otherTabs = new BroadcastChannel('ringfold-session');
 
 /** All tabs share the cookie, so each must show whose it is now. */

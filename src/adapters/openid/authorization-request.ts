@@ -22,9 +22,8 @@ export async function authorizationRequest(
 }
 
 /**
- * Whether the provider refuses every sign-in of this client that requests the scope. Its metadata does not say so, and
- * a user could forge a refusal that the browser brings back. So the node sends a request of its own, without a user
- * (OpenID Connect Core, 3.1.2.1). The result is false if only browsers can reach that endpoint.
+ * Whether the provider refuses every sign-in of this client that requests the scope. Its metadata does not say, so the
+ * node sends a request without a user (OpenID Connect Core, 3.1.2.1). The result is false if that request fails.
  */
 export async function forbidsScope(
   provider: openid.Configuration,

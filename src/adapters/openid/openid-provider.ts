@@ -58,15 +58,18 @@ export class OpenIdProvider implements IdentityProvider {
   async begin(page: URL, needsGroups: boolean): Promise<BegunSignIn> {
     const redirectUri = this.#redirectUriOf(page);
     return await this.#ask(async (provider) => {
-      const groupScopes = needsGroups ? await this.#groupScopes(provider, redirectUri) : [];
-      return await authorizationRequest(provider, redirectUri, groupScopes);
+      const scopes = needsGroups ? this.#claims.groupScopes(provider.serverMetadata().scopes_supported) : [];
+      if (!scopes.includes('profile') || !(await forbidsScope(provider, redirectUri, 'profile')))
+        return await authorizationRequest(provider, redirectUri, scopes);
+      const allowed = scopes.filter((scope) => scope !== 'profile');
+      const begun = await authorizationRequest(provider, redirectUri, allowed);
+      return { ...begun, secret: `${begun.secret}.profile` };
     });
   }
 
   async finish(page: URL, secret: string, needsGroups: boolean): Promise<VerifiedUser> {
-    const redirectUri = this.#redirectUriOf(page);
-    const answer = new URL(page.search, redirectUri);
-    const [expectedState, expectedNonce, pkceCodeVerifier] = secret.split('.');
+    const answer = new URL(page.search, this.#redirectUriOf(page));
+    const [expectedState, expectedNonce, pkceCodeVerifier, omittedScope] = secret.split('.');
     // Refuse a missing nonce or verifier, because the library would just skip that check.
     if (!expectedNonce || !pkceCodeVerifier || answer.searchParams.get('state') !== expectedState)
       throw new RingfoldError(
@@ -82,16 +85,13 @@ export class OpenIdProvider implements IdentityProvider {
         hasUserInfo && !this.#claims.isComplete(claims, needsGroups)
           ? await openid.fetchUserInfo(provider, tokens.access_token, claims.sub)
           : {};
-      // The user can change what the browser carries, so the node works out the scopes again.
-      const requested = needsGroups ? await this.#groupScopes(provider, redirectUri) : [];
-      return this.#claims.user(claims, userInfo, { requested, granted: tokens.scope }, needsGroups);
+      const scopes = {
+        advertised: provider.serverMetadata().scopes_supported,
+        forbidden: omittedScope === 'profile' ? omittedScope : undefined,
+        granted: tokens.scope,
+      };
+      return this.#claims.user(claims, userInfo, scopes, needsGroups);
     });
-  }
-
-  async #groupScopes(provider: openid.Configuration, redirectUri: string): Promise<string[]> {
-    const scopes = this.#claims.groupScopes(provider.serverMetadata().scopes_supported);
-    const omitsProfile = scopes.includes('profile') && (await forbidsScope(provider, redirectUri, 'profile'));
-    return omitsProfile ? scopes.filter((scope) => scope !== 'profile') : scopes;
   }
 
   /**

@@ -11,8 +11,9 @@ export interface ClaimOptions {
 }
 
 interface Scopes {
-  /** The scopes that were requested for the groups. */
-  requested: readonly string[];
+  advertised: readonly string[] | undefined;
+  /** A scope for groups that was not requested, because the provider forbids it. */
+  forbidden: string | undefined;
   /** A provider need not list them if it has granted all that were requested (RFC 6749, section 5.1). */
   granted: string | undefined;
 }
@@ -64,11 +65,16 @@ export class UserClaims {
       // A private Google account can have a company's address, even after its owner has left the company. Only accounts
       // that the company manages have the claim `hd`.
       isOutsideDomain: idToken.iss === GOOGLE && idToken.hd === undefined,
+      forbiddenScope: groups === undefined ? scopes.forbidden : undefined,
     };
   }
 
   /** A missing claim can also mean that the user is in no group. */
-  #refuseWithheldGroups(email: string, claims: readonly Claims[], { requested, granted }: Scopes): void {
+  #refuseWithheldGroups(
+    email: string,
+    claims: readonly Claims[],
+    { advertised, forbidden, granted }: Scopes,
+  ): void {
     const refusal = (cause: string) =>
       new RingfoldError(
         'PERMISSION_DENIED',
@@ -81,7 +87,8 @@ export class UserClaims {
       );
     // Google and Microsoft can return a scope as a URL that ends with its name.
     const names = granted?.split(' ').map((scope) => scope.split(/[./]/).at(-1));
-    const denied = names && requested.find((scope) => !names.includes(scope));
+    const denied =
+      names && this.groupScopes(advertised).find((scope) => scope !== forbidden && !names.includes(scope));
     if (denied !== undefined)
       throw refusal(
         `because the scope \`${denied}\` was not granted. Sign in again and accept it, or ask an operator to allow it there`,

@@ -85,6 +85,8 @@ export interface VerifiedUser {
   readonly groups: readonly string[];
   /** The organisation that owns the address's domain does not manage this user. */
   readonly isOutsideDomain?: boolean;
+  /** No groups came, perhaps for lack of this scope. The domain does not count then: a group's account may have masks. */
+  readonly forbiddenScope?: string | undefined;
 }
 
 /**
@@ -99,7 +101,7 @@ export function accountListing(
   const names = {
     email: [email],
     group: user.groups,
-    domain: user.isOutsideDomain ? [] : [email.split('@')[1]],
+    domain: user.isOutsideDomain || user.forbiddenScope ? [] : [email.split('@')[1]],
   };
   const found = accounts.flatMap(({ name: account, people = [] }) => {
     const [entry] = PEOPLE_KINDS.flatMap((kind) =>
@@ -108,11 +110,14 @@ export function accountListing(
     return entry === undefined ? [] : { account, email, entry };
   });
   if (found.length === 1) return found[0]!;
+  const orScope = user.forbiddenScope
+    ? `, or to allow Ringfold the scope \`${user.forbiddenScope}\` at the provider`
+    : '';
   const matches = found.map(({ account, entry }) => `'${account}' by ${flagOf(entry)}`).join(', ');
   throw new RingfoldError(
     'PERMISSION_DENIED',
     found.length === 0
-      ? `no account lists ${email}. Ask an operator to add your address`
+      ? `no account lists ${email}. Ask an operator to add your address${orScope}`
       : `several accounts list ${email}: ${matches}. Ask an operator to revoke all but one of these entries`,
   );
 }

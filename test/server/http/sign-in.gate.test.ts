@@ -169,6 +169,7 @@ describe('a sign-in at the provider', () => {
     const claims = { email: ['email', 'email_verified', 'groups'], profile: ['name'] };
     provider.reset({ claims }, { scope: 'openid email' });
     expect((await new Visitor().signIn()).status).toBe(204);
+    expect(await new Visitor().signIn('cy@staff.example')).toMatchObject(problem(403, 'the scope `profile`'));
     provider.claims = { groups: ['Agents'] };
     const member = new Visitor();
     await member.signIn('bo@example.com');
