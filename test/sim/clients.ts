@@ -233,7 +233,7 @@ export class SimClient {
       const read = { key, of: isOfEvents ? 'events' : 'state', consistency, sessionToken } as const;
       const found = await this.call<SimFound>({ read }, node);
       this.session.note(key, found.sessionToken);
-      this.history.answered(record, found.values, found.length, found.removedLength);
+      this.history.answered(record, found.values, found.length, found.removedLength, found.firstValues);
       this.network.trace.tell(
         this.name,
         'read',

@@ -172,6 +172,18 @@ describe('reads-fresh', () => {
     expect(() => checkReadsFresh(read('a1', 1), FINAL)).toThrow('read 1 events of k when 2 were known');
   });
 
+  it('checks the first values of a full state', () => {
+    const read = (...firstValues: string[]) => {
+      const history = twoAppends();
+      history.answered(history.read('c9', 'k'), [], 3, 0, firstValues);
+      return history;
+    };
+    checkReadsFresh(read('a1', 'a2'), FINAL);
+    expect(() => checkReadsFresh(read('a1', 'a3'), FINAL)).toThrow('read a1 at k/1');
+    expect(() => checkReadsFresh(read('a1', 'x'), FINAL)).toThrow('read x at k/1');
+    expect(() => checkReadsFresh(read(), FINAL)).toThrow('and not what they are');
+  });
+
   it('counts what was removed, and rejects a read that knows of less', () => {
     const end = new Map([['k', [REMOVED, REMOVED]]]);
     const history = twoAppends();

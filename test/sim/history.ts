@@ -44,6 +44,8 @@ export interface ReadRecord {
   length: number;
   /** The append ids of the last of them, in order; of all of them when the stream was read whole. */
   values: readonly string[];
+  /** In place of `values`, a full state shows the first append ids since the last removal. */
+  firstValues?: readonly string[] | undefined;
   /** So many events it was seen not to have any more, from the first on; 0 also when that was not to be seen. */
   removedLength: number;
 }
@@ -172,12 +174,19 @@ export class History {
   }
 
   /** @param length when `values` are but the last of them */
-  answered(record: ReadRecord, values: readonly string[], length = values.length, removedLength = 0): void {
+  answered(
+    record: ReadRecord,
+    values: readonly string[],
+    length = values.length,
+    removedLength = 0,
+    firstValues?: readonly string[],
+  ): void {
     this.operations += 1;
     record.outcome = 'ok';
     record.length = length;
     record.values = values;
     record.removedLength = removedLength;
+    record.firstValues = firstValues;
     record.completedAt = this.step();
   }
 

@@ -70,7 +70,7 @@ export function foundOf(result: GetResult): SimFound {
   const { tags } = JSON.parse(utf8Text(result.state)) as { tags: readonly string[] };
   const length = result.revision + 1;
   if (tags.length >= CUSTOMER_STATE_LIMITS.tagsMax)
-    return { values: [], length, removedLength: 0, sessionToken };
+    return { values: [], firstValues: tags, length, removedLength: 0, sessionToken };
   return { values: tags, length, removedLength: length - tags.length, sessionToken };
 }
 

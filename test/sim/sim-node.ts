@@ -247,6 +247,8 @@ export interface SimFound {
   readonly removedLength?: number;
   /** The append ids of the last of them, in order. */
   readonly values: readonly string[];
+  /** In place of `values`, a full state shows the first append ids since the last removal. */
+  readonly firstValues?: readonly string[];
   readonly sessionToken: string;
 }
 

@@ -29,8 +29,13 @@ export function checkReadsFresh(history: History, final: FinalStreams): void {
 }
 
 function checkPrefix(read: ReadRecord, final: readonly string[]): void {
-  const { client, key, values, length, removedLength } = read;
-  const first = length - values.length;
+  const { client, key, length, removedLength, firstValues } = read;
+  const values = firstValues ?? read.values;
+  // A full state does not say at which revision its values end. If they were removed later, so was all before them.
+  const end = firstValues
+    ? Math.max(values.length, final.lastIndexOf(values.at(-1)!, length - 1) + 1)
+    : length;
+  const first = end - values.length;
   if (length > removedLength && values.length === 0) {
     throw new Violation('reads-fresh', `${client} read ${length} events of ${key}, and not what they are`);
   }

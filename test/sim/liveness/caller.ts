@@ -59,7 +59,7 @@ export class Caller {
     const record = history.read(this.#name, key);
     const request = getOf({ key, of: 'state', consistency: 'linearizable', sessionToken: '' });
     const found = foundOf(await this.#inTime('a lookup', (port) => port.call('get', request)));
-    history.answered(record, found.values, found.length, found.removedLength);
+    history.answered(record, found.values, found.length, found.removedLength, found.firstValues);
   }
 
   async #find(tag: string): Promise<void> {
