@@ -66,7 +66,7 @@ function intercepted(before: (number: number) => Promise<void>, replaced: Partia
 }
 
 /** Returns the stored events that have the text in their data or their customer's id. */
-async function eventsWith(text: string): Promise<string[]> {
+async function eventsWith(...texts: string[]): Promise<string[]> {
   const exports = node.map.inOrder.map((partition) =>
     collect(node.store.export({ partition, after: NO_BYTES }, anyCall)),
   );
@@ -77,7 +77,7 @@ async function eventsWith(text: string): Promise<string[]> {
       ({ aggregateType, customerId, type, data }) =>
         `${aggregateType} ${customerId} ${type} ${utf8Text(data)}`,
     )
-    .filter((line) => line.includes(text));
+    .filter((line) => texts.some((text) => line.includes(text)));
 }
 
 describe('a guarded write', () => {
@@ -220,8 +220,7 @@ describe('an interrupted removal', () => {
         expect.arrayContaining([...request.expectedCustomerIds, otherId]),
       );
       for (const name of names) expect((await person(name)).ids).toEqual([]);
-      for (const text of request.expectedCustomerIds)
-        expect(await eventsWith(text), `write ${at}`).toEqual([]);
+      expect(await eventsWith(...request.expectedCustomerIds), `write ${at}`).toEqual([]);
     }
     expect(at).toBeGreaterThan(15);
   });

@@ -75,12 +75,10 @@ export async function judgeUnderFaults(
 async function textsInRows(url: string, texts: readonly string[]): Promise<string[]> {
   const database = connectDatabase(url);
   const values = ['commits', 'customers', 'rows'].map((table) => `select value from ringfold.${table}`);
+  // A search in SQL would decompress each value once for every text.
   const rows = await database.reads
-    .query<[string]>(
-      `select distinct text from (${values.join(' union all ')}) stored, unnest($1::text[]) text
-       where position(convert_to(text, 'UTF8') in value) > 0`,
-      [texts],
-    )
+    .query<[Uint8Array]>(values.join(' union all '), [])
     .finally(() => database.close());
-  return rows.flat();
+  const stored = Buffer.concat(rows.flatMap(([value]) => [value, Buffer.of(0)]));
+  return texts.filter((text) => stored.includes(text));
 }
