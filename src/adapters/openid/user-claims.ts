@@ -13,7 +13,7 @@ export interface ClaimOptions {
 interface Scopes {
   advertised: readonly string[] | undefined;
   /** A scope for groups that was not requested, because the provider forbids it. */
-  forbidden: string | undefined;
+  forbidden?: string | undefined;
   /** A provider need not list them if it has granted all that were requested (RFC 6749, section 5.1). */
   granted: string | undefined;
 }
