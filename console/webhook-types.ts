@@ -1,6 +1,6 @@
 /** What the console reads of write keys. It cannot import the API's schemas, whose module needs Node.js. */
 
-import type { DeletedRecord, RemainingRecords } from '../src/core/deletion-details.js';
+import type { DeletedRecord, RemainingRecords } from '../src/core/shop/deletion-details.js';
 
 export interface Key {
   readonly name: string;

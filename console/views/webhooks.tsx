@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { deletedText, remainingText } from '../../src/core/deletion-details.js';
+import { deletedText, remainingText } from '../../src/core/shop/deletion-details.js';
 import { inWords, numberText, printable, timeText } from '../format.js';
 import { ForOperators } from '../parts/for-operators.js';
 import { Card, Empty, Figures, Heading, Progress, Table, withCode } from '../parts/page.js';

@@ -5,13 +5,13 @@
 
 import type { ValueOf } from '../codec/plain.js';
 import { callCodec, optional, orEmpty, plain, required, v1 } from '../codec/plain.js';
+import { listPersonsCodec, searchCodec } from '../codec/shop/directory.js';
+import { getPersonCodec } from '../codec/shop/people.js';
+import { ORDERS_PAGE } from '../codec/shop/reports.js';
 import { aggregateTypeOrDefault } from '../codec/wire/checks.js';
-import { listPersonsCodec, searchCodec } from '../codec/wire/directory.js';
-import { getPersonCodec } from '../codec/wire/people.js';
-import { ORDERS_PAGE } from '../codec/wire/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import { ACTIVITY } from '../core/model/check-event.js';
-import type { ListPersonsRequest, PersonPage } from '../core/person-directory.js';
+import type { ListPersonsRequest, PersonPage } from '../core/shop/person-directory.js';
 import { call, type Filter } from './call.js';
 
 const getPersonOverviewCodec = callCodec(

@@ -19,7 +19,7 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/upcast.js';
-import type { Person, PersonRequest } from '../core/people.js';
+import type { Person, PersonRequest } from '../core/shop/people.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
 

@@ -1,9 +1,9 @@
 /** The entries in the table of calls for identifiers, links and persons. */
 
 import { callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
+import { getPersonCodec, IDENTIFIER_CHANGE, identifyCodec, LISTED_REFUSAL } from '../codec/shop/people.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
 import { explainCodec } from '../codec/wire/explain.js';
-import { getPersonCodec, IDENTIFIER_CHANGE, identifyCodec, LISTED_REFUSAL } from '../codec/wire/people.js';
 import { readCodec } from '../codec/wire/read.js';
 import { ALL } from '../core/access/account.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
@@ -13,8 +13,8 @@ import {
   type Person,
   type PersonRequest,
   REMOVED_RECORD,
-} from '../core/people.js';
-import { DELETION_REQUEST } from '../core/write-keys.js';
+} from '../core/shop/people.js';
+import { DELETION_REQUEST } from '../core/shop/write-keys.js';
 import { call, type Filter } from './call.js';
 import { maskBatches, maskExplanation, maskPerson } from './masks.js';
 

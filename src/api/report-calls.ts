@@ -1,8 +1,8 @@
 /** The entries in the table of calls for reports and orders. */
-import { listOrdersCodec, reportCodec } from '../codec/wire/reports.js';
+import { listOrdersCodec, reportCodec } from '../codec/shop/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { Model } from '../core/model/model.js';
-import type { NodeReportResult, OrdersPage, OrdersRequest, ReportRequest } from '../core/reports.js';
+import type { NodeReportResult, OrdersPage, OrdersRequest, ReportRequest } from '../core/shop/reports.js';
 import { SALE_EVENTS } from '../core/shop/sales/report.js';
 import { call, type Filter } from './call.js';
 import { withoutFoldDetails } from './masks.js';

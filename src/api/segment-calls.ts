@@ -5,11 +5,11 @@
 
 import type { MessageCoding } from '../codec/method.js';
 import { ABSENT_IF_EMPTY, callCodec, each, onlyField, plain, type ValueOf, v1 } from '../codec/plain.js';
+import { MEMBERS_PAGE, MEMBERS_REQUEST, SEGMENT, SEGMENT_EXPLANATION } from '../codec/shop/segments.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
-import { MEMBERS_PAGE, MEMBERS_REQUEST, SEGMENT, SEGMENT_EXPLANATION } from '../codec/wire/segments.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
-import type { Viewed } from '../core/segments.js';
+import type { Viewed } from '../core/shop/segments.js';
 import { call } from './call.js';
 
 export type Segment = ValueOf<typeof SEGMENT>;

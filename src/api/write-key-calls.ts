@@ -1,8 +1,8 @@
 /** The entries in the table of calls for write keys, and for what has arrived with them. */
 
 import { ABSENT_IF_EMPTY, callCodec, EMPTY, each, onlyField, optional, plain, v1 } from '../codec/plain.js';
-import type { SiteAcceptance } from '../core/webhook-sites.js';
-import type { Deliveries, NewWriteKey, RejectionReason, WriteKey } from '../core/write-keys.js';
+import type { SiteAcceptance } from '../core/shop/webhook-sites.js';
+import type { Deliveries, NewWriteKey, RejectionReason, WriteKey } from '../core/shop/write-keys.js';
 import { call, FOR_OPERATORS } from './call.js';
 
 const WEBHOOK = optional(plain(v1.WebhookSettings, { shop: ABSENT_IF_EMPTY, mapping: ABSENT_IF_EMPTY }));

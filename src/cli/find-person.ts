@@ -1,8 +1,8 @@
 import type { Identifiers, Person, PersonLookupOptions } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
-import type { Identifier } from '../core/people.js';
-import { isContactKind } from '../core/possibly-related-customers.js';
+import type { Identifier } from '../core/shop/people.js';
+import { isContactKind } from '../core/shop/possibly-related-customers.js';
 import { printable } from '../lib/text/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { commandPrefix } from './output/command-prefix.js';

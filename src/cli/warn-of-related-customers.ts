@@ -2,15 +2,15 @@ import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
+import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
 import {
   addressRivalry,
   type CustomerSearch,
   type DoubtfulCustomers,
   doubtfulCustomers,
   knownIdsOf,
-} from '../core/possibly-related-customers.js';
-import { isProvisional } from '../core/provisional-link-evidence.js';
-import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
+} from '../core/shop/possibly-related-customers.js';
+import { isProvisional } from '../core/shop/provisional-link-evidence.js';
 import { printable } from '../lib/text/printable.js';
 import type { Session } from '../tools/terminal/session.js';
 import { identifierIn, looksLikeIdentifier } from './find-person.js';

@@ -1,6 +1,6 @@
 import type { RestoreResult } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
-import type { ReportWarning } from '../core/reports.js';
+import type { ReportWarning } from '../core/shop/reports.js';
 
 export type RevisionInput = bigint | number;
 

@@ -1,4 +1,4 @@
-import type { ListedOrder } from '../core/reports.js';
+import type { ListedOrder } from '../core/shop/reports.js';
 
 /** An order in one currency. */
 export interface Order extends Omit<ListedOrder, 'placedAtMs' | 'cancelledAtMs'> {

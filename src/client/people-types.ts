@@ -1,14 +1,14 @@
 /** Identifiers, links and persons in the client. docs/guides/people.md introduces them. */
 
 import type { AccessReport } from '../core/access-report.js';
-import type { OrderTombstone } from '../core/order-tombstone.js';
+import type { OrderTombstone } from '../core/shop/order-tombstone.js';
 import type {
   CustomerKind,
   Refusal,
   RefusalReason,
   RemovePersonResult,
   ReviewReason,
-} from '../core/people.js';
+} from '../core/shop/people.js';
 import type { CallOptions, Explanation, RecordedEvent } from './call-types.js';
 import type { Order } from './order-types.js';
 

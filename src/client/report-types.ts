@@ -1,7 +1,8 @@
 /** Reports and orders in the client. docs/guides/report-orders.md introduces them. Amounts are in the minor unit. */
-import type { ReportResult, ReportWarning } from '../core/reports.js';
+
 import type { Address, OrderItem } from '../core/shop/customer-events.js';
 import type { TraitChanges } from '../core/shop/profile/traits.js';
+import type { ReportResult, ReportWarning } from '../core/shop/reports.js';
 import type { CallOptions } from './call-types.js';
 import type { Order } from './order-types.js';
 import type { Identifiers } from './people-types.js';

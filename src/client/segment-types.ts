@@ -1,5 +1,5 @@
-import type { Condition, Reason as FoundReason, SegmentStatus } from '../core/segments.js';
 import type { Traits } from '../core/shop/profile/traits.js';
+import type { Condition, Reason as FoundReason, SegmentStatus } from '../core/shop/segments.js';
 import type { CallOptions } from './call-types.js';
 
 export type {
@@ -9,7 +9,7 @@ export type {
   NetSalesCondition,
   SegmentStatus,
   StateCondition,
-} from '../core/segments.js';
+} from '../core/shop/segments.js';
 
 export interface Segment {
   name: string;

@@ -1,4 +1,4 @@
-import type { ReportWarning } from '../core/reports.js';
+import type { ReportWarning } from '../core/shop/reports.js';
 import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './call-types.js';
 
 /** State of customers that needs no history: a cart, when they were last seen, a flag. */

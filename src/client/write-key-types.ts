@@ -4,7 +4,7 @@ import type {
   RejectedMessage,
   WebhookSettings,
   WriteKey,
-} from '../core/write-keys.js';
+} from '../core/shop/write-keys.js';
 import type { CallOptions } from './types.js';
 
 export type {
@@ -15,7 +15,7 @@ export type {
   RejectionReason,
   WebhookSettings,
   WriteKey,
-} from '../core/write-keys.js';
+} from '../core/shop/write-keys.js';
 
 export interface CreateWriteKeyOptions extends CallOptions {
   /** Creates a public key for web pages and apps, which can only add activity. Default: false. */

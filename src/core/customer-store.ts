@@ -93,6 +93,8 @@ export interface CallContext extends Budgeted {
   place?: AdmissionPlace;
   /** Whether the sender has declared its data as history (`history.ts`). Undefined if it has not said. */
   isHistory?: boolean | undefined;
+  /** Present if the call is part of a read at one moment. Call it if another node has answered at a moment of its own. */
+  requireUnchanged?(): void;
 }
 
 /** Reports to a call's admission queue whether the call makes progress. Neither method waits. */

@@ -9,24 +9,23 @@ import {
 } from './model/model-outline.js';
 import { isOutgoing } from './model/rollout.js';
 import { schemaOutline } from './model/schema-outline.js';
-import { builtInModel } from './shop/built-in-model.js';
 
 /** Describes a node's model for `ringfold rehearse`. */
-export function runningModel(model: Model, sinceMs: number): RunningModel {
+export function runningModel(model: Model, builtInModel: Model, sinceMs: number): RunningModel {
   const indexes = model.indexes.filter((view) => !isOutgoing(model, view));
   const projections = model.projections.filter((view) => !isOutgoing(model, view));
   return {
     sinceMs,
-    current: outlineWithSchemas({ ...model, indexes, projections }),
-    previous: model.previous && outlineWithSchemas(model.previous),
+    current: outlineWithSchemas({ ...model, indexes, projections }, builtInModel),
+    previous: model.previous && outlineWithSchemas(model.previous, builtInModel),
   };
 }
 
-export function outlineWithSchemas(model: Model): ModelOutline {
-  return outlineOf(model, authorSchema);
+export function outlineWithSchemas(model: Model, builtInModel: Model): ModelOutline {
+  return outlineOf(model, (aggregate, event) => authorSchema(aggregate, event, builtInModel));
 }
 
-function authorSchema(aggregate: Aggregate, event: string): SchemaOutline | undefined {
+function authorSchema(aggregate: Aggregate, event: string, builtInModel: Model): SchemaOutline | undefined {
   const builtIn = builtInModel.aggregates.find(({ type }) => type === aggregate.type);
   if (hasBuiltInFields(aggregate) && builtIn?.schemaOf?.(event) !== undefined) return undefined;
   const schema = aggregate.schemaOf?.(event);

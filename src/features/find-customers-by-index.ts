@@ -4,7 +4,7 @@ import { RingfoldError } from '../core/errors.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
 import { isModelFault } from '../core/model/model-fault.js';
-import type { Identifier } from '../core/people.js';
+import type { Identifier } from '../core/shop/people.js';
 import { paymentKeys } from '../core/shop/sales/payment-references.js';
 import type { Report } from '../core/shop/sales/report.js';
 import { type SearchKeys, searchKeysOf } from '../core/shop/sales/search-keys.js';

@@ -1,8 +1,8 @@
 /** Read, decide, write: docs/internals/decisions/0064-one-guarded-write.md. */
 
 import type { CallContext, StreamEvents, WriteRequest, WriteResult } from '../core/customer-store.js';
-import type { Recipient } from '../core/guarded-write.js';
 import { unlessConflict, untilDecided } from '../core/retry-budget.js';
+import type { Recipient } from '../core/shop/guarded-write.js';
 import { assert } from '../lib/assert.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import type { Reading } from './reading/reading.js';

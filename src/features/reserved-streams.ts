@@ -19,12 +19,12 @@ import type {
   RecordedEvent,
   StreamEvents,
 } from '../core/customer-store.js';
-import { markedIfHistory } from '../core/history.js';
 import { LIMITS } from '../core/limits.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/aggregate-definition.js';
 import { eventOf, type TypedEvent } from '../core/model/stored-json.js';
 import { AttemptBudget, unlessConflict } from '../core/retry-budget.js';
+import { markedIfHistory } from '../core/shop/history.js';
 import { andThen } from '../lib/async/reply.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Random } from '../ports/random.js';

@@ -10,6 +10,7 @@ import type { CustomerQueries } from '../core/customer-queries.js';
 import { runningModel } from '../core/describe-model.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
+import { modelNames } from '../core/model-names.js';
 import { readableModel } from '../core/readable-model.js';
 import {
   checkOrdinary,
@@ -17,13 +18,10 @@ import {
   checkOrdinaryIndex,
   checkOrdinaryWrite,
 } from '../core/reserved-names.js';
-import { modelNames } from '../features/model-names.js';
-import type { Logger } from '../ports/logger.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
-import { featureHandlers } from './feature-handlers.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
-import type { NodeFeatures } from './node-features.js';
+import type { FeatureHandlers } from './node-features.js';
 import { methodsOf } from './service-methods.js';
 
 /** The parts of a node that answer calls. None of them checks rights. */
@@ -33,15 +31,15 @@ export interface Services {
   /** Streams that cover many partitions. They replace the store's methods, which serve only this node's partitions. */
   readonly streams: Pick<Calls, 'subscribe' | 'export' | 'watchRoutes'>;
   readonly model: Model;
+  readonly builtInModel: Model;
   readonly startedAtMs: number;
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
-  readonly features: NodeFeatures;
+  readonly features: FeatureHandlers;
   readonly restores: BackupRestores;
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
   readonly accounts: AccessAdmin;
-  readonly logger: Logger;
 }
 
 /** Returns the handler of every call. A call of the table that has no handler here does not compile. */
@@ -49,6 +47,7 @@ export function handlersOf({
   store,
   streams,
   model,
+  builtInModel,
   startedAtMs,
   queries,
   consumers,
@@ -57,17 +56,16 @@ export function handlersOf({
   erasure,
   admin,
   accounts,
-  logger,
 }: Services) {
   return {
     ...methodsOf(store, CALLS),
     ...methodsOf(consumers, CONSUMER_CALLS),
     ...streams,
-    ...featureHandlers(features, store, model, logger),
+    ...features,
     getReadableModel: async ({ withOutline, withNames }) => ({
       ...readableModel(model, undefined),
-      ...(withOutline && { outline: runningModel(model, startedAtMs) }),
-      ...(withNames && { names: modelNames(model) }),
+      ...(withOutline && { outline: runningModel(model, builtInModel, startedAtMs) }),
+      ...(withNames && { names: modelNames(model, builtInModel) }),
     }),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),

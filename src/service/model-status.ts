@@ -6,13 +6,11 @@ import { modelFingerprint } from '../core/model/model-fingerprint.js';
 import { outlineOf } from '../core/model/model-outline.js';
 import { lossesText } from '../core/model/model-summary.js';
 import { isOutgoing } from '../core/model/rollout.js';
-import { builtInModel } from '../core/shop/built-in-model.js';
 import type { ChangedFolds } from './folds/changed-folds.js';
 import type { FailedFolds } from './folds/failed-folds.js';
+import type { NodeFeatures } from './node-features.js';
 import type { ModelFailures } from './routing/model-failures.js';
 
-type Segments = Pick<ModelStatus, 'failedSegments'>;
-type Faults = { readonly open: ModelStatus['faults'] };
 type Folds = { readonly changed: ChangedFolds; readonly failed: FailedFolds };
 
 /** What a node reports about its model, for `ringfold status` and the metrics. */
@@ -21,11 +19,16 @@ export class ModelReport {
   readonly warnings: readonly string[];
   readonly #constants: Pick<ModelStatus, 'fingerprint' | 'hasPrevious' | 'losses'>;
   readonly #failures: ModelFailures;
-  readonly #segments: Segments;
-  readonly #faults: Faults;
+  readonly #features: NodeFeatures;
   readonly #folds: Folds;
 
-  constructor(model: Model, failures: ModelFailures, segments: Segments, faults: Faults, folds: Folds) {
+  constructor(
+    model: Model,
+    builtInModel: Model,
+    failures: ModelFailures,
+    features: NodeFeatures,
+    folds: Folds,
+  ) {
     const indexes = model.indexes.filter((index) => !isOutgoing(model, index));
     const changes = modelChanges(outlineOf(builtInModel), outlineOf({ ...model, indexes }));
     this.#constants = {
@@ -39,8 +42,7 @@ export class ModelReport {
       ...secondStepWarnings(model),
     ];
     this.#failures = failures;
-    this.#segments = segments;
-    this.#faults = faults;
+    this.#features = features;
     this.#folds = folds;
   }
 
@@ -53,8 +55,7 @@ export class ModelReport {
     return {
       ...this.#constants,
       unreadable: this.#failures.unreadable,
-      failedSegments: this.#segments.failedSegments,
-      faults: this.#faults.open,
+      ...this.#features.modelStatus,
       changedFolds: this.#folds.changed.status,
       failedFolds: this.#folds.failed.status,
     };

@@ -23,7 +23,6 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
-import type { LostWebhooks } from '../features/webhooks/lost-webhooks.js';
 import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
@@ -31,6 +30,7 @@ import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
 import { CallEnd } from './call-end.js';
 import type { ModelReport } from './model-status.js';
+import type { NodeFeatures } from './node-features.js';
 import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {
@@ -39,12 +39,11 @@ export interface NodeAdminOptions {
   backups: BackupAdmin;
   views: ViewStatus;
   consumers: { readonly progress: NodeView['consumers'] };
-  sales: { status(nowMs: number): NodeView['unfinishedSales'] };
   jobs: { readonly stalled: NodeView['stalledJobs'] };
   softwareVersion: string;
   model: ModelSummary;
   modelReport: ModelReport;
-  losses: LostWebhooks;
+  features: Pick<NodeFeatures, 'status' | 'refresh'>;
   /** Undefined when the data ports listen on loopback. */
   publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
   tls: { readonly status: NodeView['tls'] } | undefined;
@@ -140,8 +139,8 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   private async describeAfresh(withBusiest = false): Promise<NodeView> {
-    const { views, losses, modelReport } = this.options;
-    await Promise.all([views.refresh(), losses.refresh(), modelReport.refresh()]);
+    const { views, features, modelReport } = this.options;
+    await Promise.all([views.refresh(), features.refresh(), modelReport.refresh()]);
     return { ...this.describeThisNode(), ...(withBusiest && { busiest: this.#busiest() }) };
   }
 
@@ -156,9 +155,8 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   describeThisNode(): NodeView {
-    const { softwareVersion, model, modelReport, views, consumers, jobs, tls } = this.options;
+    const { softwareVersion, model, modelReport, views, consumers, jobs, features, tls } = this.options;
     const { nodeId, catalog, admin, health } = this.engine;
-    const webhookLosses = this.options.losses.status;
     return {
       nodeId,
       clusterId: catalog.record?.clusterId ?? '',
@@ -170,11 +168,10 @@ export class NodeAdmin implements ClusterAdmin {
       derived: views.status(),
       consumers: consumers.progress,
       stalledJobs: jobs.stalled,
-      unfinishedSales: this.options.sales.status(this.options.clock.nowMs()),
+      ...features.status,
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       ...this.exposure(),
-      ...(webhookLosses && { webhookLosses }),
       ...(tls && { tls: tls.status }),
       ...(admin.database && { database: admin.database }),
     };

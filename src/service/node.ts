@@ -48,7 +48,7 @@ import { handlersOf, withoutReserved } from './handlers.js';
 import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
-import { type FeatureHost, NodeFeatures } from './node-features.js';
+import type { FeatureHost, FeatureSet, FeatureSettings, NodeFeatures } from './node-features.js';
 import { ClashCount } from './queries/clash-count.js';
 import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
 import { KeyQueries } from './queries/key-queries.js';
@@ -67,17 +67,14 @@ import { routedExport } from './routing/routed-export.js';
 import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
 import { StandIns } from './routing/stand-ins.js';
-import { survivingCopies } from './routing/surviving-copies.js';
 import { SlowRequests } from './slow-requests.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
 /** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
-export interface NodeSettings {
+export interface NodeSettings extends FeatureSettings {
   /** Default: no request is logged as slow. */
   slowMs?: number;
-  /** No read relies on a lease. */
-  confirmEveryRead?: boolean;
   foldCacheBytes: number;
   customerCacheBytes: number;
   appendBytesMax: number;
@@ -85,8 +82,6 @@ export interface NodeSettings {
   scanConcurrency: number;
   deriveIntervalMs: number;
   eraseWithinMs: number;
-  /** The quiet time after which a visitor is removed. Default: off. */
-  expireVisitorsMs?: number | 'off';
   /** The time between rounds of retention. Only tests set it. */
   truncationIntervalMs?: number;
   /** The most events in a step of a feed. The simulator sets it, because its events would never fill a step. */
@@ -116,7 +111,7 @@ const WATCH_INTERVAL_MS = 500;
 const CONSUMERS_INTERVAL_MS = 200;
 
 /** One node, on any engine: it puts the services together, and starts and stops them. */
-export class RingfoldNode {
+export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   readonly engine: Engine<LocalPartitions>;
   readonly local: LocalPartitions;
   /** Every call of the table, routed to its owner, without checks of rights. */
@@ -128,11 +123,7 @@ export class RingfoldNode {
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
-  readonly people: NodeFeatures['people'];
-  readonly sales: NodeFeatures['sales'];
-  readonly admission: NodeFeatures['admission'];
-  readonly writeKeys: NodeFeatures['writeKeys'];
-  readonly deliveryParts: NodeFeatures['deliveryParts'];
+  readonly features: Features;
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
@@ -152,7 +143,6 @@ export class RingfoldNode {
   private readonly localStore: NodeCustomerStore;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
-  readonly #features: NodeFeatures;
   readonly #changedFolds: ChangedFolds;
   readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
@@ -160,19 +150,25 @@ export class RingfoldNode {
   private isRestorationPending = false;
 
   /** @throws as `Engine.open` */
-  static async open(
+  static async open<Features extends NodeFeatures>(
     engine: Engine<LocalPartitions>,
+    featureSet: FeatureSet<Features>,
     parts: NodeParts,
     settings: NodeSettings,
-  ): Promise<RingfoldNode> {
-    const node = new RingfoldNode(engine, parts, settings);
+  ): Promise<RingfoldNode<Features>> {
+    const node = new RingfoldNode(engine, featureSet, parts, settings);
     await engine.open(node.local);
     return node;
   }
 
-  private constructor(engine: Engine<LocalPartitions>, given: NodeParts, settings: NodeSettings) {
+  private constructor(
+    engine: Engine<LocalPartitions>,
+    featureSet: FeatureSet<Features>,
+    given: NodeParts,
+    settings: NodeSettings,
+  ) {
     const failedFolds = new FailedFolds(this, given.clock, given.logger);
-    const parts = { ...given, model: NodeFeatures.modelFor(failedFolds.watch(given.model)) };
+    const parts = { ...given, model: featureSet.modelFor(failedFolds.watch(given.model)) };
     const { nodeId, catalog, ownership, peers } = engine;
     const { clock, logger, random, digest } = parts;
     const model = summaryOf(parts.model);
@@ -279,17 +275,18 @@ export class RingfoldNode {
 
     // ---- features
 
-    const readCopies = survivingCopies(this.localStore, peers, clock);
     const readCustomer = this.localStore.readCustomer.bind(this.localStore);
     this.readCustomer = routedHandler(PEER_CALLS.readCustomer, readCustomer, this.router);
-    const featureParts = { ...parts, userModel: given.model, queries, ownerWatch, readCopies };
-    const features = new NodeFeatures(this, featureParts, settings);
-    this.#features = features;
-    this.people = features.people;
-    this.sales = features.sales;
-    this.admission = features.admission;
-    this.writeKeys = features.writeKeys;
-    this.deliveryParts = features.deliveryParts;
+    const featureParts = {
+      ...parts,
+      userModel: given.model,
+      localStore: this.localStore,
+      queries,
+      ownerWatch,
+    };
+    const features = featureSet.create(this, featureParts, settings);
+    const { builtInModel } = featureSet;
+    this.features = features;
 
     // ---- the operator's calls
 
@@ -297,7 +294,7 @@ export class RingfoldNode {
     this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.#changedFolds = new ChangedFolds(given.model, catalog, logger);
-    this.modelReport = new ModelReport(given.model, failures, features.segments, features.writeKeys.faults, {
+    this.modelReport = new ModelReport(given.model, builtInModel, failures, features, {
       changed: this.#changedFolds,
       failed: failedFolds,
     });
@@ -305,7 +302,7 @@ export class RingfoldNode {
       engine,
       model,
       modelReport: this.modelReport,
-      losses: features.losses,
+      features,
       clock,
       stopping,
       partitions: local,
@@ -313,7 +310,6 @@ export class RingfoldNode {
       views: new ViewStatus(local, viewProblems, clashes),
       consumers: this.consumers,
       jobs: this.jobs,
-      sales: features.unfinishedSales,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
       tls: parts.tls,
@@ -336,15 +332,15 @@ export class RingfoldNode {
           routeUpdates(this.admin.watchTopology(context), clock, engine, parts.isDemo),
       },
       model: parts.model,
+      builtInModel,
       startedAtMs: clock.nowMs(),
       queries: this.queries,
       consumers: this.consumers,
-      features,
+      features: features.handlers,
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
-      logger,
     });
     this.handlers = withoutReserved(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {
@@ -452,8 +448,7 @@ export class RingfoldNode {
   /** Counts from now on, and reports the node's state at each scrape. */
   meter(metrics: Metrics): void {
     metrics.onScrape((report) => reportNode(report, this.numbers()));
-    metrics.onScrape((report) => this.admission.scrape(report));
-    metrics.onScrape((report) => this.people.services.drops.scrape(report));
+    metrics.onScrape((report) => this.features.scrape(report));
     this.engine.meter(metrics);
   }
 
@@ -472,8 +467,6 @@ export class RingfoldNode {
       waitingAppendBytes: this.localStore.waitingAppendBytes,
       foldCache: this.foldCache,
       served: this.#served,
-      segmentEvaluations: this.#features.segments.evaluationCount,
-      unfinishedSales: this.#features.unfinishedSales.status(this.parts.clock.nowMs())?.count ?? 0,
       proxiedRequests: this.proxiedRequests,
       watches: this.watches,
       model: this.modelReport,
@@ -509,7 +502,7 @@ export class RingfoldNode {
   async close(): Promise<void> {
     if (this.stopping.signal.aborted) return;
     this.stopping.abort();
-    this.#features.close();
+    this.features.close();
     this.localStore.close();
     this.consumers.close();
     for (const ticker of this.tickers) ticker.stop();

@@ -13,7 +13,6 @@ export interface NodeNumbers {
   isReady: boolean;
   health: Pick<NodeHealth, 'messageOf'>;
   unsteadyNodeIds: readonly string[];
-  unfinishedSales: number;
   /** Undefined until the node has joined. */
   cluster: ClusterNumbers | undefined;
   /** Undefined until a backup is recorded. */
@@ -24,7 +23,6 @@ export interface NodeNumbers {
   consumers: readonly ConsumerProgress[];
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   served: Readonly<ServedCounts>;
-  segmentEvaluations: number;
   proxiedRequests: number;
   model: Pick<ModelReport, 'status' | 'outdatedLookups'>;
   /** States in the near caches of clients. */
@@ -57,7 +55,6 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.foldCacheBytes, foldCache.sizeBytes);
   report(NODE_METRICS.customerReads, numbers.served.reads);
   report(NODE_METRICS.customerWrites, numbers.served.writes);
-  report(NODE_METRICS.segmentEvaluations, numbers.segmentEvaluations);
   reportModel(report, numbers.model);
   reportIntake(report, numbers.intake);
   reportConsumers(report, numbers.consumers);
@@ -66,11 +63,10 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.watchedStatesEnded, watches.ended);
 }
 
-function reportHealth(report: Report, { health, unsteadyNodeIds, unfinishedSales }: NodeNumbers): void {
+function reportHealth(report: Report, { health, unsteadyNodeIds }: NodeNumbers): void {
   for (const cause of SICKNESS_CAUSES)
     report(NODE_METRICS.nodeSick, Number(health.messageOf(cause) !== undefined), { cause });
   report(NODE_METRICS.unsteadyMembers, unsteadyNodeIds.length);
-  report(NODE_METRICS.unfinishedSales, unfinishedSales);
 }
 
 function reportCluster(report: Report, { cluster }: NodeNumbers): void {

@@ -11,8 +11,9 @@
  * - An unreadable total or customer id refuses the record (`BadLine`). An unreadable side field (`optional-fields.ts`)
  *   is left out with a remark.
  */
-import { isOfErasedBuyer } from '../core/email-address.js';
+
 import { normalEmail } from '../core/model/normal-forms.js';
+import { isOfErasedBuyer } from '../core/shop/email-address.js';
 import { counted } from '../lib/text/printable.js';
 import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';

@@ -18,6 +18,7 @@ import { formatHostPort, parseHostPort } from '../lib/network/host-port.js';
 import type { Logger } from '../ports/logger.js';
 import type { PeerTransport } from '../ports/peer-transport.js';
 import { type NodeParts, RingfoldNode } from '../service/node.js';
+import { SHOP, type ShopNode } from '../service/shop/shop.js';
 
 export interface BackendOptions {
   readonly config: Config;
@@ -37,7 +38,7 @@ export interface Backend {
 }
 
 export interface OpenedNode {
-  readonly node: RingfoldNode;
+  readonly node: ShopNode;
   /** Known once the node has started. */
   addresses(): { peerAddress: string; gossipAddress: string };
   /** The number of partitions that the cluster was founded with. 0 while the node is joining. */
@@ -68,7 +69,7 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
       onFatal,
     };
     const engine = await RaftEngine.create(parts, config);
-    const node = await RingfoldNode.open(engine, parts, config);
+    const node = await RingfoldNode.open(engine, SHOP, parts, config);
     await engine.refuseDuplicateNode().catch(async (error: unknown) => {
       await node.close();
       throw error;
@@ -115,7 +116,7 @@ export async function postgresBackend(options: BackendOptions): Promise<Backend>
       config,
     );
     return {
-      node: await RingfoldNode.open(engine, parts, config),
+      node: await RingfoldNode.open(engine, SHOP, parts, config),
       addresses: () => ({ peerAddress: engine.peerAddress, gossipAddress: '' }),
       partitionCount: () => engine.ownership.map.ranges.length,
     };

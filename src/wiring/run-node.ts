@@ -43,7 +43,8 @@ import { MemoryBudget } from '../server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from '../server/metrics-server.js';
 import { CallMeters } from '../service/call-meters.js';
 import { LongTurns } from '../service/long-turns.js';
-import type { NodeParts, RingfoldNode } from '../service/node.js';
+import type { NodeParts } from '../service/node.js';
+import type { ShopNode } from '../service/shop/shop.js';
 import {
   advertisedAddress,
   type Backend,
@@ -252,7 +253,7 @@ function watchTurns(logger: Logger, metrics: Metrics): Cancel {
 }
 
 async function startServers(
-  node: RingfoldNode,
+  node: ShopNode,
   { config, addresses, security: { tls }, model, logger, readLog }: ServeOptions,
 ): Promise<Servers> {
   const started: { close(graceMs: number): Promise<void> }[] = [];
@@ -290,12 +291,12 @@ async function startServers(
     let tracking: HttpServer | undefined;
     if (config.trackingListen !== '' && config.trackingListen !== 'off') {
       const { startTrackingServer } = await import('../server/tracking/tracking-server.js');
-      const { people, sales, writeKeys: keys } = node;
+      const { people, sales, admission, deliveryParts, writeKeys: keys } = node.features;
       const parts = {
         store: trusted.calls,
         people,
         sales,
-        admission: node.admission,
+        admission,
         keys,
         catalog: engine.catalog,
         digest: sha256Digest,
@@ -304,8 +305,8 @@ async function startServers(
         ...common,
         ...parts,
         metrics,
-        deliveryParts: node.deliveryParts,
-        hasSegments: node.deliveryParts.hasSegments,
+        deliveryParts,
+        hasSegments: deliveryParts.hasSegments,
         secretSources: { environment: process.env, directory: config.webhookSecrets },
         listen: config.trackingListen,
       });
@@ -384,9 +385,9 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
 }
 
 /** Closes the ports first, so that accepted calls finish before the store closes. */
-async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
+async function shutDown(node: ShopNode, servers: Servers, backend: Backend): Promise<void> {
   const { data, control, metrics, http, tracking } = servers;
-  node.admission.close();
+  node.features.admission.close();
   servers.stopWatchingTurns();
   try {
     await Promise.all(

@@ -10,8 +10,8 @@ import {
   required,
   v1,
 } from '../../src/codec/plain.js';
+import { SEGMENT } from '../../src/codec/shop/segments.js';
 import { STREAM_RULES } from '../../src/codec/wire/checks.js';
-import { SEGMENT } from '../../src/codec/wire/segments.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 
 it('fills in defaults as own properties, also in nested messages', () => {

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import type { CustomerState } from '../../src/core/model/index.js';
-import { secretVariableOf } from '../../src/core/write-keys.js';
+import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import type { Hook } from '../features/webhooks/connected-shop.js';
 import { dated, day, newRecords } from '../features/webhooks/order-records.js';
 import { Release } from '../support/releases.js';

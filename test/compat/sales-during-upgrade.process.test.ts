@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { secretVariableOf } from '../../src/core/write-keys.js';
+import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
 import { Release, ReleasedHosts } from '../support/releases.js';

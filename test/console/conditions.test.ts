@@ -6,10 +6,10 @@ import { draftSummary } from '../../console/views/segments/condition-words.js';
 import { type Condition, conditionOf, draftOf } from '../../console/views/segments/draft.js';
 import { operandOf } from '../../console/views/segments/operands.js';
 import { customer, defineAggregate } from '../../src/core/model/index.js';
+import { describeAggregate, modelNames } from '../../src/core/model-names.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { describeAggregate } from '../../src/features/model-names.js';
 
-const choices = choicesOf(builtInModel.aggregates.map(describeAggregate), []);
+const choices = choicesOf(modelNames(builtInModel, builtInModel).aggregates, []);
 
 describe("the console's builder", () => {
   it.each([
@@ -72,7 +72,10 @@ describe("the console's builder", () => {
       initial: { owed: { amountMinor: 0 }, renewsAtMs: null, plan: {} },
       events: { renewed: { schema, fold: (state) => state } },
     });
-    const { aggregates, purposes } = choicesOf([describeAggregate(own)], [{ plan: { isTrial: true } }]);
+    const { aggregates, purposes } = choicesOf(
+      [describeAggregate(own, builtInModel)],
+      [{ plan: { isTrial: true } }],
+    );
     const { values, events } = aggregates[0]!;
     expect([...values, ...events.get('renewed')!].map(({ path, kind }) => `${path} ${kind}`)).toEqual([
       ...['owed.amountMinor number', 'renewsAtMs date', 'plan.isTrial boolean'],
@@ -84,7 +87,7 @@ describe("the console's builder", () => {
   it("offers an extension's fields beside the built-in ones, and a trait of dates as a time", () => {
     const extended = customer.extend({ stateVersion: 1, initial: { club: { tier: '' } }, events: {} });
     const state = { points: 1, club: { joinedAtMs: 1 }, profile: { traits: { renews: '2026-11-27' } } };
-    const { values } = choicesOf([describeAggregate(extended)], [state]).aggregates[0]!;
+    const { values } = choicesOf([describeAggregate(extended, builtInModel)], [state]).aggregates[0]!;
     expect(
       values.slice(choices.aggregates[0]!.values.length).map(({ path, kind }) => `${path} ${kind}`),
     ).toEqual(['club.tier text', 'club.joinedAtMs date', 'profile.traits.renews time']);

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { csvLines, TRAITS } from '../../console/export-text.js';
 import { contactChanges, eventsFor, traitValueOf } from '../../console/views/person/profile-changes.js';
 import { choicesOf } from '../../console/views/segments/choices.js';
+import { modelNames } from '../../src/core/model-names.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { TRAIT_COLUMNS_MAX } from '../../src/core/shop/trait-columns.js';
-import { describeAggregate } from '../../src/features/model-names.js';
 
 const csvText = (rows: object[]) => [...csvLines(rows)].join('');
 
@@ -12,7 +12,7 @@ it('the builder offers the traits of the sample', () => {
   const states = [{ 2024: true, 'a"b': ['tea'], constructor: 5 }, { constructor: '5' }].map((traits) => ({
     profile: { traits },
   }));
-  const { values } = choicesOf(builtInModel.aggregates.map(describeAggregate), states).aggregates[0]!;
+  const { values } = choicesOf(modelNames(builtInModel, builtInModel).aggregates, states).aggregates[0]!;
   expect(values.slice(-3)).toMatchObject([
     { path: 'profile.traits.2024', kind: 'boolean' },
     { path: 'profile.traits["a\\"b"]', kind: 'text', examples: ['tea'] },

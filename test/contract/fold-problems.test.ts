@@ -11,7 +11,7 @@ import { peopleOf } from '../support/people.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { aWallet, paid, paidTwice } from '../support/wallet-model.js';
-import { type Database, newDatabase, openNode } from './engine.js';
+import { type Database, newDatabase, openNode, openShopNode } from './engine.js';
 
 let database: Database;
 let node: RingfoldNode;
@@ -21,7 +21,11 @@ beforeEach(() => {
 });
 afterEach(() => node.close());
 
-async function start(aggregate: Aggregate, views: Parameters<typeof customerModel.withAggregates>[1] = []) {
+async function start(
+  aggregate: Aggregate,
+  views: Parameters<typeof customerModel.withAggregates>[1] = [],
+  open = openNode,
+) {
   await node?.close();
   logged = [];
   const warn = (fields: object, message: string) => {
@@ -29,7 +33,7 @@ async function start(aggregate: Aggregate, views: Parameters<typeof customerMode
   };
   const logger = { ...silentLogger, warn };
   const model = customerModel.withAggregates([aggregate], views);
-  node = await openNode({ database, model, logger, settings: { partitions: 1 } });
+  node = await open({ database, model, logger, settings: { partitions: 1 } });
   await node.start({ client: 'node:1', control: 'node:2' });
 }
 
@@ -169,7 +173,7 @@ describe('a fold that fails', () => {
   });
 
   it("is reported if only a person's merged history fails", async () => {
-    await start(aWallet({ merge: true }));
+    await start(aWallet({ merge: true }), [], openShopNode);
     await pay('ada', 6);
     await pay('bob', 7);
     await people.link('ada', 'bob');

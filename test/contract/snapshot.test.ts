@@ -10,7 +10,7 @@ import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
-import { openNode } from './engine.js';
+import { openNode, openShopNode } from './engine.js';
 
 let node: RingfoldNode;
 beforeEach(async () => {
@@ -110,6 +110,8 @@ describe('a snapshot of a partition', () => {
   });
 
   it('of removals has suppressions only if it is asked for them, in the order of hashes', async () => {
+    await node.close();
+    node = await openShopNode({ settings: { partitions: 1 } });
     const { identify, removePerson } = peopleOf(() => node.store);
     for (const customerId of ids) await identify({ customerId, email: `${customerId}@example.com` });
     for (const customerId of ids.slice(0, 3)) await removePerson(customerId);

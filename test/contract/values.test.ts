@@ -229,12 +229,14 @@ onEmbeddedEngine(() => {
     it('are read as they were at one moment, also while a batch is on its way to the disk', async () => {
       const directory = await temporaryDirectory();
       const onDisk = await openTestNode({ store: storeInDirectory(directory) });
+      // Few names keep each read short, so that many reads meet each batch.
+      const nameOf = (round: number) => `round ${round % 16}`;
       let isWriting = true;
       const writes = (async () => {
-        for (let round = 0; round < LIMITS.valuesPerCustomerMax - 1; round++) {
+        for (let round = 0; round < 255; round++) {
           const changes = [
             { name: 'last', value: round },
-            { name: `round ${round}`, value: round },
+            { name: nameOf(round), value: round },
           ];
           await onDisk.store.write(aWrite('ada', changes), anyCall);
         }
@@ -245,7 +247,7 @@ onEmbeddedEngine(() => {
         const found = await valuesOf(onDisk.store, 'ada', {
           consistency: reads % 2 ? 'eventual' : 'linearizable',
         });
-        if (found.last !== undefined) expect(found[`round ${found.last.value}`]).toEqual(found.last);
+        if (found.last !== undefined) expect(found[nameOf(Number(found.last.value))]).toEqual(found.last);
         if (++reads % 10 === 0) await new Promise((resolve) => setImmediate(resolve));
       }
       await writes;

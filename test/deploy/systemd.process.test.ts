@@ -5,7 +5,7 @@ import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CONFIG_OPTIONS } from '../../src/config.js';
-import { secretVariableOf } from '../../src/core/write-keys.js';
+import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { codeBlocks } from '../docs/markdown.js';
 import { hasNamespaces } from '../support/network-namespaces.js';

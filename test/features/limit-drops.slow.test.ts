@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { ProposedEvent } from '../../src/core/customer-store.js';
 import { customerModel } from '../../src/core/shop/customer.js';
 import { CUSTOMER_STATE_LIMITS } from '../../src/core/shop/customer-state.js';
-import { LIFTINGS_MAX } from '../../src/core/suppression.js';
+import { LIFTINGS_MAX } from '../../src/core/shop/suppression.js';
 import { restriction } from '../../src/features/identity/aggregates.js';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
 import { keepTombstone } from '../../src/features/identity/order-tombstones.js';
@@ -30,7 +30,11 @@ async function open() {
       await node.ownCalls.append({ ...anAppend(customerId, events.splice(0, 1000)), aggregateType }, anyCall);
   }
   const fillAddress = (events: ProposedEvent[]) =>
-    fill(node.people.services.hiddenIds.of({ kind: 'email', value: email })[0]!, restriction.type, events);
+    fill(
+      node.features.people.services.hiddenIds.of({ kind: 'email', value: email })[0]!,
+      restriction.type,
+      events,
+    );
   return { node, logged, fill, fillAddress, ...peopleOf(() => node.store) };
 }
 
@@ -39,7 +43,9 @@ it('counts each appended tag without room, and logs the first', async () => {
   await append('ada', ...tags);
   for (const tag of 'abc') await append('ada', anEvent('tagged', { tag }));
   const series: unknown[] = [];
-  node.people.services.drops.scrape((_, count, ...labels) => count > 0 && series.push(count, ...labels));
+  node.features.people.services.drops.scrape(
+    (_, count, ...labels) => count > 0 && series.push(count, ...labels),
+  );
   expect([logged, series]).toEqual([['tags'], [3, { limit: 'tags' }]]);
 });
 
@@ -66,7 +72,7 @@ it("reports a removed person's forgotten withdrawal and lifting", async () => {
   await identify({ customerId: 'ada', email });
   await removePerson('ada');
   const withdraw = (count: number) =>
-    node.people.keepWithdrawals(
+    node.features.people.keepWithdrawals(
       anIdentify({ email }),
       times(count, (at) => ({ purpose: `p${at}`, atMs: 1 })),
       anyCall,
@@ -76,7 +82,7 @@ it("reports a removed person's forgotten withdrawal and lifting", async () => {
   await withdraw(purposesMax + 1);
   await fillAddress(times(LIFTINGS_MAX, (at) => anEvent('lifted', { removedAtMs: at + 1, atMs: 100 })));
   await append('ada', anEvent('name-changed', { name: 'Ada' }));
-  await new RemovalUndo(node.people, 'ada', 0, anyCall).run();
+  await new RemovalUndo(node.features.people, 'ada', 0, anyCall).run();
   expect(logged).toEqual(expect.arrayContaining(['withdrawals', 'liftings']));
 });
 
@@ -96,7 +102,7 @@ it('reports a forgotten tombstone', async () => {
   for (const site of 'abcdefghi') {
     expect(logged).toEqual([]);
     const tombstone = { by: 'deletion', asOfMs: 1, site } as const;
-    await keepTombstone(node.people.services, { names: ['order 1'], tombstone }, anyCall);
+    await keepTombstone(node.features.people.services, { names: ['order 1'], tombstone }, anyCall);
   }
   expect(logged).toEqual(['tombstones']);
 });

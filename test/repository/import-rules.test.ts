@@ -54,10 +54,19 @@ describe('the import rules', () => {
       { path: 'core/two.ts', source: "export type { Money } from './shop/customer-events.js'" },
     ];
     const source = "import '../core/one.js'";
-    expect(brokenImportRules([...core, { path: 'service/x.ts', source }])).toEqual([]);
+    expect(brokenImportRules([...core, { path: 'server/x.ts', source }])).toEqual([]);
     expect(brokenImportRules([...core, { path: 'codec/x.ts', source }])).toEqual([
       expect.stringContaining('codec/x.ts → core/one.ts → core/two.ts'),
     ]);
+  });
+
+  it("let the store import the table of calls, which has the shop's calls too", () => {
+    const files = [
+      { path: 'service/x.ts', source: "import '../api/calls.js'" },
+      { path: 'api/calls.ts', source: "import '../codec/shop/people.js'" },
+      { path: 'codec/shop/people.ts', source: "import '../../core/shop/people.js'" },
+    ];
+    expect(brokenImportRules(files)).toEqual([]);
   });
 
   it.each([
@@ -92,10 +101,13 @@ describe('the import rules', () => {
     ['main.ts', "import { fakeClient } from '../test/support/fake-client.js'", 'nothing from outside src'],
     ['cli/program.ts', "import { main } from '../main.js'", 'only a composition root imports another'],
     ['service/node.ts', "import '../wiring/backends.js'", 'only a composition root imports another'],
-    ['service/node.ts', "import '../features/sale-event.js'", 'built in service/node-features.ts'],
-    ['partition/read.ts', "import '../core/shop/customer.js'", 'knows nothing of core/shop'],
-    ['engines/raft/x.ts', "import '../../core/shop/customer.js'", 'knows nothing of core/shop'],
-    ['codec/rows.ts', "import type { T } from '../core/shop/vendors.js'", 'knows nothing of core/shop'],
+    ['service/node.ts', "import '../features/sale-event.js'", 'does not import the shop'],
+    ['service/handlers.ts', "import type { Shop } from './shop/shop.js'", 'does not import the shop'],
+    ['service/routing/router.ts', "import '../../core/shop/people.js'", 'does not import the shop'],
+    ['codec/wire/append.ts', "import '../shop/reports.js'", 'does not import the shop'],
+    ['partition/read.ts', "import '../core/shop/customer.js'", 'does not import the shop'],
+    ['engines/raft/x.ts', "import '../../core/shop/customer.js'", 'does not import the shop'],
+    ['codec/rows.ts', "import type { T } from '../core/shop/vendors.js'", 'does not import the shop'],
     ['core/shop/sales/sums.ts', 'const copy = { ...Object(data) };', 'uses Object(x)'],
     ['extra/thing.ts', "import { x } from '../core/errors.js'", 'belongs to no layer'],
     ['core/hash.ts', "import { x } from './errors'", 'relative imports end in .js'],
@@ -122,6 +134,7 @@ describe('the import rules', () => {
     ['service/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],
     ['codec/rows.ts', "import { ringfold } from './generated/messages.js';"],
     ['adapters/level.ts', "import { ClassicLevel } from 'classic-level';"],
+    ['service/shop/shop.ts', "import '../../features/sale-event.js'; import '../node.js';"],
     ['main.ts', "import { startNode } from './embedded.js';"],
     ['main.ts', "import { Loop } from './service/loop.js'; import pino from 'pino';"],
   ])('accept, in %s: %s', (path, source) => {

@@ -80,10 +80,15 @@ const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$)
 /** Jobs, and the folders that hold their parts. They reach a partition only through its scope. */
 const JOB_FILES = /-job\.ts$|^partition\/(consumers|erasure|retention|split|views)\/(?!apply-)/;
 
-const SHOP = 'core/shop/';
+const SHOP_RULES = 'core/shop/';
 
-/** The store. It gets the shop's rules only from the hooks of an aggregate. */
-const STORE_LAYERS = ['partition', 'engines', 'codec'];
+const SHOP_FOLDERS = [SHOP_RULES, 'codec/shop/', 'service/shop/', 'features/', 'sources/'];
+
+/** The store is these layers without their folders of the shop. */
+const STORE_LAYERS = ['service', 'partition', 'engines', 'codec'];
+
+/** The table of calls has the shop's calls too, with their codecs and rights. It holds no handlers. */
+const SHARED_LAYER = 'api';
 
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
@@ -143,7 +148,9 @@ export function brokenImportRules(files: readonly SourceFile[]): string[] {
 
 /** Finds the imports of the shop in the store's files, and in every file that those import, however indirectly. */
 function shopImportsOfStore(importsByPath: ReadonlyMap<string, readonly FoundImport[]>): string[] {
-  const store = [...importsByPath.keys()].filter((path) => STORE_LAYERS.includes(layerOf(path)));
+  const store = [...importsByPath.keys()].filter(
+    (path) => STORE_LAYERS.includes(layerOf(path)) && !isShop(path),
+  );
   const routes = new Map(store.map((path) => [path, path]));
   const broken: string[] = [];
   // The loop also visits the files that it adds.
@@ -151,13 +158,18 @@ function shopImportsOfStore(importsByPath: ReadonlyMap<string, readonly FoundImp
     for (const { specifier, line } of importsByPath.get(path) ?? []) {
       if (!specifier.startsWith('.')) continue;
       const target = targetOf(path, specifier);
-      if (target.startsWith(SHOP))
+      if (isShop(target))
         broken.push(
-          `src/${path}:${line} imports '${specifier}': the store knows nothing of core/shop (${route}); use an aggregate's hooks`,
+          `src/${path}:${line} imports '${specifier}': the store does not import the shop (${route}); use service/node-features.ts, or an aggregate's hooks`,
         );
-      else if (!routes.has(target)) routes.set(target, `${route} → ${target}`);
+      else if (!routes.has(target) && layerOf(target) !== SHARED_LAYER)
+        routes.set(target, `${route} → ${target}`);
     }
   return broken;
+}
+
+function isShop(path: string): boolean {
+  return SHOP_FOLDERS.some((folder) => path.startsWith(folder));
 }
 
 interface FoundImport {
@@ -227,8 +239,6 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   const targetLayer = layerOf(target);
   if (JOB_FILES.test(path) && /^ports\/(storage|key-value-store|background-writes)\.ts$/.test(target))
     return 'a job reads and writes through its scope; take row types from partition/partition-scope.ts';
-  if (path === 'service/node.ts' && targetLayer === 'features')
-    return 'features are built in service/node-features.ts';
   if (target.startsWith('codec/generated/') && layer !== 'codec') {
     return 'only src/codec imports generated code';
   }
@@ -270,7 +280,7 @@ function forbiddenNames(path: string, tokens: readonly Token[]): string[] {
 
 /** `Object(x)` returns `any` without naming it, so the linter lets it pass, and a misspelt field compiles. */
 function untypedReads(path: string, tokens: readonly Token[]): string[] {
-  if (!path.startsWith(SHOP)) return [];
+  if (!path.startsWith(SHOP_RULES)) return [];
   return tokens
     .filter(({ kind, text }, at) => kind === 'word' && text === 'Object' && tokens[at + 1]?.text === '(')
     .map(

@@ -1,9 +1,9 @@
 // `identify` takes back the customers that it has begun if a removal overtakes it. Other calls may use them by then.
 import { expect, test } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
-import type { IdentifyRequest } from '../../src/core/people.js';
 import { IDENTITY_AGGREGATE } from '../../src/core/reserved-names.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
+import type { IdentifyRequest } from '../../src/core/shop/people.js';
 import { NodePeople } from '../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { Prng } from '../../src/lib/numbers/prng.js';

@@ -122,7 +122,7 @@ it.each(['removal', 'redaction'])('a history that is being sent has no data afte
   const old = Array.from({ length: 500 }, () => ({ ...anEvent('tagged', { tag: 'a' }), occurredAtMs: 1e9 }));
   for (let count = 0; count < 6; count++) await store.append(anAppend('ana', old), anyCall);
   await store.link({ customerId: 'ana', otherId: 'ben', evidence: '' }, anyCall);
-  const batches = node.people.readPerson(aRead('ana'), anyCall)[Symbol.asyncIterator]();
+  const batches = node.features.people.readPerson(aRead('ana'), anyCall)[Symbol.asyncIterator]();
   await batches.next();
   const tag = { customerId: 'ben', aggregateType: 'customer', revision: 0, path: ['tag'] };
   if (how === 'removal') await store.remove({ customerId: 'ben' }, anyCall);

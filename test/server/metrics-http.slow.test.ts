@@ -8,7 +8,7 @@ import { freeAddress } from '../../bench/free-ports.js';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
-import { secretVariableOf } from '../../src/core/write-keys.js';
+import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/ports/node-metrics.js';
 import type { Readiness } from '../../src/server/metrics-pages.js';

@@ -1,10 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metrics.js';
-import { AdmissionQueues } from '../../src/features/admission/admission-queues.js';
-import { LimitDrops } from '../../src/features/limit-drops.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { DeliveryCounts } from '../../src/features/webhooks/delivery-counts.js';
 import { LostWebhooks } from '../../src/features/webhooks/lost-webhooks.js';
@@ -19,7 +17,7 @@ import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.j
 import { SlowRequests } from '../../src/service/slow-requests.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { ManualClock } from '../support/manual-clock.js';
-import { silentLogger } from '../support/open-node.js';
+import { openTestNode, silentLogger } from '../support/open-node.js';
 import { seededRandom } from '../support/seeds.js';
 
 const open = () => new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
@@ -50,7 +48,6 @@ const NUMBERS: Numbers = {
   node: { nodeId: 'n1', clusterId: 'c1', softwareVersion: '1.2.3' },
   isReady: true,
   health: { messageOf: (cause) => (cause === 'disk_slow' ? 'its disk is slow' : undefined) },
-  unfinishedSales: 4,
   unsteadyNodeIds: ['n2', 'n3'],
   cluster: { members: [{ nodeId: 'n1', status: 'active', health: 'alive' }], partitions: 9 },
   leaderlessPartitions: 4,
@@ -67,7 +64,6 @@ const NUMBERS: Numbers = {
   consumers: [MAIL],
   foldCache: { hits: 11, misses: 12, sizeBytes: 13 },
   served: { reads: 14, writes: 15 },
-  segmentEvaluations: 16,
   replicas: [replica(0, 'leader'), replica(1, 'follower'), replica(2, 'follower', 4)],
   clusterReplica: replica(0, 'leader'),
   movesInProgress: 21,
@@ -136,8 +132,9 @@ describe('the table of metrics', () => {
     new LongTurns(new ManualClock(), silentLogger, metrics);
     new TrackingMeters(metrics);
     metrics.onScrape((report) => new ConnectionBudget(1024).scrape(report));
-    metrics.onScrape((report) => new AdmissionQueues(new ManualClock()).scrape(report));
-    metrics.onScrape((report) => new LimitDrops(silentLogger).scrape(report));
+    const node = await openTestNode();
+    onTestFinished(() => node.close());
+    metrics.onScrape((report) => node.features.scrape(report));
     const deliveries = new DeliveryCounts();
     const key = { name: 'shop', isBrowser: false, key: '', rate: 1, createdAtMs: 0, digest: 'webhook:1' };
     deliveries.retain(new Map([[key.digest, { ...key, webhook: { vendor: 'stripe' } }]]));

@@ -1,6 +1,6 @@
 import { writeKeyPrefix } from '../../src/core/access/write-key-text.js';
 import { customerHash } from '../../src/core/hash.js';
-import type { Person, PersonRequest } from '../../src/core/people.js';
+import type { Person, PersonRequest } from '../../src/core/shop/people.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { textsOnDisk } from './checkers/removed-from-disk.js';

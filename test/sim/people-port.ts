@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import type { Person, PersonRequest } from '../../src/core/people.js';
+import type { Person, PersonRequest } from '../../src/core/shop/people.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { CallPort, type CallTargets } from './call-port.js';

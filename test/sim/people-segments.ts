@@ -1,5 +1,5 @@
 /** The conditions of the world `people`, each with a naive evaluation that shares no code with the product. */
-import type { Condition } from '../../src/core/segments.js';
+import type { Condition } from '../../src/core/shop/segments.js';
 import type { ShownEvent } from './people-history.js';
 import { DAY_MS, SECRET_PREFIX } from './people-messages.js';
 

@@ -27,6 +27,7 @@ import type { Random } from '../../src/ports/random.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
 import { RingfoldNode } from '../../src/service/node.js';
+import { SHOP, type ShopNode } from '../../src/service/shop/shop.js';
 import { testSettings } from '../support/open-node.js';
 import { type RaftNodeParts, raftOf } from '../support/raft-node.js';
 import { type FinalStreams, REMOVED } from './history.js';
@@ -73,7 +74,7 @@ export class RingfoldSimNode implements SimNode {
   private readonly options: RingfoldOptions;
   private readonly digests: StateDigests;
   /** Undefined while it is being opened. */
-  node: RingfoldNode | undefined;
+  node: ShopNode | undefined;
   private tracker: Tracker | undefined;
 
   constructor(ports: SimNodePorts, options: RingfoldOptions, digests: StateDigests) {
@@ -113,7 +114,7 @@ export class RingfoldSimNode implements SimNode {
       eraseWithinMs: 500,
     };
     const engine = watchingMachines(await RaftEngine.create(parts, settings), ports.watchMachine);
-    const node = await RingfoldNode.open(engine, parts, settings);
+    const node = await RingfoldNode.open(engine, SHOP, parts, settings);
     this.node = node;
     await node.start({ client: `${ports.nodeId}.sim:1`, control: `${ports.nodeId}.sim:2` });
     if (this.foundsOldCluster)
@@ -184,7 +185,8 @@ export class RingfoldSimNode implements SimNode {
   }
 
   async track({ key, body }: SimTracking): Promise<SimTracked> {
-    const { store, people, sales, admission, engine, writeKeys: keys } = this.opened();
+    const { store, engine, features } = this.opened();
+    const { people, sales, admission, writeKeys: keys } = features;
     const { clock } = this.ports;
     this.tracker ??= new Tracker({
       store,
@@ -329,7 +331,7 @@ export class RingfoldSimNode implements SimNode {
     return { principal: 'sim', deadlineMs };
   }
 
-  private opened(): RingfoldNode {
+  private opened(): ShopNode {
     if (this.node === undefined) throw new RingfoldError('UNAVAILABLE', 'the node is starting');
     return this.node;
   }

@@ -11,7 +11,7 @@ import { recoverStore } from '../../src/engines/raft/recovery/recover-store.js';
 import { RecoveryFindings } from '../../src/engines/raft/recovery/recovery-findings.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
-import type { RingfoldNode } from '../../src/service/node.js';
+import type { ShopNode } from '../../src/service/shop/shop.js';
 import { openTestNode, silentLogger, testSettings } from './open-node.js';
 import { ALL_KEYS, drain } from './rows.js';
 import { seededRandom } from './seeds.js';
@@ -78,7 +78,7 @@ export class HurtStore {
   }
 
   /** Runs something on a node, which is closed afterwards. */
-  async use<Result>(run: (node: RingfoldNode) => Promise<Result>): Promise<Result> {
+  async use<Result>(run: (node: ShopNode) => Promise<Result>): Promise<Result> {
     const node = await openTestNode({ store: this.store, model: this.model, openStorage: this.openStorage });
     try {
       return await run(node);

@@ -10,7 +10,7 @@ import { SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js'
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Storage } from '../../src/ports/storage.js';
-import type { RingfoldNode } from '../../src/service/node.js';
+import type { ShopNode } from '../../src/service/shop/shop.js';
 import { MemoryGossip } from './memory-membership.js';
 import { type MemoryPeerNetwork, memoryPeerNetwork } from './memory-peers.js';
 import { testSettings } from './open-node.js';
@@ -30,7 +30,7 @@ const clusterSettings: RaftNodeSettings = {
 };
 
 interface OpenedNode {
-  node: RingfoldNode;
+  node: ShopNode;
   storage: Storage;
   logger: RecordingLogger;
   clock: StallableClock;
@@ -44,7 +44,7 @@ export class MemoryNode {
   /** The clock of the current run of its process. */
   clock: StallableClock;
   readonly settings: Partial<RaftNodeSettings>;
-  node: RingfoldNode;
+  node: ShopNode;
   /** The rows, below the node. */
   storage: Storage;
   isRunning = true;

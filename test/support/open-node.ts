@@ -6,13 +6,16 @@ import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
+import { RaftEngine } from '../../src/engines/raft/raft-engine.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Storage } from '../../src/ports/storage.js';
-import type { RingfoldNode } from '../../src/service/node.js';
+import { RingfoldNode } from '../../src/service/node.js';
+import type { FeatureSet, NodeFeatures } from '../../src/service/node-features.js';
+import { SHOP, type ShopNode } from '../../src/service/shop/shop.js';
 import { nobody, nobodyKnown } from './nobody.js';
-import { openRaftNode, type RaftNodeParts, type RaftNodeSettings } from './raft-node.js';
+import type { RaftNodeParts, RaftNodeSettings } from './raft-node.js';
 import { seededRandom } from './seeds.js';
 import { openTestStorage } from './test-storage.js';
 
@@ -61,7 +64,14 @@ export interface TestNodeOptions {
 }
 
 /** A node on a store in memory, or on the given one. */
-export async function openTestNode(options: TestNodeOptions = {}): Promise<RingfoldNode> {
+export function openTestNode(options: TestNodeOptions = {}): Promise<ShopNode> {
+  return openTestNodeWith(SHOP, options);
+}
+
+export async function openTestNodeWith<Features extends NodeFeatures>(
+  featureSet: FeatureSet<Features>,
+  options: TestNodeOptions,
+): Promise<RingfoldNode<Features>> {
   const store = options.store ?? new MemoryStore();
   const openStorage = () => (options.openStorage ?? openTestStorage)(store);
   const parts = {
@@ -87,5 +97,6 @@ export async function openTestNode(options: TestNodeOptions = {}): Promise<Ringf
       }),
     ...options.parts,
   };
-  return await openRaftNode(parts, { ...testSettings, ...options.settings });
+  const settings = { ...testSettings, ...options.settings };
+  return await RingfoldNode.open(await RaftEngine.create(parts, settings), featureSet, parts, settings);
 }

@@ -1,7 +1,7 @@
 import type { Calls } from '../../src/api/calls.js';
 import type { ProposedEvent } from '../../src/core/customer-store.js';
 import type { CustomerState } from '../../src/core/model/index.js';
-import type { Identifier, IdentifyRequest } from '../../src/core/people.js';
+import type { Identifier, IdentifyRequest } from '../../src/core/shop/people.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { anyCall } from './open-node.js';
 import { anAppend, anEvent } from './store-requests.js';

@@ -11,6 +11,8 @@ import { schemaScript } from '../../src/engines/postgres/schema.js';
 import type { PeerTransport } from '../../src/ports/peer-transport.js';
 import type { SqlDatabase } from '../../src/ports/sql-database.js';
 import { type NodeSettings, RingfoldNode } from '../../src/service/node.js';
+import type { FeatureSet, NodeFeatures } from '../../src/service/node-features.js';
+import { SHOP, type ShopNode } from '../../src/service/shop/shop.js';
 import { nobody } from './nobody.js';
 import { silentLogger, type TestNodeOptions, testSettings } from './open-node.js';
 import { seededRandom } from './seeds.js';
@@ -51,14 +53,21 @@ async function distribute({ url, schema }: PostgresNodeOptions): Promise<void> {
 const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
 
 /** A started node on PostgreSQL in this process, without servers for clients. */
-export async function startPostgresNode(options: PostgresNodeOptions): Promise<RingfoldNode> {
+export async function startPostgresNode(options: PostgresNodeOptions): Promise<ShopNode> {
   const node = await openPostgresNode(options);
   await node.start(NO_SERVERS);
   return node;
 }
 
 /** As `startPostgresNode`, but only the engine is started. The node serves, and runs no jobs until its own `start`. */
-export async function openPostgresNode(options: PostgresNodeOptions): Promise<RingfoldNode> {
+export function openPostgresNode(options: PostgresNodeOptions): Promise<ShopNode> {
+  return openPostgresNodeWith(SHOP, options);
+}
+
+export async function openPostgresNodeWith<Features extends NodeFeatures>(
+  featureSet: FeatureSet<Features>,
+  options: PostgresNodeOptions,
+): Promise<RingfoldNode<Features>> {
   const {
     clock = systemClock,
     logger = silentLogger,
@@ -101,7 +110,7 @@ export async function openPostgresNode(options: PostgresNodeOptions): Promise<Ri
     softwareVersion: 'test',
     jobObserver: options.jobObserver,
   };
-  const node = await RingfoldNode.open(engine, parts, settings);
+  const node = await RingfoldNode.open(engine, featureSet, parts, settings);
   await engine.start(NO_SERVERS).catch(async (error: unknown) => {
     await node.close();
     throw error;

@@ -1,6 +1,6 @@
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { Calls } from '../../src/api/calls.js';
-import type { Condition } from '../../src/core/segments.js';
+import type { Condition } from '../../src/core/shop/segments.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Clock } from '../../src/ports/clock.js';
 import { anyCall } from './open-node.js';

@@ -6,7 +6,7 @@ import {
   type RecordedEvent,
   type WebhookSettings,
 } from '../../src/client/index.js';
-import { secretVariableOf } from '../../src/core/write-keys.js';
+import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { collect } from './collect.js';
 import { startRealNode } from './real-node.js';

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Client, CustomerHistory } from '../../client/types.js';
-import type { DoubtfulCustomers } from '../../core/possibly-related-customers.js';
 import { isReserved } from '../../core/reserved-names.js';
+import type { DoubtfulCustomers } from '../../core/shop/possibly-related-customers.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
 import { linesOf } from '../../tools/histories/history-lines.js';

@@ -1,8 +1,8 @@
 import { type Command, Option } from 'commander';
 import type { Client, RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { personToRemove } from '../../core/person-to-remove.js';
-import type { DoubtfulCustomers } from '../../core/possibly-related-customers.js';
+import { personToRemove } from '../../core/shop/person-to-remove.js';
+import type { DoubtfulCustomers } from '../../core/shop/possibly-related-customers.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';

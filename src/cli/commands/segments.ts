@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Command, InvalidArgumentError } from 'commander';
 import type { Client, Condition, Segment, SegmentReason } from '../../client/index.js';
-import { SAMPLED_CUSTOMERS_MAX } from '../../core/segments.js';
+import { SAMPLED_CUSTOMERS_MAX } from '../../core/shop/segments.js';
 import { TRAIT_COLUMNS_MAX, TraitColumns } from '../../core/shop/trait-columns.js';
 import { csvLine } from '../../lib/text/csv-line.js';
 import { counted, printable } from '../../lib/text/printable.js';

@@ -3,7 +3,7 @@ import type { AdminClient } from '../../client/admin-types.js';
 import type { WebhookSettings, WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { VENDOR_NAMES } from '../../core/shop/vendors.js';
-import type { MessageNotice } from '../../core/write-keys.js';
+import type { MessageNotice } from '../../core/shop/write-keys.js';
 import { printable } from '../../lib/text/printable.js';
 import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';

@@ -1,11 +1,11 @@
-import { deletedText, remainingJson, remainingText } from '../../core/deletion-details.js';
+import { deletedText, remainingJson, remainingText } from '../../core/shop/deletion-details.js';
 import { VENDORS, type VendorName } from '../../core/shop/vendors.js';
 import {
   type DeletionRequest,
   secretVariableOf,
   WEBHOOKS_PATH,
   type WriteKey,
-} from '../../core/write-keys.js';
+} from '../../core/shop/write-keys.js';
 import { printable } from '../../lib/text/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from './table.js';

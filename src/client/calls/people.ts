@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { Method } from '../../codec/method.js';
 import { checkCustomerId } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
-import type * as domain from '../../core/people.js';
+import type * as domain from '../../core/shop/people.js';
 import {
   checkArray,
   checkedArguments,

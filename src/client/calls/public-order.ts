@@ -1,4 +1,4 @@
-import type { ListedOrder } from '../../core/reports.js';
+import type { ListedOrder } from '../../core/shop/reports.js';
 import type { Order } from '../order-types.js';
 
 export function publicOrder({ placedAtMs, cancelledAtMs, ...order }: ListedOrder): Order {

@@ -3,7 +3,7 @@ import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-servic
 import type * as api from '../../api/segment-calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type * as domain from '../../core/segments.js';
+import type * as domain from '../../core/shop/segments.js';
 import { checkedId, checkText, invalid } from '../check-arguments.js';
 import type {
   Segment,

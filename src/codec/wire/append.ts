@@ -1,8 +1,7 @@
 import { checkCustomerId } from '../../core/check-names.js';
-import type { AppendRequest, AppendResult } from '../../core/customer-store.js';
+import type { AppendRequest, AppendResult, ReportWarning } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
-import type { ReportWarning } from '../../core/reports.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';

@@ -1,6 +1,7 @@
 /** Decides which email address of a record identifies its buyer. docs/reference/people.md has the rules. */
-import { isJunkEmail } from '../email-address.js';
+
 import { normalEmail } from '../model/normal-forms.js';
+import { isJunkEmail } from './email-address.js';
 
 /** How a record names its buyer. An email address that the record lacks is empty or undefined. */
 export interface WrittenNames {

@@ -1,5 +1,5 @@
-import type { RemainingRecords } from '../deletion-details.js';
-import type { Identifier } from '../people.js';
+import type { RemainingRecords } from './deletion-details.js';
+import type { Identifier } from './people.js';
 import { isActive, isCharge, type LedgerEntry } from './sales/ledger-entry.js';
 import { placesOrder } from './sales/match-orders.js';
 import { isSameById } from './sales/order-identity.js';

@@ -4,9 +4,9 @@ import type { CustomerValue, RecordedEvent } from '../../core/customer-store.js'
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
-import type { Person } from '../../core/people.js';
-import type { ListedOrder } from '../../core/reports.js';
 import { IDENTITY_AGGREGATE, isReserved } from '../../core/reserved-names.js';
+import type { Person } from '../../core/shop/people.js';
+import type { ListedOrder } from '../../core/shop/reports.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { counted } from '../../lib/text/printable.js';
 import type { Reading } from '../reading/reading.js';

@@ -13,7 +13,7 @@ import type {
   PersonPage,
   SearchRequest,
   SearchResult,
-} from '../../core/person-directory.js';
+} from '../../core/shop/person-directory.js';
 import type { DirectoryParts } from './dependencies.js';
 import { listPersons } from './list-persons.js';
 import { PersonCountCache } from './person-count-cache.js';

@@ -3,8 +3,8 @@
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import type { Model } from '../../core/model/model.js';
-import type { ListedPerson } from '../../core/person-directory.js';
 import type { ActivityState } from '../../core/shop/activity.js';
+import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { Reading } from '../reading/reading.js';

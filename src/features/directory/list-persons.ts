@@ -6,8 +6,8 @@ import {
   type ListPersonsRequest,
   PERSON_SORTS,
   type PersonPage,
-} from '../../core/person-directory.js';
-import type { OrdersRequest } from '../../core/reports.js';
+} from '../../core/shop/person-directory.js';
+import type { OrdersRequest } from '../../core/shop/reports.js';
 import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Reading } from '../reading/reading.js';

@@ -1,7 +1,8 @@
 /** Net sales in the list of persons. The state gives them for most persons, and the ledger for the rest. */
-import type { ListedPerson } from '../../core/person-directory.js';
-import type { OrdersPage, OrdersRequest } from '../../core/reports.js';
+
 import type { Spend } from '../../core/shop/customer-state.js';
+import type { ListedPerson } from '../../core/shop/person-directory.js';
+import type { OrdersPage, OrdersRequest } from '../../core/shop/reports.js';
 
 /**
  * Computes net sales from a state's sums. Returns undefined if they depend on which order each refund or cancellation

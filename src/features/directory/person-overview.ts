@@ -2,7 +2,7 @@ import type { Calls, Composite } from '../../api/calls.js';
 import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../api/directory-calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Person } from '../../core/people.js';
+import type { Person } from '../../core/shop/people.js';
 import type { Reading } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
 import type { NodeSegments } from '../segments/node-segments.js';

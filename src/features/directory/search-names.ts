@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import type { SearchMatch } from '../../core/person-directory.js';
 import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
+import type { SearchMatch } from '../../core/shop/person-directory.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { CallerParts } from './dependencies.js';
 

@@ -1,5 +1,5 @@
 /** The order of the list of persons. The console sorts an export with it too. */
-import type { ListedPerson, PersonSort } from '../../core/person-directory.js';
+import type { ListedPerson, PersonSort } from '../../core/shop/person-directory.js';
 
 export const SUM_BY_SORT = {
   'net-sales': 'netSalesMinor',

@@ -5,8 +5,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
-import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import { isProvisional } from '../../core/provisional-link-evidence.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import {
   givenUpAtMs,
@@ -15,6 +13,8 @@ import {
   takenAtMs,
   withStatement,
 } from '../../core/shop/address-periods.js';
+import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
+import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { isUnreachable } from '../find-customers-by-index.js';
 import { ANY, unchanged } from '../reserved-streams.js';

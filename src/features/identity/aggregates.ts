@@ -5,11 +5,11 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
-import { ORDER_TOMBSTONE, type OrderTombstone, withTombstone } from '../../core/order-tombstone.js';
-import type { CustomerKind, Identifier, Refusal } from '../../core/people.js';
-import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
-import { LIFTING, LIFTINGS_MAX } from '../../core/suppression.js';
+import { ORDER_TOMBSTONE, type OrderTombstone, withTombstone } from '../../core/shop/order-tombstone.js';
+import type { CustomerKind, Identifier, Refusal } from '../../core/shop/people.js';
+import { REFUSAL_REASONS } from '../../core/shop/refusal-reasons.js';
+import { LIFTING, LIFTINGS_MAX } from '../../core/shop/suppression.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 const identifier = { kind: z.string(), value: z.string() };

@@ -1,8 +1,8 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { RemovalGuards } from '../../core/guarded-write.js';
 import type { Model } from '../../core/model/model.js';
-import type { CustomerKind } from '../../core/people.js';
+import type { RemovalGuards } from '../../core/shop/guarded-write.js';
+import type { CustomerKind } from '../../core/shop/people.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Presence } from '../reading/reading.js';

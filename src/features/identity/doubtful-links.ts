@@ -1,8 +1,8 @@
 /** Finds the places where a person may be two people. docs/reference/people.md says what to do about each. */
 import type { CallContext } from '../../core/customer-store.js';
-import type { ListedRefusal } from '../../core/people.js';
 import { isTakenAfter, isUsedAfter } from '../../core/shop/address-periods.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
+import type { ListedRefusal } from '../../core/shop/people.js';
 import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
 import { addressHistories } from './address-history.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';

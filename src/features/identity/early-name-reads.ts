@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { IdentifyRequest } from '../../core/people.js';
 import type { AttemptBudget } from '../../core/retry-budget.js';
+import type { IdentifyRequest } from '../../core/shop/people.js';
 import { NameReads } from './name-reads.js';
 import { givenNames } from './requested-identifiers.js';
 import type { IdentityServices } from './services.js';

@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import type { ReservedStreams } from '../reserved-streams.js';
 import { identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';

@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { hasGuards, writeGuarded } from '../../core/guarded-write.js';
+import { hasGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import type { Catalog } from '../../ports/engine.js';
 import { type CustomerIdentities, type CustomerIdentity, wasRemoved } from './customer-identities.js';
 import type { Claims } from './identifier-claims.js';

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../reserved-streams.js';

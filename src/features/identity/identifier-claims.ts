@@ -1,10 +1,10 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Identifier } from '../../core/people.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import type { Identifier } from '../../core/shop/people.js';
+import type { Withdrawal } from '../../core/shop/suppression.js';
 import { NEVER_REMOVED, removalPositionOf } from '../../core/stream/removal-guard.js';
-import type { Withdrawal } from '../../core/suppression.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
 import type { Random } from '../../ports/random.js';
 import type { LimitDrops } from '../limit-drops.js';

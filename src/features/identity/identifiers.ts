@@ -1,13 +1,13 @@
 /** The kinds of identifiers, their normal forms, and the values that identify nobody. */
 
-import { isJunkEmail } from '../../core/email-address.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
-import type { Identifier } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
+import { isJunkEmail } from '../../core/shop/email-address.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { vendorOfKind } from '../../core/shop/vendors.js';
-import { DELETION_REQUEST } from '../../core/write-keys.js';
+import { DELETION_REQUEST } from '../../core/shop/write-keys.js';
 import { utf8SizeBytes } from '../../lib/binary/bytes.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { similarName } from '../../lib/text/similar-name.js';

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Recipient, RemovalGuards } from '../../core/guarded-write.js';
-import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import { CONTACT_EVIDENCE } from '../../core/provisional-link-evidence.js';
+import type { Recipient, RemovalGuards } from '../../core/shop/guarded-write.js';
+import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
+import { CONTACT_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { asBuffer } from '../../lib/binary/bytes.js';

@@ -1,5 +1,5 @@
 /** The grounds of a link. Its evidence marks the weak ones, so these texts must never change. */
-import { isProvisional } from '../../core/provisional-link-evidence.js';
+import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import type { LinkHalf } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { ANONYMOUS, PHONE } from './identifiers.js';

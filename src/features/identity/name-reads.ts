@@ -1,6 +1,6 @@
 /** The reads with which `identify` begins: docs/internals/decisions/0075-reads-start-together.md. */
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier, IdentifyRequest } from '../../core/people.js';
+import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import type { CustomerIdentities } from './customer-identities.js';
 import type { Claims } from './identifier-claims.js';

@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
 import { unchanged } from '../reserved-streams.js';
 import { type Beginning, identity, type LinkHalf } from './aggregates.js';

@@ -20,7 +20,13 @@ import type {
 } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
+import { checkOrdinary } from '../../core/reserved-names.js';
+import {
+  hasGuards,
+  type Recipient,
+  type RemovalGuards,
+  writeGuarded,
+} from '../../core/shop/guarded-write.js';
 import type {
   Identifier,
   IdentifierChange,
@@ -35,11 +41,10 @@ import type {
   PersonRequest,
   RemovePersonRequest,
   RemovePersonResult,
-} from '../../core/people.js';
-import { checkOrdinary } from '../../core/reserved-names.js';
+} from '../../core/shop/people.js';
 import { overriddenWithdrawals } from '../../core/shop/profile/consent-doubts.js';
 import { overfullParts } from '../../core/shop/profile/full-state.js';
-import type { Withdrawal } from '../../core/suppression.js';
+import type { Withdrawal } from '../../core/shop/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';

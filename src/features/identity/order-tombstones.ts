@@ -1,7 +1,7 @@
 /** Reads and writes what is kept under the names of sales. `core/shop/sales/screen-sale.ts` has the rules. */
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { displacesTombstone, type OrderTombstone, withTombstone } from '../../core/order-tombstone.js';
+import { displacesTombstone, type OrderTombstone, withTombstone } from '../../core/shop/order-tombstone.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { type Screening, screenSale } from '../../core/shop/sales/screen-sale.js';
 import { ANY } from '../reserved-streams.js';

@@ -1,5 +1,5 @@
 /** What follows from a person's customers and their links. */
-import type { Link, Person, RefusalReason } from '../../core/people.js';
+import type { Link, Person, RefusalReason } from '../../core/shop/people.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';

@@ -1,10 +1,10 @@
 /** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
 
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
-import { isByContact, isProvisional } from '../../core/provisional-link-evidence.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
+import type { Identifier } from '../../core/shop/people.js';
+import { isByContact, isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { EMAIL } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';

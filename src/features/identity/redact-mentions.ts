@@ -7,7 +7,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { eventOf } from '../../core/model/stored-json.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { findAll } from '../reserved-streams.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';

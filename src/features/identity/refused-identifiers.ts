@@ -1,6 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier, Refusal, RefusalReason } from '../../core/people.js';
 import { untilDecided } from '../../core/retry-budget.js';
+import type { Identifier, Refusal, RefusalReason } from '../../core/shop/people.js';
 import { unchanged } from '../reserved-streams.js';
 import { identity } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';

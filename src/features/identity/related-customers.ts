@@ -2,9 +2,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
-import { isByContact } from '../../core/provisional-link-evidence.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
+import { isByContact } from '../../core/shop/provisional-link-evidence.js';
 import { NAMING_EVENTS } from '../../core/shop/sales/buyer-names.js';
 import { derivedId } from '../../core/shop/sales/derived-ids.js';
 import { saleNameOf } from '../../core/shop/sales/suppression-names.js';

@@ -1,5 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { ANY } from '../reserved-streams.js';
 import { removal } from './aggregates.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';

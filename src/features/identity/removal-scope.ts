@@ -1,8 +1,8 @@
 /** What a removal keeps so that it can be undone. A backup lacks the names and withdrawals that came after it. */
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier } from '../../core/people.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
-import { latestWithdrawals, type Withdrawal } from '../../core/suppression.js';
+import type { Identifier } from '../../core/shop/people.js';
+import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
 import { ANY } from '../reserved-streams.js';
 import { restriction } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';

@@ -1,10 +1,10 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
+import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/shop/people.js';
 import { accountNameOf } from '../../core/shop/vendor-customer-numbers.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { ReservedStreams } from '../reserved-streams.js';

@@ -2,8 +2,8 @@
 
 import { checkCustomerId } from '../../core/check-names.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
-import type { Identifier, IdentifyRequest, Refusal } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
+import type { Identifier, IdentifyRequest, Refusal } from '../../core/shop/people.js';
 import { isSaleName } from '../../core/shop/sales/suppression-names.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { ANONYMOUS, byStrength, CUSTOMER_ID, EMAIL, normalized } from './identifiers.js';

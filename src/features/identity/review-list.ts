@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
-import type { Identifier, ListedRefusal, Refusal } from '../../core/people.js';
+import type { Identifier, ListedRefusal, Refusal } from '../../core/shop/people.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { identity, type LinkHalf, restriction } from './aggregates.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';

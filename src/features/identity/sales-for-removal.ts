@@ -2,7 +2,7 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { type Identifier, REMOVED_RECORD } from '../../core/people.js';
+import { type Identifier, REMOVED_RECORD } from '../../core/shop/people.js';
 import { ledgerOf } from '../../core/shop/sales/ledger.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';

@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Identifier, IdentifyRequest } from '../../core/people.js';
-import { DEVICE_EVIDENCE } from '../../core/provisional-link-evidence.js';
+import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
+import { DEVICE_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';
 import type { Reading } from '../reading/reading.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { PHONE } from './identifiers.js';

@@ -4,16 +4,16 @@
  */
 import type { CallContext, UndoneRemoval } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hasGuards, writeGuarded } from '../../core/guarded-write.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { untilDecided } from '../../core/retry-budget.js';
+import { hasGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import {
   eventsToAdd,
   LIFTINGS_MAX,
   latestWithdrawals,
   removalsInForce,
   suppressionOf,
-} from '../../core/suppression.js';
+} from '../../core/shop/suppression.js';
 import { STREAM_EXISTS, unchanged } from '../reserved-streams.js';
 import { claim, identity, type KeptRequest, restriction } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';

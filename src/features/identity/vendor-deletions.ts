@@ -4,7 +4,7 @@
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { placesOrder } from '../../core/shop/sales/match-orders.js';
 import { internalIdIn } from '../../core/shop/sales/payment-references.js';
 import { internalIdNameOf } from '../../core/shop/sales/suppression-names.js';

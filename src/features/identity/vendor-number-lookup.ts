@@ -5,8 +5,8 @@ import { LIMITS } from '../../core/limits.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { metadataOf } from '../../core/model/stored-json.js';
-import type { Identifier } from '../../core/people.js';
 import { customer } from '../../core/shop/customer.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { plainNumber } from '../../core/shop/profile/lists/shopify-ids.js';
 import {
   type ImportedNumber,

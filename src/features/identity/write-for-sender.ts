@@ -1,8 +1,13 @@
 /** How tracking, reports and webhooks write for a sender: docs/internals/decisions/0064-one-guarded-write.md. */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
-import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
+import {
+  hasGuards,
+  type Recipient,
+  type RemovalGuards,
+  writeGuarded,
+} from '../../core/shop/guarded-write.js';
+import type { IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { NodePeople } from './node-people.js';
 import { TakeBack } from './undo-unguarded-writes.js';
 

@@ -12,8 +12,8 @@
 
 import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Recipient } from '../../core/guarded-write.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
+import type { Recipient } from '../../core/shop/guarded-write.js';
 import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {

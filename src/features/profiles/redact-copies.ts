@@ -27,7 +27,7 @@ import { readTraits } from '../../core/shop/profile/fields.js';
 import { REDACTED_EMAIL } from '../../core/shop/profile/redaction-marks.js';
 import { type Redactable, redactionTimes } from '../../core/shop/profile/redaction-times.js';
 import { TAG_EVENTS } from '../../core/shop/profile/tags.js';
-import { TRACKING_SOURCE } from '../../core/write-keys.js';
+import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { spliceJson } from '../../lib/json/splice-json.js';
 import type { Clock } from '../../ports/clock.js';

@@ -1,11 +1,11 @@
 import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { compiledSchema } from '../../core/model/compiled-schema.js';
-import type { IdentifyRequest } from '../../core/people.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { buyerNames } from '../../core/shop/buyer-emails.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import type { IdentifyRequest } from '../../core/shop/people.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';

@@ -1,6 +1,7 @@
 /** Says how old the facts are that a report has just stored. The age is 0 if it has stored none. */
-import type { NodeReportResult } from '../../core/reports.js';
+
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
+import type { NodeReportResult } from '../../core/shop/reports.js';
 import type { Report } from '../../core/shop/sales/report.js';
 
 /** A new sale counts from when it happened. A change of a stored one, such as a refund, counts from its report. */

@@ -1,5 +1,5 @@
 /** The answers to statements about an order that has a tombstone. */
-import { type NodeReportResult, type ReportWarning, SUPPRESSED } from '../../core/reports.js';
+import { type NodeReportResult, type ReportWarning, SUPPRESSED } from '../../core/shop/reports.js';
 import type { Screening } from '../../core/shop/sales/screen-sale.js';
 
 const ORDER_GONE: ReportWarning = {

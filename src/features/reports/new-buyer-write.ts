@@ -12,11 +12,11 @@ import type {
   StreamEvents,
 } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import type { Recipient } from '../../core/guarded-write.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
+import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';

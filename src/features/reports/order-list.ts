@@ -1,7 +1,7 @@
 /** Sorts a person's orders, newest first, and divides them into pages. */
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
-import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
+import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/shop/reports.js';
 import type { SaleEvent } from '../../core/shop/sales/report.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';

@@ -1,6 +1,6 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
-import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/reports.js';
+import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/shop/reports.js';
 import type { LinkedCustomers } from '../identity/person-reading.js';
 import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';

@@ -2,13 +2,13 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
-import type { Identifier, IdentifyRequest } from '../../core/people.js';
-import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
+import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import {
   type ProfileDecision,
   type ProfileStatement,
   withdrawalsOf,
 } from '../../core/shop/profile/decide.js';
+import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
 import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';

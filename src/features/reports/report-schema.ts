@@ -7,7 +7,7 @@ import { addressParts, customerEvents } from '../../core/shop/customer-events.js
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { traitValue } from '../../core/shop/profile/traits.js';
-import { TRACKING_SOURCE } from '../../core/write-keys.js';
+import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 
 const { orderId: anyId, itemCount, total, items } = customerEvents.orderPlaced.shape;
 const { currency } = total.shape;

@@ -14,13 +14,18 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkCanMarkHistory, isUndeclaredHistory, OLD_FACT, type SegmentUse } from '../../core/history.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
-import type { IdentifyRequest, IdentifyResult } from '../../core/people.js';
-import type { ReportRequest } from '../../core/reports.js';
-import { type NodeReportResult, SUPPRESSED } from '../../core/reports.js';
+import {
+  checkCanMarkHistory,
+  isUndeclaredHistory,
+  OLD_FACT,
+  type SegmentUse,
+} from '../../core/shop/history.js';
+import type { IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
+import type { ReportRequest } from '../../core/shop/reports.js';
+import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
 import type { BillingName } from '../../core/shop/sales/buyer-names.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { withReference } from '../../core/shop/sales/gone-orders.js';

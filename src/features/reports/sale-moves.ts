@@ -1,5 +1,5 @@
-import type { RemovalGuards } from '../../core/guarded-write.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
+import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import { namesToRetract } from '../../core/shop/sales/buyer-names.js';
 import type { Move, Step } from '../../core/shop/sales/moves-between-customers.js';
 import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';

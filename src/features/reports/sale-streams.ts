@@ -2,10 +2,15 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hasGuards, type Recipient, type RemovalGuards, writeGuarded } from '../../core/guarded-write.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { unlessConflict } from '../../core/retry-budget.js';
 import { canStore } from '../../core/shop/event-levels.js';
+import {
+  hasGuards,
+  type Recipient,
+  type RemovalGuards,
+  writeGuarded,
+} from '../../core/shop/guarded-write.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';

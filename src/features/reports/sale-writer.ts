@@ -4,8 +4,8 @@
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { RemovalGuards } from '../../core/guarded-write.js';
 import { untilDecided } from '../../core/retry-budget.js';
+import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import {
   type BillingName,
   billingNameEvent,

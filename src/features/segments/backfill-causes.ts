@@ -3,7 +3,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';
-import type { Backfill, Trigger } from '../../core/segment-trigger.js';
+import type { Backfill, Trigger } from '../../core/shop/segment-trigger.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';

@@ -4,11 +4,12 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasAuthorCode, hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import { pathText } from '../../core/model/path-text.js';
-import type { Comparison } from '../../core/segments.js';
+import { matchesPattern, type Shape, shapeOf } from '../../core/model/schema-shapes.js';
 import { customer } from '../../core/shop/customer.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { traitValue } from '../../core/shop/profile/traits.js';
+import type { Comparison } from '../../core/shop/segments.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { valuesAt } from './comparison.js';
 import { checkOperands } from './operand-checks.js';
@@ -19,7 +20,6 @@ import {
   type SalesPredicate,
   type StatePredicate,
 } from './predicate.js';
-import { matchesPattern, type Shape, shapeOf } from './schema-shapes.js';
 
 export type SampleOf = (aggregate: Aggregate) => Promise<readonly unknown[]>;
 

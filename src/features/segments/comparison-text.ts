@@ -1,5 +1,5 @@
 /** Puts a comparison into words, for the explanation of a verdict. */
-import type { Comparison } from '../../core/segments.js';
+import type { Comparison } from '../../core/shop/segments.js';
 import type { Clause, Matcher } from './comparison.js';
 import { DAY_MS, isMoment, isRelative, type RelativeTime } from './time-operands.js';
 import type { Operand } from './value-coercion.js';

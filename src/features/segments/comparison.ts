@@ -2,7 +2,7 @@
 
 import { type FieldKind, fieldKindOf } from '../../core/model/field-kinds.js';
 import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
-import type { Comparison } from '../../core/segments.js';
+import type { Comparison } from '../../core/shop/segments.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { momentText } from '../../lib/time/moment.js';

@@ -2,9 +2,9 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
-import type { CustomerKind, Identifier, Link } from '../../core/people.js';
-import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/provisional-link-evidence.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
+import type { CustomerKind, Identifier, Link } from '../../core/shop/people.js';
+import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-evidence.js';

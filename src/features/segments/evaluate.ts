@@ -1,6 +1,6 @@
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import type { EventReference, Reason } from '../../core/segments.js';
+import type { EventReference, Reason } from '../../core/shop/segments.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { nearestNumber } from '../../lib/numbers/decimal.js';
 import { entryOf, uncountedTypeOf } from './activity-type-overflow.js';

@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { EventReference } from '../../core/segments.js';
+import type { EventReference } from '../../core/shop/segments.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type Decimal, negated } from '../../lib/numbers/decimal.js';
 import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';

@@ -5,7 +5,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
-import type { Condition } from '../../core/segments.js';
+import type { Condition } from '../../core/shop/segments.js';
 import { shorten } from '../../lib/text/shorten.js';
 import type { InitialPath, StoredDefinition } from './aggregates.js';
 import { checkEventPaths } from './check-paths.js';

@@ -2,10 +2,10 @@
 
 import { type FieldKind, isQuantity } from '../../core/model/field-kinds.js';
 import { pathText } from '../../core/model/path-text.js';
+import { matchesPattern, type Shape } from '../../core/model/schema-shapes.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
 import { invalidCondition, nearest } from './predicate.js';
-import { matchesPattern, type Shape } from './schema-shapes.js';
 import { isRelative } from './time-operands.js';
 import type { Operand } from './value-coercion.js';
 

@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject, type ValuePath } from '../../core/model/
 import type { Model } from '../../core/model/model.js';
 import { parsePath, pathText } from '../../core/model/path-text.js';
 import { isReserved } from '../../core/reserved-names.js';
-import { type Comparison, REASON_KINDS } from '../../core/segments.js';
+import { type Comparison, REASON_KINDS } from '../../core/shop/segments.js';
 import { checkInputDepth } from '../../lib/json/exact-json.js';
 import { moneyText } from '../../lib/numbers/money.js';
 import { shorten } from '../../lib/text/shorten.js';

@@ -5,7 +5,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { SAMPLED_CUSTOMERS_MAX } from '../../core/segments.js';
+import { SAMPLED_CUSTOMERS_MAX } from '../../core/shop/segments.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';

@@ -11,7 +11,7 @@ import {
 } from '../../core/model/segment-events.js';
 import { eventOf } from '../../core/model/stored-json.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import type { Backfill, Trigger } from '../../core/segment-trigger.js';
+import type { Backfill, Trigger } from '../../core/shop/segment-trigger.js';
 import { identity } from '../identity/aggregates.js';
 import { areLinked, type CustomerIdentity } from '../identity/customer-identities.js';
 import { isKnown } from '../identity/person-graph.js';

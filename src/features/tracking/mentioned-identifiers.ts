@@ -1,5 +1,5 @@
 import { checkCustomerId } from '../../core/check-names.js';
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized } from '../identity/identifiers.js';
 

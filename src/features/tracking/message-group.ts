@@ -1,12 +1,12 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Recipient } from '../../core/guarded-write.js';
-import { isUndeclaredHistory, type SegmentUse } from '../../core/history.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
-import type { IdentifyRequest } from '../../core/people.js';
-import type { WriteKey } from '../../core/write-keys.js';
+import type { Recipient } from '../../core/shop/guarded-write.js';
+import { isUndeclaredHistory, type SegmentUse } from '../../core/shop/history.js';
+import type { IdentifyRequest } from '../../core/shop/people.js';
+import type { WriteKey } from '../../core/shop/write-keys.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';

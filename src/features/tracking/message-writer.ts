@@ -6,12 +6,12 @@ import type {
   ProposedEvent,
 } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import type { Recipient } from '../../core/guarded-write.js';
-import { markedIfHistory } from '../../core/history.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { isModelFault } from '../../core/model/model-fault.js';
+import type { Recipient } from '../../core/shop/guarded-write.js';
+import { markedIfHistory } from '../../core/shop/history.js';
+import { type RejectionReason, TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { removalPositionOf } from '../../core/stream/removal-guard.js';
-import { type RejectionReason, TRACKING_SOURCE } from '../../core/write-keys.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import { leftOutWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';

@@ -5,7 +5,7 @@ import { writingModel } from '../../core/model/rollout.js';
 import { canStore } from '../../core/shop/event-levels.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
-import { TRACKING_SOURCE } from '../../core/write-keys.js';
+import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { uuidText } from '../../lib/uuid/uuid.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import type { SaleOutcome, SaleRequest, SaleWriter } from '../reports/sale-writer.js';

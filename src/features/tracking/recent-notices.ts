@@ -1,6 +1,6 @@
 import { withoutTokens } from '../../core/access/token-text.js';
-import type { Identifier } from '../../core/people.js';
-import type { MessageNotice } from '../../core/write-keys.js';
+import type { Identifier } from '../../core/shop/people.js';
+import type { MessageNotice } from '../../core/shop/write-keys.js';
 import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { shorten } from '../../lib/text/shorten.js';
 import type { Clock } from '../../ports/clock.js';

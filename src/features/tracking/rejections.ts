@@ -1,4 +1,4 @@
-import type { RejectionReason } from '../../core/write-keys.js';
+import type { RejectionReason } from '../../core/shop/write-keys.js';
 
 /** Thrown for a message that no retry can store. It is not an Error, because a stack trace costs more than a message. */
 export class Rejection {

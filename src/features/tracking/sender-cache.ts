@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache';
-import type { Recipient } from '../../core/guarded-write.js';
+import type { Recipient } from '../../core/shop/guarded-write.js';
 import { TRACKING_LIMITS } from './limits.js';
 
 /** Roughly the memory of one entry, including the cache's bookkeeping and a customer id. */

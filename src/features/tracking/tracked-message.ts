@@ -1,5 +1,5 @@
-import type { Identifier } from '../../core/people.js';
 import { buyerNames } from '../../core/shop/buyer-emails.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { readEmail } from '../../core/shop/profile/fields.js';
 import { CUSTOMER_ID, EMAIL, isJunk, normalized } from '../identity/identifiers.js';
 import { isFields, type Message } from './message.js';

@@ -10,8 +10,8 @@
 
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { SegmentUse } from '../../core/history.js';
 import { isModelFault } from '../../core/model/model-fault.js';
+import type { SegmentUse } from '../../core/shop/history.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Clock } from '../../ports/clock.js';

@@ -1,4 +1,4 @@
-import { TRACKING_REJECTION_REASONS } from '../../core/write-keys.js';
+import { TRACKING_REJECTION_REASONS } from '../../core/shop/write-keys.js';
 import type { Counter, Metrics } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { Outcome } from './message-group.js';

@@ -1,4 +1,4 @@
-import { OLD_FACT } from '../../core/history.js';
+import { OLD_FACT } from '../../core/shop/history.js';
 import type { FieldWarning } from '../profiles/warnings.js';
 import { SALE_WARNINGS, type SaleWarning } from '../reports/warnings.js';
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defineReserved } from '../../core/model/define-aggregate.js';
-import type { KeySite } from '../../core/webhook-sites.js';
-import type { WriteKey } from '../../core/write-keys.js';
+import type { KeySite } from '../../core/shop/webhook-sites.js';
+import type { WriteKey } from '../../core/shop/write-keys.js';
 import { TRACKING_LIMITS } from './limits.js';
 
 export interface StoredKey extends Omit<WriteKey, 'sites'> {

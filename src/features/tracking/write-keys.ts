@@ -2,13 +2,13 @@ import { isWriteKey, writeKeyPrefix } from '../../core/access/write-key-text.js'
 import type { CallContext } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkCanMarkHistory } from '../../core/history.js';
+import { checkCanMarkHistory } from '../../core/shop/history.js';
 import {
   type KeySite,
   type SiteAcceptance,
   sitesAfterAcceptance,
   sitesAfterDelivery,
-} from '../../core/webhook-sites.js';
+} from '../../core/shop/webhook-sites.js';
 import {
   type MessageNotice,
   type MessageWarning,
@@ -18,7 +18,7 @@ import {
   WRITE_KEYS_STREAM,
   type WriteKey,
   type WriteKeyAdmin,
-} from '../../core/write-keys.js';
+} from '../../core/shop/write-keys.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { byName } from '../../lib/collections/by-name.js';
 import { shorten } from '../../lib/text/shorten.js';

@@ -1,6 +1,6 @@
 /** Compares the site that a webhook names with the sites of its key. */
 import { vendorOf } from '../../core/shop/vendors.js';
-import { addressOf, findSite } from '../../core/webhook-sites.js';
+import { addressOf, findSite } from '../../core/shop/webhook-sites.js';
 import { Rejection } from '../tracking/rejections.js';
 import type { WriteKeys } from '../tracking/write-keys.js';
 import type { StoredKey } from '../tracking/write-keys-aggregate.js';

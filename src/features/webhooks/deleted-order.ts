@@ -1,7 +1,7 @@
 /** A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest. */
 
 import type { CallContext } from '../../core/customer-store.js';
-import type { NodeReportResult } from '../../core/reports.js';
+import type { NodeReportResult } from '../../core/shop/reports.js';
 import { latestOf, withReference } from '../../core/shop/sales/gone-orders.js';
 import { isActive, type LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { placesOrder } from '../../core/shop/sales/match-orders.js';

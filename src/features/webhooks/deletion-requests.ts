@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { remainingRecords } from '../../core/shop/remaining-records.js';
-import type { DeletionRequest } from '../../core/write-keys.js';
+import type { DeletionRequest } from '../../core/shop/write-keys.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';
 import { identity, type VendorDeletion } from '../identity/aggregates.js';

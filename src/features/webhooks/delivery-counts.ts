@@ -1,4 +1,4 @@
-import type { Deliveries } from '../../core/write-keys.js';
+import type { Deliveries } from '../../core/shop/write-keys.js';
 import type { Report } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { StoredKey } from '../tracking/write-keys-aggregate.js';

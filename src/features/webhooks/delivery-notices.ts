@@ -1,5 +1,5 @@
 /** A notice keeps no body, but its reason may quote a value. So it names its person, and a removal drops it. */
-import type { Identifier } from '../../core/people.js';
+import type { Identifier } from '../../core/shop/people.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import { EMAIL } from '../identity/identifiers.js';
 import { usableNames } from '../tracking/mentioned-identifiers.js';

@@ -2,8 +2,8 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { metadataOf } from '../../core/model/stored-json.js';
-import type { IdentifyRequest } from '../../core/people.js';
 import { customer } from '../../core/shop/customer.js';
+import type { IdentifyRequest } from '../../core/shop/people.js';
 import { accountNameOf, isFiledWithOthers } from '../../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../../core/shop/vendors.js';
 import { claim } from '../identity/aggregates.js';

@@ -4,7 +4,6 @@
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { metadataOf } from '../../core/model/stored-json.js';
-import type { NodeReportResult } from '../../core/reports.js';
 import { customer as aggregate } from '../../core/shop/customer.js';
 import { isSameName } from '../../core/shop/person-names.js';
 import { isBillingName, RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
@@ -15,6 +14,7 @@ import {
   isAboutProfile,
 } from '../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
+import type { NodeReportResult } from '../../core/shop/reports.js';
 import { areConnected, contactIn, isLongNumber, NOBODY } from '../../core/shop/shared-numbers.js';
 import { isProvider } from '../../core/shop/vendors.js';
 import { idBesideLocalNumber } from '../../sources/person.js';

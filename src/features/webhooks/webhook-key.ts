@@ -7,7 +7,7 @@ import {
   secretVariableOf,
   type WebhookSettings,
   type WriteKey,
-} from '../../core/write-keys.js';
+} from '../../core/shop/write-keys.js';
 import { utf8Bytes } from '../../lib/binary/bytes.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import { MAPPING, type Mapping } from '../../sources/mapping.js';

@@ -1,6 +1,6 @@
 import { checkCustomerId } from '../../core/check-names.js';
-import { doubtfulCustomers } from '../../core/possibly-related-customers.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { doubtfulCustomers } from '../../core/shop/possibly-related-customers.js';
 import { momentText } from '../../lib/time/moment.js';
 import { customerSearch } from './customer-search.js';
 import type { HttpEnvironment } from './environment.js';

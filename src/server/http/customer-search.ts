@@ -1,7 +1,7 @@
 import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { type CustomerSearch, knownIdsOf } from '../../core/possibly-related-customers.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import { type CustomerSearch, knownIdsOf } from '../../core/shop/possibly-related-customers.js';
 import { findAll, LINEARIZABLE } from '../../features/reserved-streams.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { IdentifierChange } from '../../core/people.js';
+import type { IdentifierChange } from '../../core/shop/people.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';

@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { ListedOrder } from '../../core/reports.js';
+import type { ListedOrder } from '../../core/shop/reports.js';
 import { utf8Text } from '../../lib/binary/bytes.js';
 import { printable } from '../../lib/text/printable.js';
 import { momentText } from '../../lib/time/moment.js';

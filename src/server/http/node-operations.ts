@@ -1,5 +1,6 @@
 import { parsePrincipal } from '../../core/access/principal.js';
-import { modelNames } from '../../features/model-names.js';
+import { modelNames } from '../../core/model-names.js';
+import { builtInModel } from '../../core/shop/built-in-model.js';
 import { whyPageCannotWrite } from './browser-guard.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
@@ -50,7 +51,7 @@ export function nodeOperations({
       answer: schemas.ModelNames,
       isLookup: true,
       async run() {
-        names ??= modelNames(model);
+        names ??= modelNames(model, builtInModel);
         return names;
       },
     }),

@@ -1,6 +1,6 @@
 /** The JSON of identifiers, links and persons. */
 import { z } from 'zod';
-import { REFUSAL_REASONS, REVIEW_REASONS } from '../../core/refusal-reasons.js';
+import { REFUSAL_REASONS, REVIEW_REASONS } from '../../core/shop/refusal-reasons.js';
 import { OrderPage } from './order-schemas.js';
 import { count, listOf, named, names, nextPageToken, Receipt, RecordedEvent, time } from './schemas.js';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { CURRENCY_CODE, PERSON_SORTS } from '../../core/person-directory.js';
+import { CURRENCY_CODE, PERSON_SORTS } from '../../core/shop/person-directory.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';

@@ -1,7 +1,7 @@
 import type { Calls } from '../../api/calls.js';
 import type * as api from '../../api/segment-calls.js';
 import { RingfoldError } from '../../core/errors.js';
-import type * as domain from '../../core/segments.js';
+import type * as domain from '../../core/shop/segments.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 import {

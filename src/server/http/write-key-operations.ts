@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import type { Calls } from '../../api/calls.js';
 import { newWriteKey } from '../../core/access/write-key-text.js';
-import { remainingJson } from '../../core/deletion-details.js';
-import type { WriteKey } from '../../core/write-keys.js';
+import { remainingJson } from '../../core/shop/deletion-details.js';
+import type { WriteKey } from '../../core/shop/write-keys.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 import { DeletionList, Key, KeyList, NewKey, name, RejectedList, WarningList } from './write-key-schemas.js';

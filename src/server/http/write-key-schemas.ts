@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { REJECTION_REASONS } from '../../core/write-keys.js';
+import { REJECTION_REASONS } from '../../core/shop/write-keys.js';
 import { named, time } from './schemas.js';
 
 export const name = z.string().min(1).describe('The name of the write key.');

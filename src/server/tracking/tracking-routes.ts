@@ -7,7 +7,7 @@
 
 import { withoutTokens } from '../../core/access/token-text.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { WEBHOOKS_PATH } from '../../core/write-keys.js';
+import { WEBHOOKS_PATH } from '../../core/shop/write-keys.js';
 import { MESSAGE_TYPES } from '../../features/tracking/message.js';
 import type { Rejection } from '../../features/tracking/rejections.js';
 import type { Tracker } from '../../features/tracking/tracker.js';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
-import { secretVariableOf } from '../../core/write-keys.js';
+import { secretVariableOf } from '../../core/shop/write-keys.js';
 import { WEBHOOK_LIMITS } from '../../features/webhooks/limits.js';
 import type { Clock } from '../../ports/clock.js';
 

@@ -3,7 +3,6 @@ import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../..
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import { Reading } from '../../features/reading/reading.js';
 import type { Catalog } from '../../ports/engine.js';
 import { lacksModel, type ModelFailures } from './model-failures.js';
 import type { Refolds } from './refolds.js';
@@ -38,7 +37,7 @@ export class ModelFallback implements Fallback {
       this.#record(failed, thrown, answer === undefined ? 'failed' : 'answered');
       if (answer === undefined) throw thrown;
       context.room?.claim(call.answerBytes?.(answer) ?? 0);
-      if (context instanceof Reading) context.requireUnchanged();
+      context.requireUnchanged?.();
       return call.methodName === CALLS.get.methodName ? { ...answer, isRefolded: true } : answer;
     }
   }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StreamRemoval, SubscribeOptions } from '../../client/call-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
-import { isExpiry } from '../../core/visitor-expiry.js';
+import { isExpiry } from '../../core/shop/visitor-expiry.js';
 import { backOffMs } from './back-off.js';
 import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 import { removalMessage } from './messages.js';

@@ -6,8 +6,8 @@ import type {
   NewEvent,
 } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { ReportWarning } from '../../core/reports.js';
 import type { ListRow } from '../../core/shop/profile/lists/list-row.js';
+import type { ReportWarning } from '../../core/shop/reports.js';
 import type { Misreading } from '../../core/shop/sales/report.js';
 import type { Person } from '../../sources/person.js';
 import type { Movement } from './report/money-sums.js';

@@ -4,6 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { isBackward, type ModelChange, modelChanges, needsTwoSteps } from '../../core/model/model-changes.js';
 import type { ModelOutline, RunningModel } from '../../core/model/model-outline.js';
+import { builtInModel } from '../../core/shop/built-in-model.js';
 
 /** Something that the rehearsal could not check. */
 export interface Unchecked {
@@ -44,7 +45,7 @@ export async function compareWithNode(
       unchecked.push({ what: 'segments and fields of states that are hidden from the account', reason });
     } else if (!isUnknownCall(thrown)) throw thrown;
   }
-  return { next: outlineWithSchemas(model), changes: [], deployment: 'unknown', unchecked };
+  return { next: outlineWithSchemas(model, builtInModel), changes: [], deployment: 'unknown', unchecked };
 }
 
 export function isUnknownCall(thrown: unknown): boolean {
@@ -57,7 +58,7 @@ export function isUnknownCall(thrown: unknown): boolean {
  */
 export function compareModels(running: RunningModel, model: Model): ModelComparison {
   const { current, previous } = running;
-  const next = outlineWithSchemas(model);
+  const next = outlineWithSchemas(model, builtInModel);
   const sinceCurrent = modelChanges(current, next);
   const common = { next, running, unchecked: [] };
   if (previous === undefined)

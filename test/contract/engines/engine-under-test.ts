@@ -1,4 +1,5 @@
 import type { RingfoldNode } from '../../../src/service/node.js';
+import type { FeatureSet, NodeFeatures } from '../../../src/service/node-features.js';
 import type { TestNodeOptions } from '../../support/open-node.js';
 
 export type NodeOptions = Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'settings' | 'jobObserver'>;
@@ -10,7 +11,10 @@ export interface EngineUnderTest {
 
 /** Where an engine keeps its data. It outlives the nodes that open it, so a test can restart them. */
 export interface Database {
-  openNode(options: NodeOptions): Promise<RingfoldNode>;
+  openNode<Features extends NodeFeatures>(
+    featureSet: FeatureSet<Features>,
+    options: NodeOptions,
+  ): Promise<RingfoldNode<Features>>;
   /** From now on, a write becomes durable only when it is released. */
   holdWrites(): void;
   readonly writesUnderWay: number;

@@ -1,8 +1,9 @@
 import type { Logger } from '../../../src/ports/logger.js';
 import { RowNotLoaded } from '../../../src/ports/remote-rows.js';
 import type { SqlDatabase, SqlQueries } from '../../../src/ports/sql-database.js';
+import type { FeatureSet, NodeFeatures } from '../../../src/service/node-features.js';
 import { silentLogger } from '../../support/open-node.js';
-import { newSchemaName, openPostgresNode } from '../../support/postgres-node.js';
+import { newSchemaName, openPostgresNodeWith } from '../../support/postgres-node.js';
 import type { Database, EngineUnderTest, NodeOptions } from './engine-under-test.js';
 
 /** With 1, only rows that are held stay in memory. That shows each read which does not load its rows. */
@@ -14,10 +15,13 @@ class PostgresSchema implements Database {
   private held: { release: () => void; done: Promise<unknown> }[] = [];
   private isHolding = false;
 
-  async openNode({ logger = silentLogger, settings, ...options }: NodeOptions) {
+  async openNode<Features extends NodeFeatures>(
+    featureSet: FeatureSet<Features>,
+    { logger = silentLogger, settings, ...options }: NodeOptions,
+  ) {
     const url = process.env.RINGFOLD_TEST_POSTGRES;
     if (url === undefined) throw new Error('set RINGFOLD_TEST_POSTGRES to the URL of a database');
-    return await openPostgresNode({
+    return await openPostgresNodeWith(featureSet, {
       ...options,
       url,
       schema: this.name,

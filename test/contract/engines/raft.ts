@@ -1,11 +1,12 @@
 import { assert } from '../../../src/lib/assert.js';
+import type { FeatureSet, NodeFeatures } from '../../../src/service/node-features.js';
 import { CrashDisk } from '../../support/crash-disk.js';
-import { openTestNode } from '../../support/open-node.js';
+import { openTestNodeWith } from '../../support/open-node.js';
 import type { Database, EngineUnderTest, NodeOptions } from './engine-under-test.js';
 
 class RaftDatabase extends CrashDisk implements Database {
-  openNode(options: NodeOptions) {
-    return openTestNode({ ...options, store: this });
+  openNode<Features extends NodeFeatures>(featureSet: FeatureSet<Features>, options: NodeOptions) {
+    return openTestNodeWith(featureSet, { ...options, store: this });
   }
 }
 

@@ -1,7 +1,7 @@
 /** Runs contract tests again with an extended customer. Engines know nothing of extensions, so one engine is enough. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { customer, z } from '../../../src/core/model/index.js';
-import { openNode, useExtension } from '../../contract/engine.js';
+import { openShopNode, useExtension } from '../../contract/engine.js';
 import { anyCall } from '../../support/open-node.js';
 import { anAppend, anOrder, stateOf } from '../../support/store-requests.js';
 
@@ -20,12 +20,12 @@ useExtension(
 );
 
 it('gives the nodes of these tests the extension', async () => {
-  const node = await openNode();
+  const node = await openShopNode();
   onTestFinished(() => node.close());
   await node.store.append(anAppend('ana', [anOrder('1')]), anyCall);
   expect((await stateOf(node.store, 'ana')).state).toMatchObject({ hasEvents: true });
 });
 
 describe.each(['persons', 'reports', 'tracking', 'tracked-orders', 'segments'])('%s', async (subject) => {
-  await import(`../../contract/${subject}.test.ts`);
+  await import(`../../contract/shop/${subject}.test.ts`);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { runningModel } from '../../../src/core/describe-model.js';
 import { defineAggregate, defineIndex, filter, z } from '../../../src/core/model/index.js';
 import { createModel } from '../../../src/core/model/model.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { compareModels } from '../../../src/tools/rehearse/model-comparison.js';
 
 const seen = { schema: z.object({ ip: z.string() }), fold: (state: object) => state };
@@ -20,7 +21,10 @@ function modelOf({ indexes = [] as number[], stages = [] as string[], ...more })
 }
 
 function compare(before: object, after: object) {
-  return compareModels(JSON.parse(JSON.stringify(runningModel(modelOf(before), 0))), modelOf(after));
+  return compareModels(
+    JSON.parse(JSON.stringify(runningModel(modelOf(before), builtInModel, 0))),
+    modelOf(after),
+  );
 }
 
 describe('the comparison of two models', () => {

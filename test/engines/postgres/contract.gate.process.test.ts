@@ -4,10 +4,11 @@
  */
 import { describe, it, onTestFinished } from 'vitest';
 import { findProgram } from '../../../bench/server-process.js';
+import { SUITE } from '../../contract/run-contract.js';
 import { reportNotInstalled } from '../../support/not-tested.js';
 import { installedPostgres, startPgbouncer } from '../../support/postgres-server.js';
 import { isThorough } from '../../support/thorough.js';
-import { ENGINE_FILES, passContract, SUITE, startServer } from './run-contract.js';
+import { ENGINE_FILES, passContractOn, startServer } from './run-contract.js';
 
 const given = process.env.RINGFOLD_TEST_POSTGRES;
 const installed = installedPostgres();
@@ -18,12 +19,12 @@ describe('the contract suite passes', () => {
   it.runIf(installed && pgbouncer)('through pgbouncer', SUITE, async () => {
     const pooler = await startPgbouncer(pgbouncer!, await startServer(installed!));
     onTestFinished(() => pooler.stop());
-    await passContract(pooler.url, {}, isThorough ? undefined : ENGINE_FILES);
+    await passContractOn(pooler.url, {}, isThorough ? undefined : ENGINE_FILES);
   });
 
   if (isThorough || given || !pgbouncer) {
     it.runIf(given ?? installed)('on the installed PostgreSQL', SUITE, async () => {
-      await passContract(given ?? (await startServer(installed!)).url);
+      await passContractOn(given ?? (await startServer(installed!)).url);
     });
   }
 });

@@ -1,5 +1,6 @@
 /** Runs tests that hold for every engine on the newest PostgreSQL, without a pooler. */
 import { describe, expect, it } from 'vitest';
+import { SUITE } from '../../contract/run-contract.js';
 import { type CodeBlock, codeBlocks } from '../../docs/markdown.js';
 import { runPage } from '../../docs/run-page.js';
 import { PROFILES } from '../../features/reports/law/profiles/law.js';
@@ -8,7 +9,7 @@ import { SALES } from '../../features/reports/law/sales/law.js';
 import { hasNamespaces } from '../../support/network-namespaces.js';
 import { newestPostgres, sql } from '../../support/postgres-server.js';
 import { isThorough } from '../../support/thorough.js';
-import { passContract, SUITE, startServer } from './run-contract.js';
+import { passContractOn, startServer } from './run-contract.js';
 
 const TUTORIAL = 'docs/tutorial.md';
 
@@ -17,7 +18,7 @@ const newest = newestPostgres();
 describe.runIf(newest)('on the newest PostgreSQL', () => {
   // Only this run finds code that reads a row without loading it.
   it('the contract suite passes with a cache that keeps no row', SUITE, async () => {
-    await passContract((await startServer(newest!)).url, { RINGFOLD_TEST_CACHE_BYTES: '1' });
+    await passContractOn((await startServer(newest!)).url, { RINGFOLD_TEST_CACHE_BYTES: '1' });
   });
 
   it.runIf(hasNamespaces())('the tutorial runs as printed', async () => {

@@ -12,7 +12,7 @@ import { ADMISSION_LIMITS } from '../../../src/features/admission/limits.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
 import { startTrackingServer } from '../../../src/server/tracking/tracking-server.js';
-import type { RingfoldNode } from '../../../src/service/node.js';
+import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { sampleOf } from '../../support/exposition.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { onceBuilt } from '../../support/once-built.js';
@@ -26,7 +26,7 @@ import { occupy } from './occupy.js';
 const { callsMin, messagesMin, waitingBytesMax } = ADMISSION_LIMITS;
 const model = createModel([customer, activity]);
 const range = (length: number) => Array.from({ length }, (_, at) => at);
-const order = (node: RingfoldNode, customerId: string, id = customerId, context = anyCall) =>
+const order = (node: ShopNode, customerId: string, id = customerId, context = anyCall) =>
   node.store.report({ report: orderReport({ id }, { customerId }) }, context);
 
 async function open() {
@@ -36,7 +36,7 @@ async function open() {
   return node;
 }
 
-async function createKey(node: RingfoldNode): Promise<string> {
+async function createKey(node: ShopNode): Promise<string> {
   const key = newWriteKey(false, randomBytes);
   await node.store.createWriteKey({ name: 'shop', isBrowser: false, key, rate: 0 }, anyCall);
   return key;
@@ -44,7 +44,7 @@ async function createKey(node: RingfoldNode): Promise<string> {
 
 it('a report that is refused or cancelled in the queue stores nothing', async () => {
   const node = await open();
-  const release = occupy(node.admission.reports);
+  const release = occupy(node.features.admission.reports);
   const caller = new AbortController();
   const cancelled = order(node, 'ana', '1', { ...anyCall, signal: caller.signal });
   caller.abort();
@@ -70,7 +70,8 @@ it("a busy customer's reports do not hold up another's", async () => {
 
 it("the tracking port answers a refusal with 503, and keeps WooCommerce's webhook", async () => {
   const node = await open();
-  const { store, people, sales, admission, deliveryParts } = node;
+  const { store } = node;
+  const { people, sales, admission, deliveryParts } = node.features;
   const writeKey = await createKey(node);
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
   node.meter(metrics);
@@ -82,7 +83,7 @@ it("the tracking port answers a refusal with 503, and keeps WooCommerce's webhoo
     admission,
     deliveryParts,
     metrics,
-    keys: node.writeKeys,
+    keys: node.features.writeKeys,
     catalog: node.engine.catalog,
     clock: systemClock,
     digest: sha256Digest,
@@ -141,7 +142,7 @@ it('the steps of a call report its progress, and pass nodes whose queues are clo
   await using cluster = await MemoryCluster.start({ nodes: 3, model, settings: { partitions: 3 } });
   const [node, ...others] = cluster.running.map((member) => member.node);
   await cluster.patiently(() => order(node!, 'first'));
-  for (const { admission } of others) {
+  for (const { admission } of others.map(({ features }) => features)) {
     occupy(admission.reports);
     admission.close();
   }
@@ -150,7 +151,7 @@ it('the steps of a call report its progress, and pass nodes whose queues are clo
 
   let steps = 0;
   const place = { recordStep: () => steps++, waitForCustomer: () => {} };
-  await node!.people.identify({ customerId: 'ana', identifiers: [] }, { ...anyCall, place });
+  await node!.features.people.identify({ customerId: 'ana', identifiers: [] }, { ...anyCall, place });
   expect(steps).toBeGreaterThan(1);
 });
 
@@ -169,7 +170,7 @@ it('messages that wait for a partition do not hold up those of other partitions'
   const far = range(50)
     .map((at) => `far-${at}`)
     .find((id) => leaderOf(id).node !== node)!;
-  const key = (await node.writeKeys.find(await createKey(node)))!;
+  const key = (await node.features.writeKeys.find(await createKey(node)))!;
   const tracker = trackerOn(node, { clock: cluster.clock });
   const track = (userId: string) => tracker.track(key, 'page', { userId });
   await Promise.all([track('near'), track(far)]);
@@ -177,6 +178,6 @@ it('messages that wait for a partition do not hold up those of other partitions'
   cluster.isolate(leaderOf(far));
   const stuck = Promise.allSettled(range(messagesMin + 10).map(() => track(far)));
   await track('near');
-  expect(node.admission.tracking.numbers.runningCalls).toBe(messagesMin + 10);
+  expect(node.features.admission.tracking.numbers.runningCalls).toBe(messagesMin + 10);
   await stuck;
 });

@@ -7,7 +7,7 @@ import { CALLS } from '../../../src/api/calls.js';
 import { ringfold } from '../../../src/codec/generated/messages.js';
 import type { Method } from '../../../src/codec/method.js';
 import { LIMITS } from '../../../src/core/limits.js';
-import { type ListPersonsRequest, PERSON_SORTS } from '../../../src/core/person-directory.js';
+import { type ListPersonsRequest, PERSON_SORTS } from '../../../src/core/shop/person-directory.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp } from '../../support/http-api.js';
 import { ordered, paid, refunded } from '../../support/shop-events.js';

@@ -19,7 +19,7 @@ async function partsWith(calls: Partial<CallerParts['calls']>) {
     model: customerModel,
     catalog: node.engine.catalog,
     clock: new ManualClock(),
-    readings: node.people.services.readings,
+    readings: node.features.people.services.readings,
     logger: silentLogger,
     limits: DIRECTORY_LIMITS,
   };

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import type { OrdersPage } from '../../../src/core/reports.js';
+import type { OrdersPage } from '../../../src/core/shop/reports.js';
 import { netSalesInState, withNetSales } from '../../../src/features/directory/net-sales.js';
 
 const PAGE: OrdersPage = {

@@ -189,7 +189,7 @@ describe('a count', () => {
     };
     const directory = new Directory({
       uncheckedCalls: () => ({ ...node.store, getPerson }),
-      readings: node.people.services.readings,
+      readings: node.features.people.services.readings,
       model: builtInModel,
       catalog: node.engine.catalog,
       clock,

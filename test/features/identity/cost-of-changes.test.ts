@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
-import type { Condition } from '../../../src/core/segments.js';
 import { activity } from '../../../src/core/shop/activity.js';
+import type { Condition } from '../../../src/core/shop/segments.js';
 import { storedPerson } from '../../../src/features/identity/person-reading.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { PersonFacts } from '../../../src/features/segments/person-facts.js';

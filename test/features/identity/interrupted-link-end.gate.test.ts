@@ -32,7 +32,7 @@ it.for([
   'a crash while %s ends a provisional link leaves no contact in the profile',
   async ([, hasUser, end]) => {
     const { node, calls, people, identify, person } = await openFeatureNode(builtInModel);
-    const { ownAddresses } = node.people.services;
+    const { ownAddresses } = node.features.people.services;
     let writesLeft = 0;
     for (const name of ['append', 'write', 'redact'] as const) {
       const call = calls[name] as (...all: unknown[]) => unknown;
@@ -54,7 +54,7 @@ it.for([
       await end(people, payer).catch((thrown) => expect(thrown.message).toBe('crashed'));
       isDone = writesLeft >= 0;
       if (await isApart()) expect(await address(), `after ${writes} writes`).toBe(email);
-      await end(node.people, payer);
+      await end(node.features.people, payer);
       expect([await isApart(), await address()]).toEqual([true, email]);
     }
   },
@@ -62,7 +62,7 @@ it.for([
 
 it("a link by phone that is refused puts no stranger's address into the profile", async () => {
   const { node, identify } = await openFeatureNode(builtInModel);
-  const { ownAddresses } = node.people.services;
+  const { ownAddresses } = node.features.people.services;
   const [stripe, phone, contact] = ['cus_Ann', '+4915112345678', 'ann@example.com'];
   const { customerId } = await identify({ stripe }, { contact });
   await ownAddresses.complete(customerId, contact, anyCall, { firstWrite: {} });

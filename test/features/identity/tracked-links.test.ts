@@ -28,7 +28,9 @@ async function openShop(model: Model = createModel([customer, activity])) {
     const key = newWriteKey(isBrowser, randomBytes);
     await node.store.createWriteKey({ name, isBrowser, key, rate: 0 }, anyCall);
     return async (...batch: object[]) =>
-      expect(await tracker.track((await node.writeKeys.find(key))!, undefined, { batch })).toEqual(new Map());
+      expect(await tracker.track((await node.features.writeKeys.find(key))!, undefined, { batch })).toEqual(
+        new Map(),
+      );
   };
   const shop = { ...opened, server: await sender('shop', false), browser: await sender('site', true) };
   await shop.server({ type: 'identify', userId: 'ana', traits: { name: 'Ana' }, timestamp: '2020-01-01' });
@@ -156,7 +158,7 @@ describe("a guest's address in the context", () => {
     fail('findReachable', 'UNAVAILABLE');
     const key = newWriteKey(false, randomBytes);
     await node.store.createWriteKey({ name: 'till', isBrowser: false, key, rate: 0 }, anyCall);
-    await trackerOn(node, { people }).track((await node.writeKeys.find(key))!, 'track', PLAIN);
+    await trackerOn(node, { people }).track((await node.features.writeKeys.find(key))!, 'track', PLAIN);
     expect((await person('ana')).state.orders.placed).toBe(1);
     expect(await node.store.listMessageWarnings({ name: 'till' }, anyCall)).toMatchObject([
       { reason: 'not-searched' },

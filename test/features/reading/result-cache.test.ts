@@ -32,7 +32,7 @@ it('is swept by its node', async () => {
   const { append, person } = peopleOf(() => node.store);
   await cluster.run(append('ana', anOrder('1')));
   await cluster.run(person('ana'));
-  const { cache } = node.people.services.readings;
+  const { cache } = node.features.people.services.readings;
   expect(cache.size).toBeGreaterThan(0);
   await cluster.pass(CACHED_MS_MAX);
   expect(cache.size).toBe(0);

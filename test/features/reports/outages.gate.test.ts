@@ -112,7 +112,7 @@ it('marks no usual order, and clears the mark of a move before it answers', asyn
   await shop.send(order(id, from, 1));
   expect(await shop.send(order(id, to, 2))).toBe('stored moved');
   const marksOf = (customerId: string) =>
-    shop.node.people.services.streams.lookUp(customerId, '$marks', shop.context);
+    shop.node.features.people.services.streams.lookUp(customerId, '$marks', shop.context);
   expect(await marksOf(from)).toMatchObject({ status: 'not_found' });
   expect(await shop.markedIds()).toEqual([]);
 });
@@ -313,7 +313,7 @@ it('applies an opt-out to all who can be reached, and then fails', async () => {
 });
 
 it('loses nothing if two writers move an order in opposite directions', async () => {
-  const [one, other] = shop.cluster.nodes.map(({ node }) => node.sales.settler);
+  const [one, other] = shop.cluster.nodes.map(({ node }) => node.features.sales.settler);
   const buyers = [newId('up'), newId('up')];
   const id = String(++serial);
   for (const customerId of buyers)

@@ -27,7 +27,7 @@ async function open(featureLevel = FEATURE_LEVEL) {
   const environment = { ...opened.people.services, calls };
   const parts = { ...environment, catalog, digest, people: new NodePeople(environment, catalog) };
   const newReporter = () => {
-    const reporter = new Reporter({ ...parts, admission: node.admission }, new SaleWriter(parts));
+    const reporter = new Reporter({ ...parts, admission: node.features.admission }, new SaleWriter(parts));
     return (report: unknown) => onceBuilt(() => reporter.report({ report }, anyCall));
   };
   return {

@@ -4,8 +4,8 @@ import { findingsOf } from '../../../src/cli/status/findings.js';
 import type { CallContext } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
-import type { PersonRequest } from '../../../src/core/people.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import type { PersonRequest } from '../../../src/core/shop/people.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { findAll } from '../../../src/features/reserved-streams.js';
 import { WebhookReceiver } from '../../../src/features/webhooks/webhook-receiver.js';
@@ -69,7 +69,7 @@ export class SimulatedShop implements AsyncDisposable {
       if (one.kind !== 'webhook' || this.#keyNames.has(keyNameOf(one))) continue;
       const name = keyNameOf(one);
       const webhook = { vendor: one.vendor, shop: one.shop };
-      await this.node.writeKeys.createWriteKey(
+      await this.node.features.writeKeys.createWriteKey(
         { name, isBrowser: false, key: '', rate: 1e6, webhook },
         this.context,
       );
@@ -175,9 +175,9 @@ export class SimulatedShop implements AsyncDisposable {
     }
     const { vendor, topic, payload, triggeredAtMs = this.cluster.clock.nowMs() } = statement;
     const { headers, body } = signed(vendor, topic, payload, 'secret', triggeredAtMs);
-    const keys = node.writeKeys;
+    const keys = node.features.writeKeys;
     const receiver = new WebhookReceiver({
-      ...node.deliveryParts,
+      ...node.features.deliveryParts,
       keys,
       logger,
       secrets: { of: async () => [] },

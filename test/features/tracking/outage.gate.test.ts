@@ -4,7 +4,7 @@ import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { createModel } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { customer } from '../../../src/core/shop/customer.js';
-import { WRITE_KEYS_STREAM } from '../../../src/core/write-keys.js';
+import { WRITE_KEYS_STREAM } from '../../../src/core/shop/write-keys.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
 import { aGet } from '../../support/store-requests.js';
@@ -22,7 +22,8 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
     });
     const lost = cluster.holdersOf(cluster.partitionOf(hiddenId)).slice(0, 2);
     const [key, revoked] = [newWriteKey(false, randomBytes), newWriteKey(false, randomBytes)];
-    const { store, people } = cluster.byId(lost[0]!).node;
+    const { store } = cluster.byId(lost[0]!).node;
+    const { people } = cluster.byId(lost[0]!).node.features;
     await store.createWriteKey({ name: 'shop', isBrowser: false, key, rate: 0 }, anyCall);
     await store.createWriteKey({ name: 'old', isBrowser: false, key: revoked, rate: 0 }, anyCall);
     await store.revokeWriteKey({ name: 'old' }, anyCall);
@@ -46,7 +47,7 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
       return found.status === 'found' && found.revision === 0;
     };
     const send = async () =>
-      trackerOn(node, { clock: cluster.clock }).track((await node.writeKeys.find(key))!, undefined, {
+      trackerOn(node, { clock: cluster.clock }).track((await node.features.writeKeys.find(key))!, undefined, {
         batch,
       });
     await cluster.until(async () => {
@@ -55,6 +56,8 @@ it.each([WRITE_KEYS_STREAM.customerId, '$ringfold/digest-keys'])(
         Boolean,
       );
     }, 'the users of the other partitions are stored');
-    expect(await Promise.resolve(node.writeKeys.find(revoked)).catch(() => undefined)).toBeUndefined();
+    expect(
+      await Promise.resolve(node.features.writeKeys.find(revoked)).catch(() => undefined),
+    ).toBeUndefined();
   },
 );

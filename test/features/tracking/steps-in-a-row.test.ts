@@ -50,7 +50,8 @@ async function open() {
 describe('the calls in a row of', () => {
   async function openCounted() {
     const { node, calls, owner, reader: people } = await open();
-    const { ownCalls, writeKeys: keys } = node;
+    const { ownCalls } = node;
+    const { writeKeys: keys } = node.features;
     const rounds = new Rounds();
     owner.readCustomer = (...given) => rounds.add(() => node.readCustomer(...given));
     calls.append = (...given) => rounds.add(() => ownCalls.append(...given));
@@ -61,7 +62,7 @@ describe('the calls in a row of', () => {
       given[0].aggregateType === digestKeys.type
         ? ownCalls.get(...given)
         : rounds.add(() => ownCalls.get(...given));
-    const parts = { ...node.deliveryParts, calls, people };
+    const parts = { ...node.features.deliveryParts, calls, people };
     const reporter = new Reporter(parts, new SaleWriter(parts));
     const receiver = new WebhookReceiver({
       ...parts,

@@ -37,7 +37,7 @@ async function openTracker(isBrowser = false) {
   );
   const request = aKey('shop', isBrowser);
   await node.store.createWriteKey(request, anyCall);
-  const key = (await node.writeKeys.find(request.key))!;
+  const key = (await node.features.writeKeys.find(request.key))!;
   const [store, clock] = [{ ...node.store }, new ManualClock()];
   await clock.advance(Date.now() - clock.nowMs());
   const tracker = trackerOn(node, { store, people, clock });
@@ -280,7 +280,7 @@ it('fails a request at its deadline, and begins no further messages', async () =
 describe('a write key', () => {
   it.each([-1, 0.5, TRACKING_LIMITS.rateMax + 1])('cannot have the rate %d', async (rate) => {
     const { node } = await openFeatureNode();
-    await expect(node.writeKeys.createWriteKey({ ...aKey('shop'), rate }, anyCall)).rejects.toThrow(
+    await expect(node.features.writeKeys.createWriteKey({ ...aKey('shop'), rate }, anyCall)).rejects.toThrow(
       'the rate must be a whole number',
     );
   });
@@ -288,13 +288,13 @@ describe('a write key', () => {
   it('is refused before the upgrade', async () => {
     const { node } = await openFeatureNode();
     stayAtFeatureLevel(FEATURE_LEVELS.reservedAggregates - 1, node);
-    await expect(node.writeKeys.createWriteKey(aKey('shop'), anyCall)).rejects.toThrow(
+    await expect(node.features.writeKeys.createWriteKey(aKey('shop'), anyCall)).rejects.toThrow(
       'cannot keep write keys yet',
     );
   });
 
   it('is refused past the limit', async () => {
-    const { writeKeys } = (await openFeatureNode()).node;
+    const { writeKeys } = (await openFeatureNode()).node.features;
     for (let at = 0; at < TRACKING_LIMITS.keysMax; at++)
       await writeKeys.createWriteKey(aKey(`shop-${at}`), anyCall);
     await expect(writeKeys.createWriteKey(aKey('more'), anyCall)).rejects.toThrow('at most 100 write keys');
@@ -304,7 +304,7 @@ describe('a write key', () => {
     const { node } = await openFeatureNode();
     const get = vi.spyOn(node.ownCalls, 'get');
     await Promise.all(
-      [true, false].map((isBrowser) => node.writeKeys.find(newWriteKey(isBrowser, randomBytes))),
+      [true, false].map((isBrowser) => node.features.writeKeys.find(newWriteKey(isBrowser, randomBytes))),
     );
     expect(get).toHaveBeenCalledOnce();
   });
@@ -312,7 +312,7 @@ describe('a write key', () => {
   it('that is malformed is known to be wrong without a read', async () => {
     const { node } = await openFeatureNode();
     const get = vi.spyOn(node.ownCalls, 'get');
-    expect(await node.writeKeys.find('secret')).toBeUndefined();
+    expect(await node.features.writeKeys.find('secret')).toBeUndefined();
     expect(get).not.toHaveBeenCalled();
   });
 });

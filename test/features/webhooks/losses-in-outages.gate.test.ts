@@ -87,11 +87,11 @@ it('a node that stops in an outage logs the webhooks that it has not finished', 
   for (const other of others) await cluster.crash(other);
   const sending = sender.send(order(1));
   await cluster.until(
-    () => first!.node.admission.webhooks.numbers.runningCalls > 0,
+    () => first!.node.features.admission.webhooks.numbers.runningCalls > 0,
     'the webhook has started',
   );
   sender.receiver.close();
-  await first!.node.deliveryParts.losses.close();
+  await first!.node.features.deliveryParts.losses.close();
   expect(JSON.stringify(first!.logger)).toMatch(
     new RegExp(`from ${AT}[^"]*will not show this after the restart`),
   );

@@ -2,12 +2,12 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { PrometheusMetrics } from '../../../src/adapters/prometheus-metrics.js';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { secretVariableOf } from '../../../src/core/write-keys.js';
+import { secretVariableOf } from '../../../src/core/shop/write-keys.js';
 import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
 import { startTrackingServer } from '../../../src/server/tracking/tracking-server.js';
-import type { RingfoldNode } from '../../../src/service/node.js';
+import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall, openTestNode, silentLogger } from '../../support/open-node.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
@@ -28,7 +28,7 @@ it('a deletion request that finds the list full is a loss, and WooCommerce gets 
   await sender.send(wooOrder(2, 'bob@example.com'));
   expect(await anonymise(1)).toBe('deletion-request');
   for (let at = 1; at < WEBHOOK_LIMITS.deletionRequestsMax; at++)
-    await node.deliveryParts.deletions.add('woocommerce', `customer-${at}`, anyCall);
+    await node.features.deliveryParts.deletions.add('woocommerce', `customer-${at}`, anyCall);
 
   expect(await anonymise(1)).toBe('deletion-request');
   expect(await lossMessagesAt(node)).toEqual([]);
@@ -53,8 +53,9 @@ it('the tracking port reports a refused webhook by itself once it has the secret
 });
 
 /** Opens a tracking port on a node in memory. */
-async function openPort(node: RingfoldNode) {
-  const { store, people, sales, admission, deliveryParts } = node;
+async function openPort(node: ShopNode) {
+  const { store } = node;
+  const { people, sales, admission, deliveryParts } = node.features;
   const { clock, catalog } = deliveryParts;
   const server = await startTrackingServer({
     store,
@@ -65,7 +66,7 @@ async function openPort(node: RingfoldNode) {
     catalog,
     clock,
     metrics: new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false }),
-    keys: node.writeKeys,
+    keys: node.features.writeKeys,
     digest: sha256Digest,
     logger: silentLogger,
     budget: new MemoryBudget(clock, silentLogger),
@@ -105,10 +106,10 @@ it('a stopping node stores the loss of a webhook that is still queued', async ()
   await new WebhookSender(node).connect('woocommerce');
   {
     await using port = await openPort(node);
-    occupy(node.admission.webhooks);
+    occupy(node.features.admission.webhooks);
     port.deliver().catch(() => undefined);
-    await expect.poll(() => node.admission.webhooks.numbers.waitingCalls).toBe(1);
-    node.admission.close();
+    await expect.poll(() => node.features.admission.webhooks.numbers.waitingCalls).toBe(1);
+    node.features.admission.close();
   }
   expect(node.admin.describeThisNode().webhookLosses?.stored).toMatchObject([{ count: 1 }]);
 });

@@ -3,7 +3,7 @@ import { findingsOf } from '../../../src/cli/status/findings.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { VendorName } from '../../../src/core/shop/vendors.js';
 import { WebhookReceiver } from '../../../src/features/webhooks/webhook-receiver.js';
-import type { RingfoldNode } from '../../../src/service/node.js';
+import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
 import { signed } from '../../support/vendor-deliveries.js';
 import type { Hook } from './connected-shop.js';
@@ -15,17 +15,17 @@ export class WebhookSender {
   readonly receiver: WebhookReceiver;
   /** The secret that the node has, if any. */
   secret: string | undefined = SECRET;
-  readonly #node: RingfoldNode;
+  readonly #node: ShopNode;
 
-  constructor(node: RingfoldNode) {
+  constructor(node: ShopNode) {
     const of = async () => {
       if (this.secret === undefined) throw new RingfoldError('UNAVAILABLE', 'no secret');
       return [this.secret];
     };
     this.#node = node;
     this.receiver = new WebhookReceiver({
-      ...node.deliveryParts,
-      keys: node.writeKeys,
+      ...node.features.deliveryParts,
+      keys: node.features.writeKeys,
       logger: silentLogger,
       secrets: { of },
     });
@@ -41,7 +41,7 @@ export class WebhookSender {
     const { headers, body } = signed(vendor, topic, object, secret);
     const delivery = { headers: { ...headers, ...moreHeaders }, body: Buffer.from(body) };
     try {
-      const key = (await this.#node.writeKeys.findWebhook(vendor))!;
+      const key = (await this.#node.features.writeKeys.findWebhook(vendor))!;
       await this.receiver.admit(key, delivery);
       return await this.receiver.store(key, delivery, { destroyed: false });
     } catch (thrown) {
@@ -51,7 +51,7 @@ export class WebhookSender {
 }
 
 /** Returns what `ringfold status` says about lost webhooks when it asks this node. */
-export async function lossMessagesAt({ admin }: RingfoldNode): Promise<string[]> {
+export async function lossMessagesAt({ admin }: ShopNode): Promise<string[]> {
   const view = await admin.describeCluster();
   const members = await askMembers(view.members, ({ nodeId }) => admin.describeNode(anyCall, nodeId));
   return findingsOf({ ...view, members })

@@ -65,7 +65,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/failed-read-of-segment-count.test.ts',
     patches: [
       {
-        file: 'src/service/segments/segment-service.ts',
+        file: 'src/service/shop/segments/segment-service.ts',
         find: 'this.engine.ownership.hasOtherCopies(number)',
         replace: 'false',
       },

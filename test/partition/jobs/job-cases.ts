@@ -127,7 +127,7 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
       prepare: (trial) =>
         forEach(trial, async (id) => {
           await placeOrders(trial.node, id, 'order');
-          const marks = new Marks(trial.node.node.people.services);
+          const marks = new Marks(trial.node.node.features.people.services);
           await marks.add(id, marks.create({ kind: 'all' }), anyCall);
           // A writer searches before it marks, which tells later leaders to look for marks.
           await trial.node.node.ownCalls.find(
@@ -138,7 +138,8 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
       isDone: (trial) =>
         forAll(
           trial,
-          async (id) => (await new Marks(trial.node.node.people.services).openAt(id, anyCall)).length === 0,
+          async (id) =>
+            (await new Marks(trial.node.node.features.people.services).openAt(id, anyCall)).length === 0,
         ),
     },
   ],
@@ -156,7 +157,8 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
           );
       },
       async isDone(trial) {
-        const { store, people } = trial.node.node;
+        const { store } = trial.node.node;
+        const { people } = trial.node.node.features;
         for (const id of VISITORS) if (await people.services.streams.get(id, identity, anyCall)) return false;
         return await forAll(trial, async (id) => (await eventsOf(store, id)).length === 1);
       },

@@ -38,8 +38,8 @@ export function testCounts({ nodes, partitions, callsPerOrderMax, answeredShareM
   async function deliver(id: number) {
     const { node, logger } = memberFor(id);
     const receiver = new WebhookReceiver({
-      ...node.deliveryParts,
-      keys: node.writeKeys,
+      ...node.features.deliveryParts,
+      keys: node.features.writeKeys,
       logger,
       secrets: { of: async () => [] },
     });
@@ -61,7 +61,9 @@ export function testCounts({ nodes, partitions, callsPerOrderMax, answeredShareM
       headers: { 'x-shopify-topic': 'orders/paid' },
       body: Buffer.from(JSON.stringify(body)),
     };
-    return await receiver.store((await node.writeKeys.findWebhook('shop'))!, delivery, { destroyed: false });
+    return await receiver.store((await node.features.writeKeys.findWebhook('shop'))!, delivery, {
+      destroyed: false,
+    });
   }
 
   beforeAll(async () => {
@@ -104,7 +106,7 @@ export function testCounts({ nodes, partitions, callsPerOrderMax, answeredShareM
       rate: 1000,
       webhook: { vendor: 'shopify' },
     } as const;
-    await memberFor(0).node.writeKeys.createWriteKey(key, anyCall);
+    await memberFor(0).node.features.writeKeys.createWriteKey(key, anyCall);
     // The first searches build the indexes and their filters.
     await cluster.patiently(() => deliver(1000));
     await sleep(cluster.clock, 1000);

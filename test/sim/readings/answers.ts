@@ -3,9 +3,9 @@
 import type { ResponseOf } from '../../../src/api/calls.js';
 import type { PersonOverview } from '../../../src/api/directory-calls.js';
 import type { SegmentMember } from '../../../src/api/segment-calls.js';
-import type { Reason } from '../../../src/core/segments.js';
 import type { ActivityState } from '../../../src/core/shop/activity.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
+import type { Reason } from '../../../src/core/shop/segments.js';
 import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import {
   CURRENCY,

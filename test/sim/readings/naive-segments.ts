@@ -1,5 +1,5 @@
 /** The segments of the world `personReadings`, each with a naive evaluation that shares no code with the product. */
-import type { Condition } from '../../../src/core/segments.js';
+import type { Condition } from '../../../src/core/shop/segments.js';
 import {
   CURRENCY,
   hasConsent,

@@ -5,7 +5,7 @@ import { customerDigest } from '../../../src/client/customer-digest.js';
 import { encodeCommit } from '../../../src/codec/rows.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../src/core/reserved-names.js';
-import type { Suppression } from '../../../src/core/suppression.js';
+import type { Suppression } from '../../../src/core/shop/suppression.js';
 import { backupRow, customerRowKeys } from '../../../src/partition/backup/backup-rows.js';
 import { type RemovedCustomer, union } from '../../../src/tools/backup/removals/removal.js';
 import { indexRemovals } from '../../../src/tools/backup/removals/removal-index.js';

@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { CustomerState } from '../../../src/client/index.js';
-import { TRACKING_SOURCE } from '../../../src/core/write-keys.js';
+import { TRACKING_SOURCE } from '../../../src/core/shop/write-keys.js';
 import { splitSqlStatements } from '../../../src/tools/sql/parse-sql.js';
 import { TABLE_NAMES } from '../../../src/tools/sql/tables.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';

@@ -3,7 +3,7 @@
  * event, and does not affect linked customers. For each source that has sent an empty field, `$profile` keeps a pair:
  * when the source last had an address, and when it last had none.
  */
-import { hasStandIn } from '../../provisional-link-evidence.js';
+import { hasStandIn } from '../provisional-link-evidence.js';
 import { eventsOf, type ProfileChange, timesOf } from './change.js';
 import type { ProfileStatement } from './decide.js';
 import { EMAIL_FIELD } from './earlier-addresses.js';

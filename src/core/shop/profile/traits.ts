@@ -1,6 +1,6 @@
 /** Traits: the profile fields that users name themselves. */
 import { z } from 'zod';
-import type { Traits, TraitValue } from '../../trait-values.js';
+import type { Traits, TraitValue } from '../trait-values.js';
 import { isApplied, TRAITS_BYTES_MAX, TRAITS_MAX, withTraits } from './trait-limits.js';
 
 export { isApplied, TRAITS_BYTES_MAX, TRAITS_MAX, withTraits };

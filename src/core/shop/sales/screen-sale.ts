@@ -2,7 +2,7 @@
  * Decides whether a statement may reach the ledger, from what is stored under the names of its sale. A removed person's
  * sale stays out. So does a statement from before the time at which its shop had trashed or deleted the order.
  */
-import type { OrderTombstone } from '../../order-tombstone.js';
+import type { OrderTombstone } from '../order-tombstone.js';
 import { vendorOf } from '../vendors.js';
 import type { LedgerEntry } from './ledger-entry.js';
 import { ZONE_DIFFERENCE_MS_MAX } from './order-identity.js';

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
-import { TRACKING_SOURCE } from '../../write-keys.js';
 import { isKnownSource, sourceOf } from '../vendors.js';
+import { TRACKING_SOURCE } from '../write-keys.js';
 import { isDerivedId } from './derived-ids.js';
 import { defaultScope, type LedgerEntry } from './ledger-entry.js';
 import {

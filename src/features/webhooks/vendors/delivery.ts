@@ -1,6 +1,6 @@
 /** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
 
-import type { Identifier, IdentifyRequest } from '../../../core/people.js';
+import type { Identifier, IdentifyRequest } from '../../../core/shop/people.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import type { BillingName } from '../../../core/shop/sales/buyer-names.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { encodeAppendRecord, encodeCommit, encodeCustomerRecord } from '../../../codec/rows.js';
 import { APPEND_ID_BYTES } from '../../../core/limits.js';
+import { joinSuppressions } from '../../../core/shop/suppression.js';
 import { goneOf, headOf } from '../../../core/stream/records.js';
-import { joinSuppressions } from '../../../core/suppression.js';
 import { assert } from '../../../lib/assert.js';
 import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { type BackupRow, backupRow, customerRowKeys } from '../../../partition/backup/backup-rows.js';

@@ -8,7 +8,7 @@ import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { customerHash } from '../../../core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
-import { joinSuppressions, SUPPRESSION, type Suppression } from '../../../core/suppression.js';
+import { joinSuppressions, SUPPRESSION, type Suppression } from '../../../core/shop/suppression.js';
 import { NO_BYTES, utf8Bytes } from '../../../lib/binary/bytes.js';
 import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import type { ParsedHistory } from '../../histories/history-lines.js';

@@ -10,7 +10,7 @@ import {
   type Redaction,
 } from '../../../core/redaction.js';
 import { REDACTION } from '../../../core/redaction-schema.js';
-import { joinSuppressions, SUPPRESSION } from '../../../core/suppression.js';
+import { joinSuppressions, SUPPRESSION } from '../../../core/shop/suppression.js';
 import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup } from '../format/manifest.js';
 

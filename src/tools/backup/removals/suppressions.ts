@@ -8,7 +8,7 @@ import {
   RESTRICTION_AGGREGATE,
   SUPPRESSION_AGGREGATES,
 } from '../../../core/reserved-names.js';
-import { eventsToAdd, type Suppression, suppressionOf } from '../../../core/suppression.js';
+import { eventsToAdd, type Suppression, suppressionOf } from '../../../core/shop/suppression.js';
 import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import type { RemovedCustomer, RemovedCustomers } from './removal.js';

@@ -1,8 +1,8 @@
 import { decodeTombstone } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { joinSuppressions } from '../../../core/shop/suppression.js';
 import { removedValueVersion, UNKNOWN_TYPE } from '../../../core/stream/records.js';
-import { joinSuppressions } from '../../../core/suppression.js';
 import type { BackupRow } from '../../../partition/backup/backup-rows.js';
 import { type Backup, type BackupPart, HISTORY_FORMAT } from '../format/manifest.js';
 import { readPart, readRows } from '../format/read-part.js';

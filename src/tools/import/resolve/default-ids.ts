@@ -1,4 +1,4 @@
-import { isEmail, isJunkEmail } from '../../../core/email-address.js';
+import { isEmail, isJunkEmail } from '../../../core/shop/email-address.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
 import { type EvidenceFinder, NO_EVIDENCE, type ResolvedRecord } from './candidate-customers.js';

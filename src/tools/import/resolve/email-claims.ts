@@ -1,6 +1,6 @@
 import type { Identifiers } from '../../../client/people-types.js';
-import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { isEmail } from '../../../core/shop/email-address.js';
 import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { lruCache } from '../lru-cache.js';

@@ -1,7 +1,7 @@
 import type { Identifiers } from '../../../client/people-types.js';
-import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { RefusalReason } from '../../../core/people.js';
+import { isEmail } from '../../../core/shop/email-address.js';
+import type { RefusalReason } from '../../../core/shop/people.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
 import { accountOf, derivedCustomerId, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';

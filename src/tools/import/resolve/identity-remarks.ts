@@ -1,4 +1,4 @@
-import type { RefusalReason } from '../../../core/people.js';
+import type { RefusalReason } from '../../../core/shop/people.js';
 import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 

@@ -1,10 +1,10 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
-import { hasStandIn } from '../../../core/provisional-link-evidence.js';
 import { REDACTED } from '../../../core/redaction.js';
 import { isIdOwnAddress } from '../../../core/shop/address-periods.js';
 import { isSameName, wordsOf } from '../../../core/shop/person-names.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
+import { hasStandIn } from '../../../core/shop/provisional-link-evidence.js';
 import { holderNumberIn } from '../../../core/shop/vendor-customer-numbers.js';
 import type { Person } from '../../../sources/person.js';
 import type { StoredStream } from '../compare/stored-streams.js';

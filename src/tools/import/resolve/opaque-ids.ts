@@ -1,6 +1,6 @@
 import type { Identifiers } from '../../../client/people-types.js';
-import { isEmail } from '../../../core/email-address.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { isEmail } from '../../../core/shop/email-address.js';
 import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sources/person.js';
 import { isSale } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';

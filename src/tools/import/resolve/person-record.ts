@@ -1,7 +1,8 @@
 /** A record of the file as the resolve stage sees it, and the customer that is chosen for it. */
-import { isEmail } from '../../../core/email-address.js';
+
 import type { RingfoldError } from '../../../core/errors.js';
 import { normalEmail } from '../../../core/model/normal-forms.js';
+import { isEmail } from '../../../core/shop/email-address.js';
 import { plainNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
 import type { Person } from '../../../sources/person.js';
 import { type Occurrence, occurrenceIn } from '../../../sources/record-time.js';

@@ -11,8 +11,8 @@
 
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { REMOVED_RECORD } from '../../../core/people.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
+import { REMOVED_RECORD } from '../../../core/shop/people.js';
 import type { Report } from '../../../core/shop/sales/report.js';
 import { type Screening, screenSale } from '../../../core/shop/sales/screen-sale.js';
 import { namesOfPaidOrders } from '../../../core/shop/sales/suppression-names.js';

@@ -1,7 +1,7 @@
 import type { AppendItem, AppendOutcome, CallOptions, RestoreOutcome } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { writeGuarded } from '../../../core/guarded-write.js';
-import type { ReportResult } from '../../../core/reports.js';
+import { writeGuarded } from '../../../core/shop/guarded-write.js';
+import type { ReportResult } from '../../../core/shop/reports.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';

@@ -1,6 +1,5 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { ReportResult } from '../../../core/reports.js';
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { withdrawalsOf } from '../../../core/shop/profile/decide.js';
 import { pathOf } from '../../../core/shop/profile/facts.js';
@@ -9,6 +8,7 @@ import {
   outcomesOf,
   storesFact,
 } from '../../../core/shop/profile/lists/statement-outcome.js';
+import type { ReportResult } from '../../../core/shop/reports.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { UNDATED_AT_MS } from '../../../core/undated-time.js';
 import { mapInBatches } from '../../../lib/async/batches.js';

@@ -1,6 +1,6 @@
 /** The rules for people, written naively: one process, no failures, and everything recomputed for each question. */
 import { customer } from '../../../../src/core/model/index.js';
-import type { CustomerKind } from '../../../../src/core/people.js';
+import type { CustomerKind } from '../../../../src/core/shop/people.js';
 
 export interface OracleEvent {
   readonly type: string;

@@ -1,7 +1,7 @@
 import { deepStrictEqual, ok } from 'node:assert';
 import type { Calls } from '../../../../src/api/calls.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
-import type { Person } from '../../../../src/core/people.js';
+import type { Person } from '../../../../src/core/shop/people.js';
 import { utf8Text } from '../../../../src/lib/binary/bytes.js';
 import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import { anIdentify } from '../../../support/people.js';

@@ -1,5 +1,5 @@
 /** Segments the naive way: every question goes through all events and links again. It shares no code with the product. */
-import type { Condition } from '../../../../src/core/segments.js';
+import type { Condition } from '../../../../src/core/shop/segments.js';
 
 const DAY_MS = 86_400_000;
 

@@ -1,0 +1,174 @@
+import type { UnfinishedSales } from '../../core/cluster-admin.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { KeyPlace } from '../../core/key-pages.js';
+import { isInUse } from '../../core/model/built-in-versions.js';
+import { messageForLog } from '../../core/model/failure-for-log.js';
+import { decodeKey } from '../../core/model/ordered-key.js';
+import { isUnreachable } from '../../features/find-customers-by-index.js';
+import { numbersIndex } from '../../features/identity/vendor-number-lookup.js';
+import { marksIndex, saleMarks } from '../../features/reports/sale-marks.js';
+import type { SaleSettler } from '../../features/reports/sale-settler.js';
+import type { BlockedSale } from '../../features/reports/settlement.js';
+import type { Job } from '../../partition/jobs.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
+import type { Catalog } from '../../ports/engine.js';
+import { customerOf, type KeyQueries } from '../queries/key-queries.js';
+
+const ROUND_MS = 1000;
+/** While a partition is down, each round of each other partition costs a search that fails. */
+const OUTAGE_ROUND_MS = 2000;
+const PAGE_ROWS = 1000;
+const CUSTOMER_DEADLINE_MS = 120_000;
+/** Pause before the cluster tries a blocked sale again. It begins at a second, and doubles up to this. */
+const RETRY_MS_MAX = 300_000;
+/**
+ * Time for which a sale can be unfinished before `ringfold status` reports `sales_unfinished`. A blocked sale is
+ * reported at once.
+ */
+const UNREPORTED_MS_MAX = 10_000;
+/** Writers search one of these indexes before they mark a sale. A partition that has none need not build `$marks`. */
+const SALES_INDEXES = ['order', 'payment', numbersIndex.name, marksIndex.name].map(
+  (name) => `index/${name}/`,
+);
+
+/** A customer with open marks. */
+interface Marked {
+  readonly customerId: string;
+  /** When its oldest mark was stored, by the wall clock. */
+  readonly sinceMs: number;
+  readonly count: number;
+  /** On the monotonic clock. */
+  dueAtMs: number;
+  pauseMs: number;
+  /** Whether the last attempt has left no work for now. */
+  isDone?: boolean;
+  /** Why the last attempt has failed, unless a partition was down. */
+  blockedBy?: string | undefined;
+}
+
+interface Backlog {
+  customers: readonly Marked[];
+  /** The failure that has ended the last round. */
+  outage: RingfoldError | undefined;
+}
+
+/** Finishes the marked sales of the partitions that this node leads. All of them share this job. */
+export class UnfinishedSalesJob implements Job {
+  readonly name = 'sales';
+  readonly on = 'leader';
+  readonly #settler: SaleSettler;
+  readonly #queries: Pick<KeyQueries, 'keysOf'>;
+  readonly #catalog: Pick<Catalog, 'featureLevel'>;
+  readonly #backlogs = new Set<Backlog>();
+
+  constructor(
+    settler: SaleSettler,
+    queries: Pick<KeyQueries, 'keysOf'>,
+    catalog: Pick<Catalog, 'featureLevel'>,
+  ) {
+    this.#settler = settler;
+    this.#queries = queries;
+    this.#catalog = catalog;
+  }
+
+  /** The marks that are old or blocked. Undefined if there are none. */
+  status(nowMs: number): UnfinishedSales | undefined {
+    const backlogs = [...this.#backlogs];
+    const isLate = ({ isDone, blockedBy, sinceMs }: Marked) =>
+      blockedBy !== undefined || (!isDone && nowMs - sinceMs > UNREPORTED_MS_MAX);
+    const late = backlogs.flatMap(({ customers }) => customers.filter(isLate));
+    if (late.length === 0) return undefined;
+    const outage = backlogs.find((one) => one.outage !== undefined)?.outage;
+    return {
+      count: late.reduce((sum, { count }) => sum + count, 0),
+      oldestAgeMs: Math.floor(late.reduce((ageMs, { sinceMs }) => Math.max(ageMs, nowMs - sinceMs), 0)),
+      cause: late.find((one) => one.blockedBy)?.blockedBy ?? (outage ? messageForLog(outage) : ''),
+    };
+  }
+
+  async run(scope: PartitionScope): Promise<void> {
+    const backlog: Backlog = { customers: [], outage: undefined };
+    this.#backlogs.add(backlog);
+    try {
+      // The index of the last change of marks that `backlog` has seen.
+      let listedAt: number | undefined;
+      for (;;) {
+        await scope.nextRound(backlog.outage === undefined ? ROUND_MS : OUTAGE_ROUND_MS);
+        if (!isInUse(marksIndex, this.#catalog.featureLevel)) continue;
+        const changedAt = scope.tail.lastIndexOf(saleMarks.type);
+        if (changedAt !== listedAt && (changedAt > 0 || hasSalesIndex(scope))) {
+          const listed = await this.#list(scope, backlog.customers);
+          if (listed === undefined) continue;
+          [backlog.customers, listedAt] = [listed, changedAt];
+        }
+        if (backlog.customers.length > 0) backlog.outage = await this.#finishDue(scope, backlog.customers);
+      }
+    } finally {
+      this.#backlogs.delete(backlog);
+    }
+  }
+
+  /** A new mark is due in the next round, because its writer usually clears it. Returns undefined during the index's build. */
+  async #list(scope: PartitionScope, known: readonly Marked[]): Promise<Marked[] | undefined> {
+    const byId = new Map(known.map((one) => [one.customerId, one]));
+    const dueAtMs = scope.clock.monotonicMs() + ROUND_MS / 2;
+    const listed: Marked[] = [];
+    for (let after: KeyPlace | undefined; ; ) {
+      const page = await scope.wait(
+        this.#queries.keysOf(marksIndex, scope.range, after, PAGE_ROWS).catch(unlessBeingBuilt),
+      );
+      if (page === undefined) return undefined;
+      for (const { key, who } of page.rows) {
+        const [sinceMs, count] = decodeKey(key).key as [number, number];
+        const customerId = customerOf(who);
+        const fresh = { customerId, sinceMs, count, dueAtMs, pauseMs: ROUND_MS };
+        const earlier = byId.get(customerId);
+        if (earlier?.sinceMs !== sinceMs) listed.push(fresh);
+        else if (earlier.count === count) listed.push(earlier);
+        else listed.push({ ...earlier, count, isDone: false, dueAtMs: Math.min(dueAtMs, earlier.dueAtMs) });
+      }
+      if (!page.hasMore) return listed;
+      after = page.rows.at(-1);
+    }
+  }
+
+  /** Returns the failure of a partition that is down. That ends the round, because every sale needs all partitions. */
+  async #finishDue(scope: PartitionScope, customers: readonly Marked[]): Promise<RingfoldError | undefined> {
+    const { clock, signal } = scope;
+    const due = customers.filter(({ dueAtMs }) => dueAtMs <= clock.monotonicMs());
+    for (const customer of due.sort((one, other) => one.dueAtMs - other.dueAtMs)) {
+      if (scope.slice.isOver) await scope.nextSlice();
+      const context = { principal: '', deadlineMs: clock.monotonicMs() + CUSTOMER_DEADLINE_MS, signal };
+      // Catch every failure, so that another partition's damage does not quarantine this one.
+      const result = await scope.wait(
+        this.#settler.finishMarks(customer.customerId, context).catch(RingfoldError.from),
+      );
+      customer.dueAtMs = clock.monotonicMs();
+      if (result instanceof RingfoldError && isUnreachable(result)) return result;
+      customer.blockedBy = causeOf(result);
+      customer.isDone = true;
+      customer.dueAtMs += customer.pauseMs;
+      customer.pauseMs = Math.min(2 * customer.pauseMs, RETRY_MS_MAX);
+    }
+    return undefined;
+  }
+}
+
+function hasSalesIndex(scope: PartitionScope): boolean {
+  return scope.checkpoints().keepers.some(({ id }) => SALES_INDEXES.some((prefix) => id.startsWith(prefix)));
+}
+
+function unlessBeingBuilt(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).details.isBeingBuilt === undefined) throw thrown;
+}
+
+/** Names the sale and not its customers, whose ids may be email addresses. */
+function causeOf(result: readonly BlockedSale[] | RingfoldError): string | undefined {
+  if (result instanceof RingfoldError) return messageForLog(result);
+  if (result.length === 0) return undefined;
+  const { entry, failure } = result[0]!;
+  const sale =
+    entry.orderId === undefined ? `payment ${entry.references[0] ?? ''}` : `order ${entry.orderId}`;
+  const reason = failure ? messageForLog(failure) : 'a rule, a stage, retention or the model refuses it';
+  return `${sale} of ${entry.source} cannot move: ${reason}`;
+}

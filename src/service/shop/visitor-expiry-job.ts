@@ -1,0 +1,198 @@
+/**
+ * Removes the visitors that have been quiet for `--expire-visitors-ms`: docs/internals/decisions/0081-visitors-expire.md.
+ *
+ * A removal lists the streams and revisions that were judged, and the log refuses it if the customer has changed. The
+ * device's claim lies in another partition, whose own sweep removes it. So no step depends on another one's success.
+ */
+
+import { decodeAppendRecord, decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
+import type { StoredEvent } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { EXPIRY_ACTOR } from '../../core/shop/visitor-expiry.js';
+import type { RemoveEntry } from '../../core/stream/log-entry.js';
+import { type Commit, type CustomerRecord, headOf, type StreamHead } from '../../core/stream/records.js';
+import { claim, identity } from '../../features/identity/aggregates.js';
+import { deviceOfClaim, isVisitorIdentity, visitorStreamsOf } from '../../features/identity/visitors.js';
+import { type ReservedStreams, unchanged } from '../../features/reserved-streams.js';
+import { type Job, PROPOSAL_TIMEOUT_MS } from '../../partition/jobs.js';
+import type { PartitionScope } from '../../partition/partition-scope.js';
+import {
+  type CustomerAddress,
+  customerAddress,
+  customerDigest,
+  hashOf,
+  parseCustomerKey,
+} from '../../partition/rows/keys.js';
+import { withRows } from '../../partition/rows/prefetch-rows.js';
+import type { Digest } from '../../ports/digest.js';
+import type { Catalog } from '../../ports/engine.js';
+import type { Logger } from '../../ports/logger.js';
+
+const SWEEPS_PER_QUIET_TIME = 4;
+/** Pause between two sweeps for expired visitors. It is a quarter of `--expire-visitors-ms`, up to this. */
+const SWEEP_INTERVAL_MS_MAX = 86_400_000;
+/** A sweep skips what was stored within this time before it, so that it does not disturb a running import or restore. */
+const SETTLING_MS_MAX = 600_000;
+/** A visitor's identity has two events as a rule. A customer with more than this is kept unread. */
+const IDENTITY_EVENTS_MAX = 64;
+const PAGE_ROWS = 64;
+const PAGE_PAUSE_MS = 100;
+const LOOKUP_MS_MAX = 1000;
+
+interface ExpiryParts {
+  readonly streams: Pick<ReservedStreams, 'lookUp' | 'append'>;
+  readonly digest: Digest;
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+  readonly logger: Logger;
+}
+
+/** All partitions that this node leads share this job. */
+export class VisitorExpiryJob implements Job {
+  readonly name = 'visitors';
+  readonly on = 'leader';
+  readonly #quietMs: number;
+  readonly #parts: ExpiryParts;
+
+  constructor(quietMs: number, parts: ExpiryParts) {
+    this.#quietMs = quietMs;
+    this.#parts = parts;
+  }
+
+  async run(scope: PartitionScope): Promise<void> {
+    const { catalog, logger } = this.#parts;
+    const intervalMs = Math.min(this.#quietMs / SWEEPS_PER_QUIET_TIME, SWEEP_INTERVAL_MS_MAX);
+    const settlingMs = Math.min(intervalMs, SETTLING_MS_MAX);
+    for (;;) {
+      const settledIndex = scope.appliedIndex;
+      await scope.sleep(settlingMs);
+      if (catalog.featureLevel < FEATURE_LEVELS.visitorExpiry) continue;
+      const visitors = await this.#sweep(scope, settledIndex);
+      if (visitors > 0) logger.info({ partition: scope.partition, visitors }, 'quiet visitors removed');
+      await scope.sleep(intervalMs - settlingMs);
+    }
+  }
+
+  /** Returns the number of removed visitors. */
+  async #sweep(scope: PartitionScope, settledIndex: number): Promise<number> {
+    let count = 0;
+    for await (const rows of scope.pages(scope.keys.all('customer'), PAGE_ROWS)) {
+      for (const { key, value } of rows) {
+        const { space, customerId } = parseCustomerKey(key)!;
+        const address = customerAddress(space, customerId, hashOf(key));
+        const customer = decodeCustomerRecord(value);
+        const claimHead = headOf(customer, claim.type);
+        if (claimHead !== undefined) await this.#expireClaim(scope, address, claimHead);
+        else if (await this.#expireVisitor(scope, address, customer, settledIndex)) count++;
+      }
+      if (rows.length === PAGE_ROWS) await scope.sleep(PAGE_PAUSE_MS);
+    }
+    return count;
+  }
+
+  async #expireVisitor(
+    scope: PartitionScope,
+    address: CustomerAddress,
+    customer: CustomerRecord,
+    settledIndex: number,
+  ): Promise<boolean> {
+    const streams = visitorStreamsOf(customer);
+    if (!streams?.every((head) => this.#isQuiet(scope, head))) return false;
+    const head = headOf(customer, identity.type)!;
+    if (head.lastRevision - head.firstRevision >= IDENTITY_EVENTS_MAX) return false;
+    if (!isVisitorIdentity(await eventsOf(scope, address, head))) return false;
+    let latest: Commit | undefined;
+    for (const stream of streams) {
+      const [last] = await scope.page(commitsOf(scope, address, stream), { reverse: true, limit: 1 });
+      const commit = last && decodeCommit(last.value);
+      if (commit === undefined || commit.index > settledIndex) return false;
+      if (latest === undefined || commit.recordedAtMs > latest.recordedAtMs) latest = commit;
+    }
+    if (await this.#isFromExport(scope, address, latest!)) {
+      await scope.wait(this.#postpone(scope, address, head));
+      return false;
+    }
+    return await remove(scope, address, { isOfCustomer: true, expectedStreams: customer.streams });
+  }
+
+  /** An export's events come without the digest of their request. If that follows, the customer is complete. */
+  async #isFromExport(
+    scope: PartitionScope,
+    { space, customerId, hash }: CustomerAddress,
+    { appendId }: Commit,
+  ): Promise<boolean> {
+    const key = scope.keys.appendId(hash, customerDigest(this.#parts.digest, space, customerId), appendId);
+    const row = await withRows(scope, () => scope.get(key));
+    return row !== undefined && decodeAppendRecord(row).requestDigest.length === 0;
+  }
+
+  /** Restarts the quiet time. An export's events keep their old times, and its import may have broken off before a link. */
+  async #postpone(
+    { clock, signal }: PartitionScope,
+    { customerId }: CustomerAddress,
+    head: StreamHead,
+  ): Promise<void> {
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + PROPOSAL_TIMEOUT_MS, signal };
+    const events = [{ type: 'expiry-postponed', data: {} }] as const;
+    const expected = unchanged({ revision: head.lastRevision });
+    await this.#parts.streams.append(customerId, identity, { events, expected }, context);
+  }
+
+  /** Removes the claim of a removed device. Until then it has no holder, so a device that returns replaces it. */
+  async #expireClaim(scope: PartitionScope, address: CustomerAddress, head: StreamHead): Promise<void> {
+    if (!this.#isQuiet(scope, head)) return;
+    const [claimed] = await eventsOf(scope, address, head);
+    const deviceId = claimed && deviceOfClaim(claimed);
+    if (deviceId === undefined || !(await scope.wait(this.#isRemoved(scope, deviceId)))) return;
+    await remove(scope, address, { aggregateType: claim.type, expectedRevision: head.lastRevision });
+  }
+
+  async #isRemoved({ clock, signal }: PartitionScope, customerId: string): Promise<boolean> {
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + LOOKUP_MS_MAX, signal };
+    try {
+      return (await this.#parts.streams.lookUp(customerId, identity.type, context)).status === 'removed';
+    } catch {
+      // Another partition's failure must not end this sweep. The next one asks again.
+      return false;
+    }
+  }
+
+  #isQuiet({ clock }: PartitionScope, { lastRecordedAtMs }: StreamHead): boolean {
+    return lastRecordedAtMs + this.#quietMs <= clock.nowMs();
+  }
+}
+
+function commitsOf({ keys }: PartitionScope, address: CustomerAddress, head: StreamHead) {
+  return keys.commits(address, head.aggregateType, head.firstRevision, head.lastRevision + 1);
+}
+
+async function eventsOf(
+  scope: PartitionScope,
+  address: CustomerAddress,
+  head: StreamHead,
+): Promise<StoredEvent[]> {
+  const rows = await scope.page(commitsOf(scope, address, head), { limit: IDENTITY_EVENTS_MAX });
+  return rows.flatMap(({ value }) => decodeCommit(value).events);
+}
+
+/** Returns false if the customer has changed, or has left with a split. */
+async function remove(
+  scope: PartitionScope,
+  { space, customerId }: CustomerAddress,
+  what:
+    | Pick<RemoveEntry, 'isOfCustomer' | 'expectedStreams'>
+    | Pick<RemoveEntry, 'aggregateType' | 'expectedRevision'>,
+): Promise<boolean> {
+  const { clock } = scope;
+  const entry: RemoveEntry = {
+    kind: 'remove',
+    space,
+    customerId,
+    stampedAtMs: clock.nowMs(),
+    actor: EXPIRY_ACTOR,
+    aggregateType: undefined,
+    expectedRevision: undefined,
+    isOfCustomer: false,
+    ...what,
+  };
+  return (await scope.propose(entry, clock.monotonicMs() + PROPOSAL_TIMEOUT_MS)).kind === 'removed';
+}
