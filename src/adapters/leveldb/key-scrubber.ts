@@ -22,11 +22,18 @@ interface Patch {
 
 /**
  * Removes the keys that LevelDB copies into its own bookkeeping, while the database stays open. Keys hold customer ids,
- * index keys and value names (docs/internals/decisions/0027-scrub-leveldb-bookkeeping.md).
+ * index keys and value names.
  *
  * - LOG names the keys at which manual compactions stop. LevelDB never reads it, so it is emptied.
  * - MANIFEST keeps the first and last key of every table that ever existed, and the key at which each compaction ended.
  *   LevelDB needs only those of current tables. The others are overwritten in place.
+ *
+ * No compaction rewrites these two files. Reopening the store after each removal would break off every scan and stall
+ * every lookup. Hashing the keys would lose the order of indexes.
+ *
+ * The format does not change, so earlier versions still open the store. A 32-bit checksum of an overwritten key stays
+ * until the next start, and so does a key's part of four bytes or fewer in a sector. LOG becomes a sparse file, and is
+ * of no use for diagnosis. After a restart, automatic compactions begin at the first key.
  */
 export class KeyScrubber {
   readonly #directory: string;

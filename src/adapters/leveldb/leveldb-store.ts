@@ -37,9 +37,9 @@ const MIB = 1024 * 1024;
 
 const LEVELDB_DEFAULTS = {
   /**
-   * About one flush of the write-ahead log fits, so it becomes one table. With 8 MiB, merging tables took more than three
-   * times as long (docs/internals/decisions/0024). A larger buffer takes longer to replay at open, and CheckedStorage
-   * keeps more numbers of batches for it.
+   * About one flush of the write-ahead log fits, so it becomes one table. With 8 MiB, merging tables took more than
+   * three times as long. A larger buffer takes longer to replay at open, and CheckedStorage keeps more numbers of
+   * batches for it.
    */
   writeBufferSizeBytes: 16 * MIB,
   cacheSizeBytes: 64 * MIB,

@@ -4,7 +4,10 @@
  *
  * A write that a crash has torn was never acknowledged, and is not damage. Damage that looks exactly like such a write
  * goes unnoticed (`verify/torn-tail.ts`). Everything else that fails a checksum or is missing becomes a finding, with
- * the range of keys that it may affect.
+ * the range of keys that it may affect. Missing write-ahead files at the end go unnoticed too.
+ *
+ * A node does not start with a finding, not even without the damaged partitions. LevelDB merges tables as soon as it
+ * opens, and would either abort or copy the damage into new tables with valid checksums.
  */
 
 import { readdir, readFile } from 'node:fs/promises';
@@ -20,7 +23,8 @@ export type { Finding, KeySpan } from './verify/finding.js';
 
 /**
  * Checks all of LevelDB's files in a directory that no store has open. LevelDB itself checks no block when it reads,
- * and silently drops damaged records of its write-ahead files (docs/internals/decisions/0001-verify-leveldb-files.md).
+ * and silently drops damaged records of its write-ahead files. A checksum in each row detects a changed row, but not a
+ * missing one.
  *
  * Returns no findings for an intact store, for a directory without a store, or for a last record that a crash has torn.
  * Rejects if the directory or CURRENT cannot be read. Other unreadable files are findings.

@@ -13,7 +13,10 @@ export interface ChunkOwner {
   clear(): void;
 }
 
-/** The memory that several packed caches share. It allocates on demand, and evicts the oldest chunk of any of them. */
+/**
+ * The memory that several packed caches share. It allocates on demand, and evicts the oldest chunk of any of them.
+ * Entries that were read move to a newer chunk. This approximates LRU, and a hit writes only one byte.
+ */
 export class ChunkPool {
   readonly sizeBytesMax: number;
   /** A random 32-bit integer for the hashes of keys. */

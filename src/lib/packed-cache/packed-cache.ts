@@ -1,11 +1,19 @@
 /**
- * A cache outside V8's heap, so that its size does not lengthen garbage collections
- * (docs/internals/decisions/0070-caches-outside-the-heap.md). Entries are appended to chunks (`chunk.ts`), and found
- * through an index (`hash-index.ts`). Several caches share one limit (`chunk-pool.ts`).
+ * A cache outside V8's heap, so that its size does not lengthen garbage collections. Entries are appended to chunks
+ * (`chunk.ts`), and found through an index (`hash-index.ts`). Several caches share one limit (`chunk-pool.ts`).
  *
  * - Only a value that `get` can return is in a chunk. Every other one was zeroed, also in released chunks.
  * - Readers get copies, so entries can move or be zeroed at any time.
  * - Every chunk but the one being filled is at least half full.
+ * - A cache's chunks are its own. Each copy of a partition has its own caches, so a copy that is dropped, damaged or
+ *   split zeroes them without a search. Later removals would not reach them.
+ *
+ * A full collection visits every object. With an object for each state and row, a million customers stop all lookups
+ * for over 100 ms at a time. Here each hit pays for a copy instead, and the garbage collector does not zero the copies
+ * that readers drop. An append costs no more than with rows as objects, and 30 % less with 150,000 customers.
+ *
+ * Only states and customer rows are packed. The caches of persons' results, tracking senders and PostgreSQL's rows are
+ * in the heap.
  */
 
 import { type Chunk, entrySizeBytes, type PackedMemory } from './chunk.js';

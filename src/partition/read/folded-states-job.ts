@@ -22,7 +22,8 @@ const GATHERING_MS = 100;
 
 /**
  * Stores states that took many events to fold, so that the next lookup of a customer who is not in the cache is fast.
- * The rows are this replica's own and can be lost without harm.
+ * The rows are this replica's own and can be lost without harm. Reading and folding ten commits takes about seven times
+ * the CPU time of reading a stored state.
  */
 export class FoldedStatesJob implements Job {
   readonly name = 'foldedStates';

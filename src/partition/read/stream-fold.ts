@@ -35,6 +35,9 @@ export type FoldProgress = 'done' | 'more' | 'missing' | 'unloaded';
 /**
  * Folds the commits of one stream, some at a time. Commits are read by their keys: revisions have no gaps, so each
  * commit gives the key of the next, and a missing one is noticed.
+ *
+ * On LevelDB, each read is synchronous and fetches one row. An iterator or `getMany` is slower than ten such reads.
+ * Uncompressed tables would save a fifth of a lookup, but double the disk space.
  */
 export class StreamFold {
   private readonly storage: PartitionStorage;

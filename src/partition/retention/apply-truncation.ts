@@ -18,8 +18,8 @@ import { type AppendDecision, ERASED_BY_REDACTION } from '../write/apply-append.
 
 /**
  * Decides a truncation. Apart from the state that it keeps, it is a removal of the oldest events: the tombstone records
- * them, so that their append ids are answered as before, and an erasure row has them cleared from disk. All reading
- * comes before the first `put`.
+ * them, so that their append ids are answered as before, and an erasure row has them cleared from disk. Feeds do not
+ * report it. All reading comes before the first `put`.
  */
 export function applyTruncation(
   entry: TruncationEntry,

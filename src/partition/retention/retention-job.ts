@@ -1,6 +1,7 @@
 /**
  * Retention replaces the oldest events of a stream by the state that they led to. The leader folds that state and
- * proposes the truncation, so all replicas truncate at the same place (`apply-truncation.ts`).
+ * proposes the truncation, so all replicas truncate at the same place (`apply-truncation.ts`). They also begin later
+ * folds from the same state, even if they run different models.
  *
  * A stream is truncated between two appends, and always keeps its newest one. A truncation waits for the views and
  * consumers that still need the events, but a view that the model no longer has is eventually dropped instead. The

@@ -51,7 +51,8 @@ export function notRetained(
 
 /**
  * Refuses a model that cannot upgrade the states of truncated streams. Their events are gone, so they cannot be folded
- * again. It is cheap unless there is something to refuse.
+ * again. Without this check at the start, the fault would show only lookup by lookup. It is cheap unless there is
+ * something to refuse.
  * @throws INVALID_MODEL
  */
 export async function refuseOutdatedTruncations(source: RowReader, model: Model): Promise<void> {

@@ -2,6 +2,8 @@
  * The first step of `ringfold recover`: it copies the intact blocks and records of a damaged LevelDB into a new
  * directory. The damaged store is never changed. The copy can be opened, but may lack rows or have outdated ones.
  * `engines/raft/recovery/` then decides which of them can be served.
+ *
+ * LevelDB's own repair cannot do this step alone, because it takes damaged records for good ones.
  */
 
 import { link, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';

@@ -6,6 +6,13 @@
  * A stream is served only up to its first gap, and readable events after it are saved to a file. A removed event stays
  * removed, unless the record of its removal is damaged or lost (docs/reference/recovery.md). A repaired partition's log
  * jumps ahead, so that no subscriber mistakes a new commit for a lost one.
+ *
+ * A recovery runs rarely, on data that exists nowhere else, so its code must stay small enough to read and trust. It
+ * does only what saves data or keeps a promise to callers, and the report omits damaged rows that no replica uses. A
+ * dry run takes the same path, so its report always describes what `--accept-loss` would do.
+ *
+ * Raft's rows and the list of replicas are rebuilt from the other rows (`raft-rows.ts`). They lie close together on
+ * disk, so one damaged file can destroy them all.
  */
 
 import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
