@@ -1,3 +1,12 @@
+/**
+ * `swim` 0.6.0 depends on `msgpack` ^1 and `farmhash` ^2, whose C++ code does not compile on current Node.js. So
+ * package.json overrides them with `@msgpack/msgpack` and `murmurhash`. Neither does any work: this file replaces
+ * swim's codec, and nothing uses the hash.
+ *
+ * npm ignores the overrides of a dependency, so the package bundles `swim`. `npm ci` refuses a bundled package whose
+ * version is outside the range that `swim` asks for. Both replacements must therefore stay in those ranges, which rules
+ * out `msgpackr` and `farmhash-modern`.
+ */
 import Swim from 'swim';
 import { GOSSIP_BOUNDS, type SwimOptions } from './gossip-limits.js';
 import {

@@ -1,3 +1,13 @@
+/**
+ * A plain hash ring moves the fewest replicas when nodes change, but loads the nodes unevenly. So the placement follows
+ * the ring only within a bound on each node's load (`assign-replicas.ts`). Zones outrank that bound
+ * (`spread-replicas.ts`).
+ *
+ * The bound causes extra moves. With at least 24 replicas on each node, adding a node moves at most 1.5 times the
+ * minimum, as the tests of placement measure. With three replicas, that takes 8 partitions for each node.
+ *
+ * The placement does not remember earlier positions, because they would have to be part of the replicated record.
+ */
 import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';

@@ -5,6 +5,17 @@
  * Applying an entry never runs the model. The append id and the expected revision are decided at that point, from
  * replicated rows alone, so all replicas agree. A repeated append id gets its first answer. A customer's writes keep
  * their order, and none is acknowledged before it is durable.
+ *
+ * Once many appends share an fsync, CPU time limits their rate. So an append's garbage must die young: surviving
+ * objects cause full collections, and recent events and waiting rows are therefore packed into buffers. An append is
+ * still decoded into objects like every other write, so that each rule exists once.
+ *
+ * These shortcuts are not worth their price:
+ * - Storing events only in the order of the log saves at most 13 %. A cold lookup would read a block for each append,
+ *   and a removal would rewrite files that all customers share.
+ * - Letting a batch wait for more appends saves 10 %, but adds latency.
+ * - Flushing on a worker thread costs more CPU time in total, and does not raise the rate on two cores.
+ * - Writing index rows without a read would make every search scan each partition.
  */
 
 import type {

@@ -31,7 +31,8 @@ const AFTER_RUNNING_CODE = Promise.resolve();
 
 /**
  * Gathers entries into runs. All entries that are added before the running code yields, such as the writes of one
- * frame, reach the log together and in their order. One promise serves the run, and one loop answers it.
+ * frame, reach the log together and in their order. One promise serves the run, and one loop answers it. Each entry
+ * still has its own index and is decided by itself, so a failover may commit only the beginning of a run.
  */
 export class EntryRuns {
   private readonly copy: PartitionCopy;

@@ -22,7 +22,14 @@ interface Filter {
 /**
  * Recognises append ids that are certainly new, without reading the disk. An id of version 7 begins with its time. It
  * is new if it is not among the recent ids and is later than all older ones. A caller with a wrong clock only costs
- * lookups (docs/internals/decisions/0021).
+ * lookups: one id from the future makes its partition look up all ids until that time.
+ *
+ * A retry gets its first answer however late it comes, so every replica would otherwise look up each id, and nearly
+ * always find nothing. Skipping that saves 5 % of an append's CPU time. The filters exist because ids arrive out of
+ * order under load. The time is stored with the applied index, so every batch, snapshot and new partition has it.
+ *
+ * The customer's row cannot keep its latest id instead. A restored removal has only the customer's digest, so it could
+ * not update that row, and a late retry would count as new.
  */
 export class NewAppendIdFilter {
   /** No id of version 7 that was put is later; undefined when that is not known. */

@@ -48,8 +48,20 @@ export class RaftReadiness {
   }
 
   /**
-   * Whether the node should get callers although some partitions have no leader. The reason for each condition is in
-   * docs/internals/decisions/0052-readiness-in-a-partial-outage.md.
+   * Whether the node should get callers although some partitions have no leader. Kubernetes uses one probe to route
+   * callers, to pace a rolling restart and to allow evictions. Full readiness would leave a Service without endpoints
+   * while most partitions work.
+   *
+   * - A node that cannot count towards a majority never passes, so that the disruption budget counts it as missing.
+   * - The node must have known all leaders at some moment since its start. A rolling restart during an outage then
+   *   stops at its first pod, and interrupts no further partitions.
+   * - The node must hear a majority of the members. In a split network all pods run, and the budget would allow an
+   *   eviction.
+   * - While members are down, the longest running node is exempt from the last two rules. So one endpoint remains even
+   *   if all nodes have restarted, and it is never a pod that an update has just restarted.
+   *
+   * If a split network leaves a single node with working partitions on one side, all pods pass. That needs a
+   * replication factor of 1, with which no eviction is safe anyway.
    */
   get isPartlyReady(): boolean {
     const { cluster, ownership, membership } = this.#options;

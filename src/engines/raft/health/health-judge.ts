@@ -1,7 +1,23 @@
 /**
  * Judges this node's disk and its contact with the cluster, and exchanges the result with the other members. A node is
  * well if it makes progress, not if it answers. The reports travel beside Raft's messages, which wait for the disk.
- * docs/internals/decisions/0067-a-sick-node-steps-aside.md has the reasons for the rules.
+ *
+ * Gossip and Raft's heartbeats are not enough, because a leader whose disk hangs still sends both. Each node judges
+ * itself, because the cluster has no central scheduler. A stall does not end the process, because a single node must
+ * survive a pause.
+ *
+ * - Safety never depends on a report. A node that sends none counts as well, because earlier versions send none.
+ * - An overloaded node is not sick. Moving its work would overload the next one.
+ * - Nodes probe their disks only while one of them is in doubt, so an idle cluster writes nothing.
+ * - A node with a sick disk hands over only to a majority of well voters with much faster disks. Its own vote would
+ *   come too late for an election. If all disks stall, the leaders stay and can still answer lookups.
+ * - If a transfer fails, the leader asks for a successor and resigns. Neither step needs a write.
+ * - A node without a majority is cut off only if it also lacks contact with a partition's leader. Otherwise it can
+ *   serve everything. One partition without a leader makes no node sick.
+ * - A node that keeps failing gets no partitions back for a while, because each further failure would cost a failover.
+ *   The other nodes count its failures (`PeerHealth`), because a restart erases its own count.
+ *
+ * A sick node keeps its replicas and votes, so an operator must replace a disk that never recovers.
  */
 
 import type { HealthReport } from '../../../core/raft/frame.js';

@@ -91,6 +91,10 @@ interface BatchUnderWay<Value, Outcome> {
  * it is durable, `settle` notifies the core, publishes the rows to readers, and sends the messages that depended on it.
  * For an only voter, an entry and its rows share one batch, and answers wait for it.
  *
+ * A replica that is alone in its group stores the rows and the applied index, but no entries. A restart and subscribers
+ * read the rows, and a new follower starts from a snapshot, so entries would only write every event twice. It is still
+ * a Raft group: with a separate log for single nodes, a partition would have to switch logs while it serves.
+ *
  * The scheduler's budget bounds how many entries are applied at a time. No method yields inside.
  */
 export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchSource {
@@ -507,7 +511,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return lastApplied.index;
   }
 
-  /** Omits the entries, because the rows that they became are in the same batch (docs/internals/decisions/0008). */
+  /** Omits the entries, because the rows that they became are in the same batch. */
   private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>, appliedTo: number): void {
     this.rows.entries.release(batch, appliedTo, appliedTo);
     this.rows.putState(batch, hardState, undefined);
