@@ -3,8 +3,9 @@
  * the ring only within a bound on each node's load (`assign-replicas.ts`). Zones outrank that bound
  * (`spread-replicas.ts`).
  *
- * The bound causes extra moves. With at least 24 replicas on each node, adding a node moves at most 1.5 times the
- * minimum, as the tests of placement measure. With three replicas, that takes 8 partitions for each node.
+ * The bound causes extra moves. With at least 24 replicas on each node, adding or removing a node moves at most 1.5
+ * times the minimum. With three replicas, that takes 8 partitions for each node. In three zones it takes twice as many.
+ * A property test checks both on random clusters of up to 50 nodes.
  *
  * The placement does not remember earlier positions, because they would have to be part of the replicated record.
  */
