@@ -1,6 +1,15 @@
 /**
- * The cluster record keeps the folds with which each state version has been run. See
- * docs/internals/decisions/0088-fold-fingerprints.md.
+ * The cluster record keeps the folds with which each state version has been run. A stored state is reused while its
+ * `stateVersion` matches, so an author who changes a fold and forgets that number gets different states for equal
+ * histories.
+ *
+ * A difference only warns, and invalidates no state. Source text also changes with a renamed variable or a compiler,
+ * and misses a change in a called function. For the same reason it is no part of the fingerprints of models and views.
+ *
+ * The record suits this because both engines have it, and moves and splits do not touch it. A reserved stream would
+ * make a new cluster look used, which refuses a restore. A fingerprint in each stored state would show a change only
+ * when that state is read. `recover` and backups keep the fingerprints, but exports and the restore of one customer do
+ * not. A fold without a recorded fingerprint is accepted without a warning.
  */
 import type { FoldFingerprints } from '../model/aggregate.js';
 import { addedEvents, changedEvents } from '../model/fold-fingerprints.js';

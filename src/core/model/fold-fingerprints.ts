@@ -1,6 +1,7 @@
 /**
  * Fingerprints of what a user's states depend on. Each event has its own, so that adding an event is no change.
- * Built-in code is left out, so that an upgrade of Ringfold is no change either.
+ * Built-in code is left out, so that an upgrade of Ringfold is no change either. Clusters store the fingerprints, so
+ * later releases must compute the same ones.
  */
 import type { FoldFingerprints } from './aggregate.js';
 import type { CheckedDefinition } from './check-definition.js';

@@ -1,6 +1,16 @@
 /**
- * The first step of a rollout: a node folds with the new model, and stores only what the previous one can read. See
- * docs/internals/decisions/0057-models-roll-out-in-two-steps.md.
+ * The first step of a rollout: a node folds with the new model, and stores only what the previous one can read.
+ * docs/reference/rollouts.md lists the effects. Without this step, one restarted node would store events, truncate
+ * streams and delete views in ways that the other nodes cannot read. Nor could it read them itself after a rollback.
+ *
+ * - The cluster keeps no state for a rollout. A replicated switch would save a restart, but needs an identity for code,
+ *   an implementation in each engine, and a rule for nodes that are down.
+ * - The previous model is loaded as code. So authors write no downcasters, and appends pass exactly the checks and
+ *   stages of the other nodes. Code that shapes an event before it is stored must ask `writingModel`.
+ * - The previous model counts its own views, even if the new one shares them. Under retention a total cannot be counted
+ *   again, so a mistake in the new model must not reach it.
+ * - Readers already get the new shapes, so a reader that cannot handle them fails while the step can still be undone.
+ * - Stored states belong to the new model. They carry their version, so the old model ignores them and folds again.
  */
 
 import { RingfoldError } from '../errors.js';

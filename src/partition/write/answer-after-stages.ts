@@ -1,4 +1,10 @@
-/** The answer to a write that has passed stages, the first time and at each retry. See ADR 23. */
+/**
+ * The answer to a write that has passed stages, the first time and at each retry.
+ *
+ * A retry is recognised by a digest of its request, but the digest of a card number can be reversed by trying all
+ * numbers. So the digest covers the request after `sanitize` alone. That stage names its fields, and can run without
+ * the others. A keyed digest would need its key on every replica and in every backup.
+ */
 
 import type { WriteRequest, WriteResult } from '../../core/customer-store.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';

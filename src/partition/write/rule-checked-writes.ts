@@ -42,7 +42,17 @@ export interface RuleEnvironment {
 /** For each stream of an entry: its state, why the model has none, or undefined if no rule needs it. */
 type States = readonly (GetResult | RingfoldError | undefined)[];
 
-/** Proposes the entries that the model's rules allow. See docs/internals/decisions/0056-rules-on-the-owner.md. */
+/**
+ * Proposes the entries that the model's rules allow. Replicas can have different models, so rules run on the owner and
+ * leave no trace in the log. A refusal is not recorded.
+ *
+ * A write with a rule takes its customer's turn, as a redaction does. It waits for the customer's earlier entries,
+ * reads the states, asks the rules, and proposes an ordinary entry that expects the revisions that it has read. The
+ * append id is looked up between the read and the rules, so a retry gets its first answer.
+ *
+ * One customer's writes with rules therefore take one round through the log each. Deciding on uncommitted states would
+ * be faster, but a refusal could then rest on an event that is never stored.
+ */
 export class RuleCheckedWrites {
   readonly #environment: RuleEnvironment;
   readonly #copy: PartitionCopy;

@@ -3,6 +3,12 @@
  * requests may pass them at the same time, but reach the log in the order of their arrival (customer-order.ts). The
  * number of waiting events is bounded, and all stages share that bound. A stage that is down does not delay customers
  * whose writes need no stage.
+ *
+ * The owner proposes an ordinary entry, and replicas run nothing, because `enrich` may answer differently each time. A
+ * retry must still get its first answer, so the owner looks up the append id before the stages, behind a read barrier.
+ * In a cluster that costs one more round trip. The log still makes the final decision.
+ *
+ * An append whose events are all dropped succeeds, because an error would break programs that know nothing of stages.
  */
 import type { OrError } from '../../codec/method.js';
 import type {
