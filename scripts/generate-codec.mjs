@@ -1,4 +1,9 @@
 // Generates src/codec/generated from the .proto files. The build calls this, and git ignores the result.
+//
+// protobufjs generates the code and the descriptors for gRPC reflection, because it needs neither a compiler nor a
+// download. The binaries of `protoc` do not install everywhere, and ts-proto decodes three to four times as slowly.
+// protobufjs generates no services, so server and client share the table in src/api, which tests compare with the
+// protos.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import descriptor from 'protobufjs/ext/descriptor/index.js';

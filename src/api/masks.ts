@@ -1,4 +1,9 @@
-/** What masked accounts see of states and events. Data that this node's model cannot judge stays hidden. */
+/**
+ * What masked accounts see of states and events. Data that this node's model cannot judge stays hidden.
+ *
+ * Events need their own masks, because a fold is a function, and nobody can tell which data reaches a masked field. An
+ * event without a mask shows no data, so a forgotten line hides too much and leaks nothing.
+ */
 
 import type { ViewKind } from '../core/access/caller.js';
 import { parsePrincipal } from '../core/access/principal.js';

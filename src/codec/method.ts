@@ -3,6 +3,8 @@
  * has the messages of calls, most of them built with plain.ts. The other files have the formats of rows, log entries,
  * tokens and traffic between nodes. Stored formats are written by hand, and must read what any release has written. Any
  * program can send a request, so its decoder checks it, and `method` turns a failure into an error for that caller.
+ *
+ * protobufjs encodes only an object's own properties, so a message must be a plain object without getters.
  */
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';

@@ -5,6 +5,19 @@
  * Without a rule, a field that was not sent has its default: 0, false, or an empty text, list or byte array. Only a
  * nested message, an `optional` field and a part of a oneof can be absent. An enum is a number. Encoding ignores
  * properties that the message lacks, and decoding never produces them, so no caller can set a node's own properties.
+ *
+ * So a new field reaches the handler or the client without further code, and is unchecked until it gets a rule. An
+ * object's property is sent as soon as its message has a field of that name.
+ *
+ * Some things stay hand-written:
+ * - The codings of hot calls, because rules copy a message twice. These calls append, write, look up, read, subscribe,
+ *   query views, deliver to consumers, identify and get a person.
+ * - The codings of stored formats, including the accounts and histories that calls share with the store and with
+ *   backups.
+ * - Public types, because they have dates, bigints and parsed JSON, and must not change with the protocol. So do the
+ *   HTTP schemas, the types that `core` or `partition` uses, and types with fields that stay on the node.
+ * - The words for enums. An unknown number is the caller's mistake in a request, but means an outdated client in an
+ *   answer.
  */
 
 import { RingfoldError } from '../core/errors.js';

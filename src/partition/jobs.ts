@@ -1,3 +1,12 @@
+/**
+ * Background work can meet damage or a split at any step. If each task checked for these by itself, nothing would
+ * notice a missing check. So a job gets a `PartitionScope` and never the storage. The scope makes all checks, and one
+ * test injects every fault at every step of every job.
+ *
+ * A job loses its memory when its scope ends, so it must store its progress or be cheap to repeat. Lookups and the
+ * state machine use the partition's copy directly, because they do not wait. Restores and backups of rows are requests,
+ * not jobs.
+ */
 import { setMaxListeners } from 'node:events';
 import type { StalledJob } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';

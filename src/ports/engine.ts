@@ -1,10 +1,14 @@
 /**
  * The seam between a node and what makes its data durable. An engine gives each partition storage and a `PartitionLog`,
  * says which node owns which partition, keeps the catalog, and carries calls between nodes. Everything else exists
- * once, above it. Code that needs only one part takes only that part.
+ * once, above it. A seam at the level of calls would need every feature twice. Code that needs only one part takes only
+ * that part.
  *
  * Like this one, the other ports are interfaces that the wiring fills. They stand for storage, the network between
  * nodes, time and chance, so that the simulator can replace those.
+ *
+ * Gossip and the hash ring lie in `adapters` and not in an engine, because they use timers and packages that a
+ * simulated node must not. Raft's message types lie in `core/raft`, because `codec` encodes them and imports no engine.
  */
 
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';

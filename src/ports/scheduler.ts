@@ -1,7 +1,18 @@
 /**
- * Shares the main thread among all long work (docs/internals/decisions/0068-one-scheduler.md). Work that has yielded
- * goes on in steps, within one budget for each turn of the event loop. Everything else, such as a lone call or a message
- * of Raft, runs between those turns without asking. Most code uses the scheduler through a `TimeSlice`.
+ * Shares the main thread among all long work. Work that has yielded goes on in steps, within one budget for each turn
+ * of the event loop. Everything else, such as a lone call or a message of Raft, runs between those turns without
+ * asking. Most code uses the scheduler through a `TimeSlice`.
+ *
+ * Work that does not yield delays every lookup, and can cost a leader its partitions. So every loop over a caller's
+ * list, a store's page or a history must yield. It yields by time, because a count of items says little about time. The
+ * budget is shared, because separate allowances would add up. A call runs at once for its first millisecond, so short
+ * work does not queue behind long work.
+ *
+ * Some work cannot yield: one event's fold, one entry's `apply`, filling and publishing a batch, and parsing or
+ * encoding one message. Each has a limit, and the log names the work behind a long turn.
+ *
+ * The scheduler divides only CPU time. It does not control other waits, such as `Clock.defer`, semaphores, admission,
+ * the memory budget and the pauses while the HTTP API loads.
  */
 
 /**
@@ -35,7 +46,10 @@ export interface Lane {
   chargedMs: number;
 }
 
-/** When both wait, calls and background work get half of the time each. Lanes share their half equally. */
+/**
+ * When both wait, calls and background work get half of the time each. Lanes share their half equally. So a thousand
+ * long folds starve neither the commit nor a build.
+ */
 export class Scheduler {
   readonly #loop: EventLoop;
   readonly #lanes = new Map<string, Lane>();

@@ -2,6 +2,10 @@
  * Counts and times the calls that callers make, and passes slow ones to the log. Ports do this, not the dispatcher,
  * because only a port knows where a request begins and ends: one request may dispatch many calls, or be refused before
  * the first. docs/reference/metrics.md says what counts as one call.
+ *
+ * A forwarded call is counted only where it arrived. It carries its request id, so both nodes log it under one id. The
+ * histogram has no label for the port or the result, which keeps a scrape small. Users build alerts on these metrics,
+ * so their names and meanings must stay.
  */
 
 import type { AnyCall } from '../api/call.js';

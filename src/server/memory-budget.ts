@@ -5,6 +5,15 @@
  * Beyond a small allowance, a connection gets more only while it holds less than is free, so the more connections
  * compete, the smaller each share becomes, and some room is always left for a newcomer (Choudhury and Hahne, "Dynamic
  * queue length thresholds", 1998).
+ *
+ * A bound for each call would not bound the node, because a caller multiplies calls, streams and connections.
+ * Connections are the unit, since there may be no accounts. So callers behind one connection of a proxy share its part.
+ *
+ * - A lookup reserves nothing, because reserving the largest state for each would allow only a few dozen at a time. Its
+ *   partition asks for room once it has the state, and the lookup may be refused.
+ * - Pages and the steps of streams reserve an estimate first, and wait for room.
+ * - The answer to a change is always sent, so that `RESOURCE_EXHAUSTED` still means that nothing was done.
+ * - A request is counted by its bytes, and is decoded only after its caller is admitted.
  */
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';

@@ -116,7 +116,10 @@ function newToken(): string {
   return `${TOKEN_PREFIX}${randomBytes(TOKEN_BYTES).toString('base64url')}`;
 }
 
-/** A token is fully random, so it needs neither a salt nor a slow hash. */
+/**
+ * A token is fully random, so it needs neither a salt nor a slow hash. The caller makes the token and sends only its
+ * hash, so a repeated grant yields the same token.
+ */
 function hashOf(token: string): string {
   return createHash('sha256').update(token).digest('hex').slice(0, HASH_HEX_LENGTH);
 }

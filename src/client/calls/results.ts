@@ -38,6 +38,9 @@ export function lookup<State>(result: domain.GetResult): Lookup<State> {
   if (result.status === 'not_modified') {
     return answer({ status: 'not_modified', revision, stateVersion, recordedAt, sessionToken });
   }
+  // Parse at once, because nearly every caller uses the state, and invalid JSON should fail the call itself. A getter
+  // would nearly double the cost of a used state. On a prototype, it would also be lost in `{ ...found }`,
+  // `structuredClone` and the comparisons of tests.
   const state = parsedJson(result.state, 'a state') as State;
   return new FoundLookup(state, revision, stateVersion, recordedAt, sessionToken);
 }

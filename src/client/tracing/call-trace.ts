@@ -1,7 +1,8 @@
 /**
  * Puts the application's calls into its traces. A call's bounds carry its `CallTrace` to the transport, which records
  * each request in the open span. The bounds have none while no SDK is registered, or if the call is the client's own,
- * such as a poll.
+ * such as a poll. A hit in the near cache has no span, because the span would cost more than the hit. Nodes make no
+ * spans, so a trace ends at the client, and the request id leads on to the node's log.
  */
 import type { Context, Tracer } from '@opentelemetry/api';
 import { type Called, callName } from '../transport/call-origin.js';

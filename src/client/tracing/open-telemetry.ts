@@ -1,7 +1,10 @@
 /**
  * Finds the application's OpenTelemetry SDK without loading a package. All copies of `@opentelemetry/api` 1.x share one
  * global registry, and the client reads it too. A copy of its own would ignore an SDK that an older copy has
- * registered. See docs/internals/decisions/0091-request-ids-and-spans.md.
+ * registered. An optional import would also trouble bundlers.
+ *
+ * The registry and two context keys are how OpenTelemetry's packages share state, but they are not its public API. A
+ * test with the real SDK guards the registry and the active span's key. Version 2 of the API will need a change here.
  */
 import type { Context, ContextManager, Tracer, TracerProvider } from '@opentelemetry/api';
 import { reasonOf } from '../check-arguments.js';

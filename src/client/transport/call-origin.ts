@@ -1,4 +1,11 @@
-/** Names a request as the node's log does, for errors and spans. */
+/**
+ * Names a request as the node's log does, for errors and spans. Each gRPC call has a random `x-request-id`. Calls on
+ * the shared stream have no headers of their own, so their id is `STREAM.NUMBER`. That text is built only for an error
+ * or a span.
+ *
+ * A retry gets a new id, so the protocol needs no field for it. An error has the id in its own fields and its stack,
+ * because programs compare `message` and `details`.
+ */
 import type { Metadata } from '@grpc/grpc-js';
 import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import type { ExchangeKind } from '../../api/exchange.js';

@@ -1,4 +1,4 @@
-/** What the cluster's record holds for the console's sessions (decision 59). */
+/** What the cluster's record holds for the console's sessions. */
 
 import { RingfoldError } from '../errors.js';
 import type { AccessChange } from './access-admin.js';

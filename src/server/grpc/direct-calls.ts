@@ -1,8 +1,15 @@
 /**
- * Answers small unary calls on their HTTP/2 stream, which takes about half the CPU time of a call through grpc-js
- * (docs/internals/decisions/0071-small-unary-calls-skip-grpc-js.md). Both paths run the same handlers.
+ * Answers small unary calls on their HTTP/2 stream, which takes about half the CPU time of a call through grpc-js. For
+ * each call, grpc-js builds metadata, a decoder, a timer and a writable stream. Both paths run the same handlers, so
+ * rights, limits, errors and metrics exist once.
  *
- * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections.
+ * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections. A
+ * handler runs only when its request has ended, because a second message must fail the call before it has an effect.
+ *
+ * This replaces a listener that grpc-js does not document. If the node does not recognise that listener, it logs a
+ * warning and leaves all calls to grpc-js. A test compares the answers of both paths: a direct one only lacks the
+ * headers `date` and `grpc-encoding: identity`. Interceptors and the idle timeout of grpc-js would not see direct
+ * calls.
  */
 
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';

@@ -3,6 +3,10 @@
  * document are made from that. An operation that touches customer data converts JSON and calls the dispatcher, so
  * rights, masks and the read log apply as they do over gRPC. An operation's body is read only after its sender has been
  * admitted.
+ *
+ * Fastify routes the requests. It works on Node.js' own streams, which the feed needs for backpressure. Hono is
+ * smaller, but its current major version needs Node.js 22, and nodes also run on 20. For the same reason, package.json
+ * pins Fastify's dependency `light-my-request`, which nodes never load, to 6.6.
  */
 
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';

@@ -3,6 +3,13 @@
  * another. A cluster without accounts admits everybody, but a node that does not know the record yet refuses calls that
  * need a right. The gate never goes back to an older record. It says who a caller is, and the table of calls says which
  * right a call needs.
+ *
+ * The node that takes a request checks its right and masks its answer, in one dispatcher for all ports. It turns
+ * credentials into a principal once for each call or stream, so a cached lookup stays fast. Owners trust forwarded
+ * calls, and partitions and caches know nothing of accounts.
+ *
+ * A node that is cut off still serves `eventual` reads to an account that was revoked meanwhile. Refusing them would
+ * need a lease, and these reads exist to outlast such an outage.
  */
 import { type Account, isExpired } from '../../core/access/account.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/authentication-gate.js';

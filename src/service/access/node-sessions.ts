@@ -18,7 +18,21 @@ export interface NodeSessionsOptions {
   logger: Logger;
 }
 
-/** Starts and ends the console's sessions. The gate of every node admits them. */
+/**
+ * Starts and ends the console's sessions. The gate of every node admits them.
+ *
+ * Admitting a call must stay synchronous, and must not depend on a provider. So the provider is asked only at the
+ * sign-in, and a session is a signed cookie. The cookie names its basis: a token's hash, or an account's entry and the
+ * time of its grant. The gate looks the basis up for each call, so a revocation needs no list of sessions, and nobody
+ * can list them.
+ *
+ * - There are no user records, and no second system of rights. A person who matches two accounts is refused, because a
+ *   union of rights could lift a mask unnoticed.
+ * - The principal is `ADDRESS as ACCOUNT`, so the formats of events and of calls between nodes need no further field.
+ * - The browser keeps the state of a sign-in, so any node can finish it. The provider returns to the console's page,
+ *   which posts the answer. A node therefore never redirects.
+ * - Only the first sign-in writes to the catalog, to create the key. Later ones work without a majority.
+ */
 export class NodeSessions {
   readonly #options: NodeSessionsOptions;
 
