@@ -1,13 +1,17 @@
 /**
- * A checkpoint of bounded size, for the `Last-Event-ID` header: proxies refuse a header of 8 KiB, and a checkpoint takes
- * about 20 characters for each partition.
+ * A checkpoint of bounded size, for the `Last-Event-ID` header: proxies refuse a header of 8 KiB, and a checkpoint
+ * takes about 20 characters for each partition. Keeping checkpoints in the cluster and sending a handle would make
+ * every reader a writer.
  *
- * Most partitions need only their log index, and these indexes are close to each other. They go into a compressed table.
- * A few cursors stay whole, in an ordinary checkpoint after a dot: those in the middle of a scan or a commit, and a
- * sample whose term marks reveal a store that was restored from an older copy. If the table is still too long, its
- * indexes are rounded down. That repeats events after a resume, and never skips one.
+ * Most partitions need only their log index, and these indexes are close to each other. They go into a compressed
+ * table. A few cursors stay whole, in an ordinary checkpoint after a dot: those in the middle of a scan or a commit,
+ * and a sample whose term marks reveal a store that was restored from an older copy. If the table is still too long,
+ * its indexes are rounded down. That repeats events after a resume, and never skips one.
  *
  * After a restore the table also has the inherited cursors, which can be as many as the old cluster had partitions.
+ *
+ * Only about eight partitions keep their term marks. So a store that was restored from an older copy is noticed only if
+ * one of these has changed since the copy, or if any partition ends before its cursor.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { mapOfOrigin, type Origin } from '../core/cluster/restore-origins.js';

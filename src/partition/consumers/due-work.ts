@@ -15,7 +15,13 @@ export interface DueWorkParts {
   saved: SavedPosition;
 }
 
-/** Finds the retries and timers that a stream has waited for. */
+/**
+ * Finds the retries and timers that a stream has waited for.
+ *
+ * A timer that overtook an event would act on a stale state, and might send a reminder for a paid order. So a due timer
+ * waits for the earlier events of its stream: the leader commits an entry as a barrier, and then reads that stream
+ * ahead of the feed. If timers waited for the whole partition, one slow customer would delay them all.
+ */
 export class DueWork {
   private readonly clock: Clock;
   private readonly parts: DueWorkParts;

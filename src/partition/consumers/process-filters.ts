@@ -1,3 +1,11 @@
+/**
+ * A consumer's filter is the union of its running processes' filters, and each delivery goes to a process that asks for
+ * it. If the newest process set the filter, it would flap during a deployment, and old code would get events that it
+ * does not know.
+ *
+ * The filter changes in place, so the consumer keeps its timers. Starting again from the saved position would repeat
+ * the events under way.
+ */
 import { accepts, type ConsumerFilter, type FilteredEvent, joinFilters } from '../../core/consumer-filter.js';
 import type { ConsumerSettings } from '../../core/consumers.js';
 

@@ -1,11 +1,18 @@
 /**
- * Takes a refused write to the consumer's program (docs/internals/decisions/0089-refused-writes.md). The refusal waits
- * as a timer of the stream that caused the write, so it is ordered, retried, split and backed up like one.
+ * Takes a refused write to the consumer's program, which may compensate for it, for example with a refund. The refusal
+ * waits as a timer of the stream that caused the write, so it is ordered, retried, split and backed up like one.
  *
  * - A write is pending, parked or in a final refusal, but never two of these. So no operator can retry a write that a
  *   handler compensates for.
  * - A final refusal is delivered only after the target's log has voided the write's append id. That log alone knows
  *   whether an earlier attempt was stored, and it stops every later one.
+ * - A process must ask for refusals, so older clients never get one. Otherwise the write is parked.
+ * - A refused compensation is parked too, because a second one could pay twice or loop.
+ *
+ * A refusal alone does not prove that the write is absent. An earlier attempt may have been stored under another model,
+ * and a deposed leader's attempt may still arrive. Voiding the append id needs no new kind of entry, and append ids
+ * survive splits, removals and restores. It does need the target's id, so a backup keeps the id of a removed target
+ * while a compensation is owed.
  */
 import type { RefusalMode, RefusedWrite } from '../../core/consumers.js';
 import type { WriteRequest } from '../../core/customer-store.js';

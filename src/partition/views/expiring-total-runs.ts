@@ -1,6 +1,10 @@
 /**
- * A total with `expiresAfterMs` lives while any partition has events for its key, which no partition knows by itself. So
- * each partition keeps its events as runs without a long pause, and readers join the runs of all partitions (ADR 28).
+ * A total with `expiresAfterMs` lives while any partition has events for its key, which no partition knows by itself.
+ * So each partition keeps its events as runs without a long pause, and readers join the runs of all partitions. A pause
+ * of the key is a pause in every partition, so no run spans an expiry. Asking the other partitions while counting would
+ * make every partition wait for the slowest.
+ *
+ * Totals by customer need no runs, because they lie in one partition.
  */
 
 import { decodeKey } from '../../core/model/ordered-key.js';

@@ -48,7 +48,13 @@ interface OpenRequest {
   failure: RingfoldError | undefined;
 }
 
-/** Collects the pages of one query from the partitions' owners, and asks again where an owner has just changed. */
+/**
+ * Collects the pages of one query from the partitions' owners, and asks again where an owner has just changed.
+ *
+ * `find` never omits a partition. `findReachable` does, and returns the failure with its page, so that one partition
+ * without a leader does not stop all orders. A node that is overloaded for more than a second counts as down too. An
+ * index that is being built still fails the search, and so does a restore.
+ */
 export class Gathering {
   readonly #parts: GatheringParts;
   readonly #query: ViewQuery;

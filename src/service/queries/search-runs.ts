@@ -45,11 +45,19 @@ type SendRun = (
 ) => RunMatches | Promise<RunMatches>;
 
 /**
- * Sends the searches for single keys that have one target and principal as one call, a run. While a run is under way, the
- * next one fills, so load makes runs longer and not more frequent (docs/internals/decisions/0073-searches-in-runs.md).
+ * Sends the searches for single keys that have one target and principal as one call, a run. While a run is under way,
+ * the next one fills, so load makes runs longer and not more frequent.
  *
  * A search never joins a run that was sent, so it sees every write acknowledged before it began. All searches of a run
  * need all of its partitions, so one that is down delays no search that could do without it.
+ *
+ * Each partition indexes its own customers, so a search asks every node. A new order searches for three keys, twice,
+ * which would take 66 calls on 12 nodes. A directory of sales by key needs about as many calls as runs do under load,
+ * and adds rows and a job. Replicated Bloom filters would lag, and so miss the race that an order's second search is
+ * for.
+ *
+ * A run opens no scan. The owner leaves out a search whose index is unknown, lags or is being built, or whose key has
+ * several customers in a partition. That search is repeated alone, so it cannot fail the others.
  */
 export class SearchRuns {
   readonly #ownNodeId: string;

@@ -2,6 +2,10 @@
  * Subscriptions have two layers: subscription.ts follows the partitions of one node, and this file merges such streams
  * from all nodes. The checkpoint holds the subscriber's position in each partition, so nodes store nothing about a
  * subscriber, and any node can resume. Events are ordered within a stream, but not across partitions.
+ *
+ * A node merges the streams, and not the client. So the guarantees are implemented once for clients in all languages,
+ * and a slow subscriber holds back one stream instead of one for each node. The extra hop doubles the traffic. With
+ * three nodes on one machine, it costs about 5 % of the rate; separate machines were not measured.
  */
 import { DATA_CALLS } from '../../api/data-calls.js';
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';

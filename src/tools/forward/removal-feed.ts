@@ -20,6 +20,10 @@ const NO_EVENTS = ['$none'];
 /**
  * Sends removals one at a time, and never gives one up. Each removed stream gets its own message, because a receiver
  * may act on only one aggregate.
+ *
+ * It sends the removals of all customers. A list of the customers that were sent would need a durable write before each
+ * request, and would have to survive their removal. The processes of a forwarder elect no leader, so each of them sends
+ * every removal, after its own requests in flight.
  */
 export class RemovalFeed {
   readonly #parts: ForwardParts;

@@ -9,7 +9,10 @@ interface Pause {
   readonly untilMs: number;
 }
 
-/** The values that the processes of one forwarder share, and that outlive them. */
+/**
+ * The values that the processes of one forwarder share, and that outlive them. They belong to the customer
+ * `ringfold-forward/NAME`. A file would need a volume, and other processes could not see a pause in it.
+ */
 export class SharedState {
   readonly customerId: string;
   readonly #receiver: string;
