@@ -28,7 +28,13 @@ interface Watch {
 
 /**
  * Asks the server about sessions that do not answer. A stalled statement keeps its session's place in the pool, because
- * a replacement would stall too. A silent connection is replaced. See docs/internals/decisions/0051.
+ * a replacement would stall too. A silent connection is replaced. Each statement begins with a comment that identifies
+ * its connection, and the watchdog looks for it in `pg_stat_activity`.
+ *
+ * A time limit ends the caller's wait, and not the session, because no way to end a statement is safe:
+ * - Closing the socket leaves the process waiting for its lock or standby.
+ * - `statement_timeout` does not end a commit's wait for a standby, and pgbouncer refuses it as a startup parameter.
+ * - A cancel request makes that commit visible and reports success, although no standby has it.
  */
 export class SessionWatchdog {
   readonly #connector: PrimaryConnector;

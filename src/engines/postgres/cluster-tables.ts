@@ -147,8 +147,9 @@ export class ClusterTables {
 
   /**
    * Renews a lease in few bytes, for an idle node. Returns `known` with the new beats, or undefined if anything else
-   * may have changed. Marks are random, so their sum, weighted by the counts of batches, stands for all rows.
-   * It does not notice a change of `lacksPeers`.
+   * may have changed. Marks are random, so their sum, weighted by the counts of batches, stands for all rows. It does
+   * not notice a change of `lacksPeers`. A function in the database would need a migration, which released nodes
+   * refuse.
    */
   async renewIfUnchanged(
     nodeId: string,

@@ -1,7 +1,11 @@
 /**
  * Locks between processes that share a directory or a prefix. A process writes a lock file with a name of its own, and
- * then lists the directory: of two rivals, at least one sees the other. That needs no atomic operation of the store, only
- * a listing that shows finished writes. The holder rewrites its file regularly, so the lock of a killed process expires.
+ * then lists the directory: of two rivals, at least one sees the other. That needs no atomic operation of the store,
+ * only a listing that shows finished writes. The holder rewrites its file regularly, so the lock of a killed process
+ * expires.
+ *
+ * A backup locks its own directory, and shares a lock on its base. A round of `--every` and a scrub lock the
+ * repository. Commands that only read take no lock, so they work with read-only credentials.
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';

@@ -3,6 +3,8 @@
  *
  * Every request must be safe to repeat, because `s3-connection.ts` retries it. Objects are read in ranges and written
  * in parts, so memory does not grow with their size. Errors never include the SDK's own, which hold signed requests.
+ *
+ * It uses the AWS SDK. With a smaller client, finding credentials in profiles, SSO and cloud roles would be our code.
  */
 
 import {
