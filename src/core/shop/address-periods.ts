@@ -1,4 +1,7 @@
-/** Decides who had an email address at which time. docs/reference/people.md has the rules. Addresses are in normal form. */
+/**
+ * Decides who had an email address at which time. docs/reference/people.md has the rules. Addresses are in normal form.
+ * The times are computed from `customer` and `$profile`, so the rules also work on the data of earlier releases.
+ */
 
 import { UNDATED_AT_MS } from '../undated-time.js';
 import { REDACTED_EMAIL } from './profile/redaction-marks.js';

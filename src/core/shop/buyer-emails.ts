@@ -1,5 +1,11 @@
-/** Decides which email address of a record identifies its buyer. docs/reference/people.md has the rules. */
-
+/**
+ * Decides which email address of a record identifies its buyer. docs/reference/people.md has the rules.
+ *
+ * The customer id identifies the buyer. A sale can carry somebody else's address, such as a friend's on a gift or a
+ * bookkeeper's on a receipt. If that were taken for the buyer's own, the wrong person would be mailed or erased. So if
+ * the buyer is a user, an address that is only on the sale is a *contact*. Ignoring contacts would separate a payer
+ * without an address from that payer's own orders.
+ */
 import { normalEmail } from '../model/normal-forms.js';
 import { isJunkEmail } from './email-address.js';
 

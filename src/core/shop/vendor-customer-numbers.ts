@@ -1,4 +1,7 @@
-/** The vendors' customer numbers that an import without `--identify` leaves in the metadata of its events. */
+/**
+ * The vendors' customer numbers that an import without `--identify` leaves in the metadata of its events. A reserved
+ * index finds them there, because claiming each number would cost several writes for each customer.
+ */
 import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';
 import { fieldsOf } from '../../lib/json/unchecked-fields.js';
 import type { FoldedEvent } from '../model/aggregate.js';
@@ -44,7 +47,8 @@ const PLAIN_SHOP = /^[a-z0-9_-]{1,20}$/;
 
 /**
  * Returns the identifier kind for a vendor's customer number, such as `shopify-myshop`. Returns undefined if the number
- * is not unique, as with WooCommerce, whose files do not say which site they come from.
+ * is not unique, as with WooCommerce, whose files do not say which site they come from. The kind is stored, so its form
+ * must not change.
  */
 export function numberKindOf(
   { vendor, shop, number }: VendorNumber,

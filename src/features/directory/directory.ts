@@ -1,10 +1,13 @@
 /**
- * The list of persons and the search (docs/internals/decisions/0049-the-list-of-persons-is-counted.md). Neither stores
- * anything. The list is sorted from a count in memory (`person-count.ts`), and the search asks the model's indexes
- * (`search.ts`).
+ * The list of persons and the search. Neither stores anything. The list is sorted from a count in memory
+ * (`person-count.ts`), and the search asks the model's indexes (`search.ts`).
  *
  * All callers share a count, so it holds only ids and figures that no mask covers. The rows of a page are read again as
  * the caller, so rights, masks and the read log apply.
+ *
+ * The list has no index, so writes pay nothing for it. An index knows only customers: it would list a person once for
+ * each linked customer, each with a part of the sums, and count a shared order twice. An index that every order changes
+ * also halves the rate of appends, and masked accounts may not use one.
  */
 
 import type { Composite } from '../../api/calls.js';

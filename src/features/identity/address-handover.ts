@@ -1,6 +1,16 @@
 /**
- * Gives an email address that its holder has given up to the next person who uses it, and leads older records to its
- * former holder: docs/internals/decisions/0079-addresses-pass-on.md.
+ * Transfers an email address that its holder has given up to the next person who uses it, and leads older records to
+ * its former holder. An office address can go from one employee to the next. If its claim never ended, the two would
+ * become one person, and removing one would erase both. Releasing it at each change would lose the former holder's late
+ * opt-outs and old orders.
+ *
+ * A handover has three repeatable writes: the refusal `address-passed-on` in the former holder's `$identity`, the time
+ * of the change in the address's `$rule`, and the release of the claim. Then `identify` begins again. `$rule` outlasts
+ * removals, so it holds only times. Only a record from before such a time searches the index of refusals for its
+ * holder.
+ *
+ * A user who orders as a guest with her former address thus becomes two persons, with a warning. A link mends that,
+ * while a wrong erasure may be final.
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';

@@ -142,7 +142,10 @@ export const identity = defineReserved({
     /** A visitor has come from an export, and its quiet time begins again. */
     'expiry-postponed': { schema: z.strictObject({}), fold: (state) => state },
     'deleted-by-vendor': { schema: vendorDeletion, fold: (state) => state },
-    /** A sale has named this customer as its buyer or payer, and another customer holds it. */
+    /**
+     * A sale has named this customer as its buyer or payer, and another customer holds it. The holder's stream says
+     * nothing of this customer, so neither person's export names the other.
+     */
     'sale-named': { schema: z.strictObject({ sale: z.string() }), fold: (state) => state },
   },
 });

@@ -1,4 +1,22 @@
-/** The reads with which `identify` begins: docs/internals/decisions/0075-reads-start-together.md. */
+/**
+ * The reads with which `identify` begins.
+ *
+ * A message reads several customers, and each may have another owner. One after another, these reads would take more
+ * round trips than the message's writes. So each read starts as soon as its customer is known, here and in the writers
+ * of sales. The failure of an early read reaches only a step that needs its result. No race changes the outcome:
+ *
+ * - Nothing is written before the restrictions and claims of all names have been read, and the writes have their
+ *   guards.
+ * - Only an operator's restore lifts a suppression, so a sale that passes an early check would also have passed before.
+ * - A link expects the revision at which the device's holder was read.
+ * - The read of the customer whose id is an address counts only if it finds nobody. If that customer appears later,
+ *   readers presume the link.
+ * - The customers that `identify` has seen only tell a reading whom to ask first. It follows the links that it finds.
+ *
+ * These steps must stay in order: a claim, its customer's identity, the partner's half of the link, the check for a
+ * removal, and the caller's events. The second check for a removed sale follows the read of the ledgers, and the person
+ * is read again after a profile's write. These checks repeat a read on purpose, so no cache may answer them.
+ */
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { startedEarly } from '../../lib/async/started-early.js';

@@ -1,4 +1,15 @@
-/** Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. */
+/**
+ * Links that Ringfold has inferred from a contact or a device. They end when the own addresses disprove them. A device
+ * can go from a guest to a stranger, and the buyer's own address often arrives later, so no single call can decide for
+ * good.
+ *
+ * - A contact belongs to a separate guest, who is linked to the user. A link can end without losing the guest's data,
+ *   but a claim on the address could not.
+ * - The contact is stored in the user's profile without a date, and is redacted when the link ends. In the guest's
+ *   profile, it would make every bookkeeper a listed person.
+ * - `identify` and `link` check the links after their last write, so one of two racing calls sees the other. If a plain
+ *   append has changed an address, readers treat the link as ended.
+ */
 
 import type { CallContext } from '../../core/customer-store.js';
 import { untilDecided } from '../../core/retry-budget.js';
