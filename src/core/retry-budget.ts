@@ -1,6 +1,7 @@
 /**
  * A write that conflicts with another call starts over. All retry loops of a call share one budget, so that nested
- * loops do not multiply the attempts.
+ * loops do not multiply the attempts. A deadline cannot be the only limit, because a caller need not set one. Each
+ * tracked message has its own budget, so that one contested customer does not fail a batch.
  */
 import { RingfoldError } from './errors.js';
 

@@ -1,4 +1,7 @@
-/** Read, decide, write: docs/internals/decisions/0064-one-guarded-write.md. */
+/**
+ * Changes a customer in three steps: reads it at one moment, calls a pure `decide`, and writes at the revisions that it
+ * has read. A sale chooses among the ledgers of several customers, so it has its own append.
+ */
 
 import type { CallContext, StreamEvents, WriteRequest, WriteResult } from '../core/customer-store.js';
 import { unlessConflict, untilDecided } from '../core/retry-budget.js';

@@ -1,6 +1,7 @@
 /**
- * The loop of every writer that must not bring a removed person back, on a node and in an import:
- * docs/internals/decisions/0064-one-guarded-write.md.
+ * The loop of every writer that must not bring a removed person back, on a node and in an import. It is the only loop
+ * that handles guards, so no writer can skip the check for suppression. docs/internals/decisions/0053-removal-guards.md
+ * explains the guards.
  */
 
 import type { WantedCustomer } from '../customer-reading.js';

@@ -1,6 +1,8 @@
 /**
  * What keeps one name out, such as an address or a sale. A removal is known by its time, and a lifting names that time.
  * So streams, removal logs and lists can be joined in any order, and a lifting never ends another removal.
+ *
+ * A removed person's later withdrawals wait here too, because a customer for them would bring the erased address back.
  */
 
 import { z } from 'zod';

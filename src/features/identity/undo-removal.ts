@@ -1,6 +1,16 @@
 /**
- * Ends what `remove --person` has left of a customer whose events are back:
- * docs/internals/decisions/0080-undoing-a-removal.md. Every step can be repeated.
+ * Ends what `remove --person` has left of a customer whose events are back. Every step can be repeated.
+ *
+ * - It records a lifting instead of deleting a suppression, because removal logs and lists would add that again
+ *   (`core/suppression.ts`). Earlier releases ignore the liftings there, and keep the person suppressed.
+ * - It lifts only the names that the removal has recorded for this customer (`removal-scope.ts`). Without such a
+ *   record, the restored events give the names.
+ * - It claims the identifiers before it lifts, so that a webhook cannot create a second customer.
+ * - It applies the withdrawals, open deletion requests and deleted orders that the removal has kept, because the backup
+ *   may lack them. The purposes and times of withdrawals thus outlast an erasure, without a name.
+ *
+ * A lifting does not cancel the removal of events. A full restore from before the removal still lacks the customer,
+ * until an import or `restore --customer` adds it.
  */
 import type { CallContext, UndoneRemoval } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';

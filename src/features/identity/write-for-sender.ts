@@ -1,4 +1,4 @@
-/** How tracking, reports and webhooks write for a sender: docs/internals/decisions/0064-one-guarded-write.md. */
+/** How tracking, reports and webhooks write for a sender. */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import {

@@ -1,6 +1,6 @@
 /**
- * Stores a new buyer's sale, email address and profile in one write:
- * docs/internals/decisions/0064-one-guarded-write.md.
+ * Stores a new buyer's sale, email address and profile in one write. The identity has its own entry, because the check
+ * for a removal comes between the two.
  */
 
 import { CUSTOMER } from '../../core/access/caller.js';

@@ -1,8 +1,21 @@
 /**
- * Removes the visitors that have been quiet for `--expire-visitors-ms`: docs/internals/decisions/0081-visitors-expire.md.
+ * Removes the visitors that have been quiet for `--expire-visitors-ms`. Retention keeps a stream's latest append, so
+ * they would otherwise stay for ever. Each leader sweeps its customer rows and uses no index, so a page view costs no
+ * more.
  *
  * A removal lists the streams and revisions that were judged, and the log refuses it if the customer has changed. The
  * device's claim lies in another partition, whose own sweep removes it. So no step depends on another one's success.
+ *
+ * A login changes the device too, because a link needs its half. A message that loses the race fails its removal guard,
+ * and gets a new customer. Nothing is suppressed.
+ *
+ * The device and its claim each keep a tombstone and their append ids, under digests:
+ * - Without a tombstone, an incremental backup would restore the visitor, a lagging view or SQL copy would keep it, and
+ *   a late write would pass its guard.
+ * - Append ids keep a leftover claim or a second import from creating the visitor again. A chain of backups cannot
+ *   express their deletion either, so released tools would find its digests wrong and refuse to restore it.
+ *
+ * Deleting these rows needs a horizon that all backups and subscribers have passed, and a new backup format.
  */
 
 import { decodeAppendRecord, decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
