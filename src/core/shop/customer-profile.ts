@@ -22,7 +22,10 @@ interface ProfileEvent extends FoldedEvent {
   };
 }
 
-/** An event with this address deletes the stored one. It is not null, because programs rely on an address there. */
+/**
+ * An event with this address deletes the stored one. It is not null, because programs rely on an address there. A new
+ * event type would be missed by the indexes that list their events.
+ */
 export const DELETED_EMAIL = 'none@deleted.invalid';
 
 /** Whether the customer had an email address, and has none now. A customer id or identifier must not stand in for it. */

@@ -124,7 +124,10 @@ export const noCustomer: CustomerState = {
   changedAtMs: {},
 };
 
-/** Records that an event found no room, because a fold can neither refuse it nor warn. */
+/**
+ * Records that an event found no room, because a fold can neither refuse it nor warn. A full state keeps its values, so
+ * that a new tag cannot push out `do-not-contact`.
+ */
 export function withLeftOut(state: CustomerState, part: BoundedPart, atMs: number): CustomerState {
   const leftOut = { ...state.changedAtMs.leftOut, [part]: atMs };
   return changed(state, { changedAtMs: { ...state.changedAtMs, leftOut } });

@@ -8,6 +8,11 @@
  * - `$profile` holds only hashes and times, so a redaction finds no value there.
  * - Linked customers cannot be written atomically. So `restate` follows each statement and each link, and appends what
  *   the person's combined state needs to show the latest values.
+ *
+ * Sources repeat a whole profile at each login and in each export, and an event for each repeat would flood histories
+ * and consumers. But a repeat's time matters: after A on day 10 and A on day 30, a late B of day 20 must lose.
+ * `$profile` is a reserved stream and not a value, because callers could see and change a value. So a dated list is
+ * decided on the node, unlike a file of orders.
  */
 
 import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';

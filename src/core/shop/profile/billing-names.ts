@@ -1,6 +1,6 @@
 /**
- * A billing name is the name written on a sale. It is stored as a `name-changed` event that names its sale:
- * docs/internals/decisions/0078-billing-names-and-erased-values.md.
+ * A billing name is the name written on a sale. It is stored as a `name-changed` event that names its sale. It must not
+ * replace a user's name, or stay behind when the shop corrects the buyer.
  *
  * Invariants:
  * - The fold uses a billing name only while there is no other name. So no writer has to compare or restate it.

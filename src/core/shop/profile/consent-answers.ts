@@ -1,6 +1,9 @@
 /**
  * What each source has answered about a consent, and which yes counts. docs/reference/profiles.md states the rule.
  * It needs only the latest answer of each kind and source, so neither repeats nor the order of arrival matter.
+ *
+ * Sources do not hear of each other: a shop's export still shows a consent after an opt-out in the mail tool. If the
+ * latest statement won, each import would subscribe the customer again.
  */
 import { ownField } from '../../model/label-maps.js';
 import { hashedKey, type StatedTimes, type StoredFact, type StoredProfile, storedFact } from './facts.js';

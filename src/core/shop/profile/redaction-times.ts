@@ -1,4 +1,8 @@
-/** When fields and tags were redacted, as `$profile` keeps it. */
+/**
+ * When fields and tags were redacted, as `$profile` keeps it. An earlier statement cannot set such a field, so an old
+ * record does not undo a redaction. No hash of the value is stored, because it would confirm a guess. Tags are the
+ * exception, because `$profile` has their hashes anyway.
+ */
 import { type Field, hashedKey, type StatedTimes, type StoredProfile } from './facts.js';
 
 /** A field, or a tag by its text. */

@@ -2,6 +2,10 @@
  * A person's state is folded from the events of all linked customers. The fold sees only event times, and not when a
  * value was last confirmed, so it may pick an outdated value. The right value is then *restated*: appended again with a
  * later time. Readers thus need no rule beyond the fold.
+ *
+ * If readers merged `$profile` themselves, `person`, `why`, segments and their caches would each need the rule, and
+ * each repeat would invalidate them. A rule for ties in the fold would change the states of stored streams, so a
+ * restated event wins a tie by being a millisecond later.
  */
 import type { FoldedEvent } from '../../model/aggregate.js';
 import { fieldOf } from '../../model/json-value.js';
