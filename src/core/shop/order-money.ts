@@ -2,6 +2,10 @@
  * Turns the figures of a shop's order into its total, payment and refund (docs/reference/import-orders.md). All amounts
  * are in the minor unit of the shop's currency.
  *
+ * An order's total, edits and status do not say what was paid. A payment derived from them would be wrong for late
+ * discounts, kept fees, and cancelled orders that were never paid. So they decide only if the record has nothing
+ * better, as with WooCommerce.
+ *
  * Ringfold's total is what was received plus what is still owed, so the total less the refunds is what the shop keeps.
  * Shopify states its balance in two ways:
  * - In a table, balance = gross − received.

@@ -1,4 +1,14 @@
-/** What is kept under the name of an order that its shop has trashed before the store had it. It names no buyer. */
+/**
+ * What is kept under the name of an order that its shop has trashed before the store had it. It names no buyer.
+ *
+ * The ledger cannot hold that statement: a deletion names no buyer, and a failed checkout should create no customer.
+ * Storing the order as cancelled would also change the sums of files that were imported before. So the tombstone is an
+ * event in the hidden streams of the order's names, which every sale already reads to check for a removal.
+ *
+ * Tombstones never expire. Backups and exports have them, but lists of removals do not. Each newer export writes two
+ * events for each failed or trashed order that the store lacks. The first tombstone gives a cluster its digest key, so
+ * later imports check their records as they do after a removal.
+ */
 import { z } from 'zod';
 
 /**

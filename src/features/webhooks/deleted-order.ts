@@ -1,4 +1,10 @@
-/** A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest. */
+/**
+ * A shop's deletion of an order names only its internal id, and may have no time. The stored order supplies the rest.
+ *
+ * The order is cancelled and not voided, so it keeps the date that stops its late webhooks. The arrival of
+ * WooCommerce's deletion does not date a stored order: the shop delivers from a queue, so a quick restoration would be
+ * older.
+ */
 
 import type { CallContext } from '../../core/customer-store.js';
 import type { NodeReportResult } from '../../core/shop/reports.js';

@@ -1,4 +1,11 @@
-/** Collects the figures of a Shopify order from the CSV export and both APIs. `orderMoneyOf` judges them. */
+/**
+ * Collects the figures of a Shopify order from the CSV export and both APIs. `orderMoneyOf` judges them.
+ *
+ * REST has no received total, so its adjustments are read. A positive refund discrepancy is kept money, and a negative
+ * one is goodwill. A refund with neither items nor adjustments returns an overpayment, and so may a refund without
+ * items after an item's removal. No real record has confirmed these two inferences, so they warn where the total
+ * differs from Shopify's.
+ */
 import type { Money } from '../../core/shop/customer-events.js';
 import { isEmptied, isSettled, type OrderFigures, type PaymentStatus } from '../../core/shop/order-money.js';
 import { BadLine } from '../bad-line.js';

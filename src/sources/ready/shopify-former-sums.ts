@@ -1,6 +1,10 @@
 /**
- * Repeats how the previous release derived a Shopify order's sums. The result is only compared with the store, to tell a
- * misread order from a changed one. Do not improve it.
+ * Repeats how the previous release derived a Shopify order's sums. The result is only compared with the store, to tell
+ * a misread order from a changed one. Do not improve it.
+ *
+ * If all stored figures match it, the record replaces them, even with the same date and without `--on-change correct`.
+ * Letting the last of two statements with one date win would make sums depend on the order of arrival. A version mark
+ * on each statement would enlarge every order, and could not tell a misread order from a changed one.
  */
 import { isSettled, type OrderFigures } from '../../core/shop/order-money.js';
 import type { OrderSums } from '../../core/shop/sales/report.js';

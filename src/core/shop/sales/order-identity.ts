@@ -1,6 +1,11 @@
 /**
- * Compares orders by their shop's internal id. An order may get another number or date, and two orders may share a number.
- * If either entry lacks the id, the ids decide nothing.
+ * Compares orders by their shop's internal id. An order may get another number or date, and two orders may share a
+ * number. If either entry lacks the id, the ids decide nothing.
+ *
+ * The ids of entries still derive from the number. Ids from the internal id would keep a file without ids from
+ * recognising a webhook's order, and an older import from recognising any. So a renumbered order has entries for each
+ * number, which are matched here. It is voided and placed again under its new number, so that indexes and projections
+ * follow. A redated order keeps its stored time, unless it also gets another number or buyer.
  */
 import { type LedgerEntry, timeApartMs } from './ledger-entry.js';
 import { internalIdIn, internalIdReference, isUnique } from './payment-references.js';

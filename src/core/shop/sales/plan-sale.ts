@@ -1,9 +1,14 @@
 /**
- * Plans where a report is stored, and which stored entries must move to another customer because of it. Nodes and imports
- * follow the same plan: they call `planSale`, store the report, and then store each step that `nextStep` returns.
+ * Plans where a report is stored, and which stored entries must move to another customer because of it. Nodes and
+ * imports follow the same plan: they call `planSale`, store the report, and then store each step that `nextStep`
+ * returns.
  *
- * Two customers cannot be written atomically, so a move adds the entry to its new holder before it takes it from the old
- * one. After a crash between the two, the money counts twice until the sale is planned again. It is never lost.
+ * Two customers cannot be written atomically, so a move adds the entry to its new holder before it takes it from the
+ * old one. After a crash between the two, the money counts twice until the sale is planned again. It is never lost.
+ *
+ * The latest statement names the buyer. A writer searches again after it has placed or moved a sale, so the last of
+ * several writers sees all copies. A sale moves between a caller's id and a vendor's guest only if their addresses
+ * differ. Otherwise an application and a webhook would take it from each other in turn.
  */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';

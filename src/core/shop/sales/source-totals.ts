@@ -1,4 +1,11 @@
-/** Sums the amounts that one source has reported for a sale, without counting any of them twice. */
+/**
+ * Sums the amounts that one source has reported for a sale, without counting any of them twice.
+ *
+ * Sums do not only grow: a refund can fail, or a dispute be won. Such a *reversal* is an entry of its own, with the
+ * times of its beginning and its end. It is subtracted only from a sum that is dated between the two, because Stripe
+ * promises no charge event after a failed refund, and a later sum already lacks the refund. A reversal whose charge is
+ * unknown is not kept, because it names no customer.
+ */
 import { groupBy } from '../../../lib/collections/group-by.js';
 import {
   isActive,
