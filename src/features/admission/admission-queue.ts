@@ -1,9 +1,11 @@
 /**
  * Reports, webhooks and tracking requests take many steps. If all calls of a burst started at once, they would advance
- * together and all miss their deadlines. So each kind has a queue (docs/internals/decisions/0069-admission.md).
+ * together and all miss their deadlines. So each kind has a queue.
  *
  * The oldest call starts if one of a few places is free, or if the work in progress exceeds those places by less than
- * the node finishes in one to three seconds. The second rule keeps a slow disk or a cluster busy.
+ * the node finishes in one to three seconds. The second rule keeps a slow disk or a cluster busy. By Little's law, a
+ * call then runs for about that long, whichever resource is scarce. A fixed limit would be too high for a slow
+ * processor, or too low for a slow disk, where one sync should serve many calls.
  *
  * Invariants:
  * - A call waits once, on the node that received it. Its steps never wait here, so nodes cannot deadlock.
@@ -11,6 +13,13 @@
  * - A call that makes no progress gives up its place. Its next step takes the place back, even if none is free.
  * - A call that finds a free place and no queue always starts, so a wrong estimate corrects itself.
  * - No timer runs unless a call waits.
+ *
+ * Limits:
+ * - If a disk is so slow that a lone call takes seconds, fewer calls share each sync than without admission.
+ * - If every call at the head of a queue stalls, the queue advances by only 128 calls or about 1,000 messages a second,
+ *   and by less on a busy node.
+ * - Calls that have given up their places are bounded only by the ports' memory budget and by their deadlines.
+ * - Rights and keys are checked before the queue, so a call that waits still runs after a revocation.
  */
 import type { AdmissionPlace } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -183,7 +183,8 @@ export class MessageWriter {
 
   /**
    * Derives the append id from `messageId`. Browsers get different ids than servers, so that a public key cannot use up
-   * the id of a server's message.
+   * the id of a server's message. The ids are stored, so this derivation must never change. A reused id counts as a
+   * repeat even with other content, because the corrected time differs between attempts.
    */
   appendIdOf({ messageId }: Message): Uint8Array {
     if (messageId === undefined) return NO_BYTES;

@@ -9,7 +9,11 @@ import { mentionedNames } from './mentioned-identifiers.js';
 
 type Cause<Reason extends string> = Pick<MessageNotice<Reason>, 'reason' | 'detail'>;
 
-/** The latest rejections or warnings of each key. They may hold personal data, so they never reach a file or the log. */
+/**
+ * The latest rejections or warnings of each key. They may hold personal data, so they never reach a file or the log. A
+ * stored one would have no customer, so no removal would find it. Warnings have a list of their own, so that they
+ * neither look like rejections nor push them out.
+ */
 export class RecentNotices<Reason extends string> {
   readonly #clock: Clock;
   /** By the key's digest, newest first. */

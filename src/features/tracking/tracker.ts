@@ -1,11 +1,14 @@
 /**
- * Tracking accepts the messages of Segment's HTTP API (docs/internals/decisions/0045-tracking.md). Each message is
- * parsed (`message.ts`), limited to what its key allows (`tracked-message.ts`), and then identified and written
- * (`message-group.ts`).
+ * Tracking accepts the messages of Segment's HTTP API, because shops already send events with Segment's libraries. Each
+ * message is parsed (`message.ts`), limited to what its key allows (`tracked-message.ts`), and then identified and
+ * written (`message-group.ts`).
  *
  * A request succeeds only when each message is durable, dropped or rejected. A bad message does not fail its batch.
  * Append ids derive from message ids, so a retry does not store a message twice if it has a `messageId`. A browser's
  * key is public, so it can only add activity and make unconfirmed links to devices.
+ *
+ * A batch is not atomic, and a retry completes it. An order message is a report to the ledger, so tracking has no rules
+ * of its own for matching sales.
  */
 
 import type { CallContext } from '../../core/customer-store.js';

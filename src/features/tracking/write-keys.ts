@@ -49,7 +49,10 @@ export interface WriteKeysOptions {
 /** Undefined for a key that is wrong or revoked. It is a promise only if the keys have to be read first. */
 export type FoundKey = StoredKey | undefined | Promise<StoredKey | undefined>;
 
-/** The write keys of the cluster, and this node's copy of them. */
+/**
+ * The write keys of the cluster, and this node's copy of them. They are a reserved stream, so backups and both engines
+ * have them. They are not accounts, because the first account turns access control on.
+ */
 export class WriteKeys implements WriteKeyAdmin {
   readonly rejected: RecentNotices<RejectionReason>;
   readonly warnings: RecentNotices<string>;

@@ -1,4 +1,14 @@
-/** Compares the site that a webhook names with the sites of its key. */
+/**
+ * Compares the site that a webhook names with the sites of its key.
+ *
+ * - A key learns its site, so existing keys get the guard without configuration.
+ * - Another site gets status 200 and counts as a loss. It may be the shop after a move, and WooCommerce disables a
+ *   failing webhook.
+ * - A webhook is stored if it lacks the header, or if its site cannot be recorded. Such senders must keep working, and
+ *   a sale must need only its own partitions.
+ * - Customer numbers belong to the exact header of a site's first webhook. A new address keeps them only with
+ *   `--moved`, because a copy and its shop give the same new number to different people.
+ */
 import { vendorOf } from '../../core/shop/vendors.js';
 import { addressOf, findSite } from '../../core/shop/webhook-sites.js';
 import { Rejection } from '../tracking/rejections.js';

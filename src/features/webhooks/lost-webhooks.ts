@@ -2,6 +2,11 @@
  * Keeps the losses of webhooks until an operator dismisses them. A loss often happens because the store is down, so it
  * goes to this node's memory first, and from there to the cluster's list. One append is under way at a time, and is
  * repeated with the same append id, so a loss is stored once.
+ *
+ * Only an operator can make up for a loss, and a line in the log is often gone before anybody looks. The list has no
+ * payload, customer or order, because a removal would have to find them. A dismissal names an id and not a time, which
+ * would also cover a loss that another node stores late. The finding is only a warning, because scripts for rolling
+ * restarts wait until no problem is left.
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

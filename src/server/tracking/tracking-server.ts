@@ -17,7 +17,10 @@ export type TrackingServerOptions = TrackerParts &
     readonly secretSources: SecretSources;
   };
 
-/** Serves the tracking port. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
+/**
+ * Serves the tracking port. It faces the internet, so it is separate, off by default, and has no route that reads.
+ * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
+ */
 export async function startTrackingServer(options: TrackingServerOptions): Promise<HttpServer> {
   const { keys, clock, metrics, deliveryParts, secretSources } = options;
   const webhooks = new WebhookReceiver({
