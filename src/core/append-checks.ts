@@ -1,6 +1,15 @@
 /**
- * Asks a node what some appends would do, without storing them. See
- * docs/internals/decisions/0065-the-import-asks-the-node.md.
+ * Asks a node what some appends would do, without storing them. The appends take the steps of a real write up to the
+ * log: rights, stages, schemas, the lookup of the id, and rules.
+ *
+ * An append with an impossible expected revision reveals some of that too. But it runs no rule, and with a used id it
+ * puts the event into the log, even that of a removed person. Nodes keep answering such probes, because released
+ * imports send them.
+ *
+ * The node keeps nothing between two checks, so rules see only the stored state and the request's earlier appends.
+ * Sending a stream's planned events with each check would run the stages again for every batch, and they may call other
+ * services. A list of event types cannot replace the sample events, because a user's model may have the same type with
+ * other fields.
  */
 import type { AppendRequest, AppendResult } from './customer-store.js';
 import type { RingfoldError } from './errors.js';

@@ -1,4 +1,7 @@
-/** Two systems may give one customer number to two people. See docs/internals/decisions/0084-local-numbers.md. */
+/**
+ * Two systems may give one customer number to two people. `sources/ready/vendor-proofs.ts` decides which numbers are
+ * local.
+ */
 import { normalEmail, normalPhone } from '../model/normal-forms.js';
 import { isSameName, wordsOf } from './person-names.js';
 import { isRedacted } from './profile/facts.js';

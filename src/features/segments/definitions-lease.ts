@@ -1,7 +1,16 @@
 /**
- * Lets answers about one person do without the definitions' partition
- * (docs/internals/decisions/0074-leased-segment-definitions.md). A lease counts from when its read was sent, and a change
- * outlasts every lease before it returns. So a call that begins after a change has returned sees it, or says that it may not.
+ * Lets answers about one person do without the definitions' partition. A lease counts from when its read was sent, and
+ * a change outlasts every lease before it returns. So a call that begins after a change has returned sees it, or says
+ * that it may not.
+ *
+ * Without it, one node would take part in every such call, and all would fail while that partition is down. The owner
+ * keeps no record of leases, so they work on both engines. With the definitions in the cluster record, a change would
+ * have to wait for every node, including one that is down.
+ *
+ * - An unchanged repeat of a change waits too, because the first attempt may have failed before its wait was over.
+ * - `member`, `members`, `why`, exports and the job always read the definitions. They decide who gets a message, and a
+ *   handler of `entered` must find the definition that caused it.
+ * - A restore does not wait for leases, so a node may answer without the restored segments until its lease ends.
  */
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';

@@ -1,6 +1,14 @@
 /**
  * A ready mapping also reads files that only resemble its vendor's. Their ids are local numbers: another system may use
- * the same ones for other people. See docs/internals/decisions/0084-local-numbers.md.
+ * the same ones for other people.
+ *
+ * If they counted as the vendor's numbers, two lists that count from 1 would give strangers each other's profile and
+ * consent. Refusing such files would break imports that work, and ignoring their ids would leave a consent at a
+ * customer's former address.
+ *
+ * So such a file keeps its mapping, source, list name and append ids, but its id is stored as `localNumber`, which is
+ * neither indexed nor claimed. A local number only finds candidates, and a full name, a phone number or an address must
+ * confirm the match. This file lists the columns that only a vendor writes. A webhook's key proves its vendor.
  */
 import { counted } from '../../lib/text/printable.js';
 import type { MappedRecord } from '../mapped-record.js';

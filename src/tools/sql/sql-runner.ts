@@ -1,11 +1,13 @@
 /**
- * `ringfold sql` copies data into a DuckDB in this process, and runs the queries there
- * (docs/internals/decisions/0048-sql-runs-in-the-command.md). It reads through the client, so the account's rights and
- * masks apply.
+ * `ringfold sql` copies data into a DuckDB in this process, and runs the queries there. It reads through the client, so
+ * the account's rights and masks apply.
  *
  * The tables and their position in the feed change in one transaction (`local-copy.ts`), so a mirror on disk can be
  * updated incrementally. An update applies removals and redactions, and rewrites a file that held erased data. The
  * user's statements cannot change a mirror.
+ *
+ * DuckDB cannot run in a node, because it is no sandbox: it exceeds its memory limit, can ignore an interrupt, and
+ * reads any file of its process.
  */
 
 import { rmSync } from 'node:fs';

@@ -1,4 +1,11 @@
-/** One update of the tables from the cluster. docs/internals/decisions/0048-sql-runs-in-the-command.md explains it. */
+/**
+ * One update of the tables from the cluster.
+ *
+ * One subscription supplies events, removals, redactions and changes of links. States and persons are looked up for the
+ * changed customers, because only nodes have the model. Orders and payments are derived again for each changed person,
+ * by the ledger that nodes use. Feeds do not report truncations, so an update asks where the streams begin that are due
+ * for one.
+ */
 import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';

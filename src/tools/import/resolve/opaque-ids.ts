@@ -61,6 +61,13 @@ type Identification =
  * Assigns customer ids with `--identify`. The node's `identify` finds the chosen customer or creates it with an opaque
  * id, claims the record's identifiers, and links customers. The resolver runs before that call, so it knows a new
  * customer under a provisional id, such as its email address.
+ *
+ * The resolver comes first because a file has evidence that no identifier carries: a stored order, a name, or a phone
+ * number without its country code. All of a record's events go to one customer, and an order goes to the customer who
+ * has it already. So `get` never counts an order twice, and a repeated import meets its own append ids.
+ *
+ * A stored customer is adopted only when a file names it. A pass over the whole store would make a small import slow,
+ * and would decide who owns a shared address without any evidence.
  */
 export class OpaqueIds implements IdScheme<LookedUpRecord> {
   readonly #parts: Parts;

@@ -11,7 +11,10 @@ const SUPPRESSED: Remark = {
     '--on-removed restore. A later order, payment or registration begins a new customer.',
 };
 
-/** Counts the dropped records of removed persons. No option imports them. */
+/**
+ * Counts the dropped records of removed persons. No option imports them, because a command line must not undo an
+ * erasure request.
+ */
 export class SuppressedRecords {
   eventCount = 0;
   readonly #remarks: Remarks;

@@ -7,6 +7,9 @@
  * - An unchanged cell does not undo a change that another source has made to the profile.
  * - A changed cell replaces a value from a program or a dated list only with `--on-change correct`.
  * - A consent without a date never overrides a withdrawal.
+ *
+ * Each event names its list in the metadata field `list`, so the import needs no state of its own. A change gets the
+ * time of the import, and is appended with an expected revision.
  */
 import { compareConsents, consentEvents } from './consent-difference.js';
 import { consentIn } from './dated-row.js';
