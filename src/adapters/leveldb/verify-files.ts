@@ -1,6 +1,6 @@
 /**
  * Verifies LevelDB's files without LevelDB. The modules in `verify/` parse its formats: MANIFEST, tables and
- * write-ahead files. They only read.
+ * write-ahead files. They only read. An unknown field counts as damage, so a change of LevelDB's format is noticed.
  *
  * A write that a crash has torn was never acknowledged, and is not damage. Damage that looks exactly like such a write
  * goes unnoticed (`verify/torn-tail.ts`). Everything else that fails a checksum or is missing becomes a finding, with

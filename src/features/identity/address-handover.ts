@@ -10,7 +10,8 @@
  * holder.
  *
  * A user who orders as a guest with her former address thus becomes two persons, with a warning. A link mends that,
- * while a wrong erasure may be final.
+ * while a wrong erasure may be final. A sale does not record how its buyer was named, so `address-reused` can also be
+ * about a sale that named the customer by id.
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';

@@ -12,6 +12,8 @@
  * - The read of the customer whose id is an address counts only if it finds nobody. If that customer appears later,
  *   readers presume the link.
  * - The customers that `identify` has seen only tell a reading whom to ask first. It follows the links that it finds.
+ * - A new customer and its device or contact are claimed at once, because each claim has its own guard.
+ * - A new buyer's final checks run at once, because each follows the last write that can change its answer.
  *
  * These steps must stay in order: a claim, its customer's identity, the partner's half of the link, the check for a
  * removal, and the caller's events. The second check for a removed sale follows the read of the ledgers, and the person

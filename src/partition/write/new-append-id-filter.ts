@@ -26,7 +26,8 @@ interface Filter {
  *
  * A retry gets its first answer however late it comes, so every replica would otherwise look up each id, and nearly
  * always find nothing. Skipping that saves 5 % of an append's CPU time. The filters exist because ids arrive out of
- * order under load. The time is stored with the applied index, so every batch, snapshot and new partition has it.
+ * order under load. The time is stored with the applied index, so every batch, snapshot and new partition has it. Every
+ * row of an append id must pass through this filter when it is written.
  *
  * The customer's row cannot keep its latest id instead. A restored removal has only the customer's digest, so it could
  * not update that row, and a late retry would count as new.

@@ -41,7 +41,10 @@ const REFLECTION_ANSWER_BYTES = 64 * 1024;
 /** Takes a message with its prefix. Rejects with a gRPC status. */
 type Decompress = (message: Buffer, encoding: string) => Buffer | Promise<Buffer>;
 
-/** The call that grpc-js hands to the first interceptor. These fields are not in the public types. */
+/**
+ * The call that grpc-js hands to the first interceptor. These fields are not in the public types. The tests of callers'
+ * memory and of request counts fail if grpc-js changes them.
+ */
 interface BaseCall extends ServerInterceptingCallInterface {
   readonly stream: ServerHttp2Stream;
   readonly metadata: Metadata;

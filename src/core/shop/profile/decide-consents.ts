@@ -1,7 +1,7 @@
 /**
  * Turns the answers about a consent into events. Folds know nothing of sources: for them, the latest event counts. So
  * segments, SQL and consumers need only one rule. A late withdrawal therefore gets the time of the consent that it
- * ends, and `withdrawnAtMs` can be later than the opt-out.
+ * ends.
  *
  * Invariants:
  * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.

@@ -7,8 +7,8 @@
  * old one. After a crash between the two, the money counts twice until the sale is planned again. It is never lost.
  *
  * The latest statement names the buyer. A writer searches again after it has placed or moved a sale, so the last of
- * several writers sees all copies. A sale moves between a caller's id and a vendor's guest only if their addresses
- * differ. Otherwise an application and a webhook would take it from each other in turn.
+ * several writers sees all copies. A sale moves between a caller's id and a vendor's guest only if their addresses or
+ * customer numbers differ. Otherwise an application and a webhook would take it from each other in turn.
  */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
