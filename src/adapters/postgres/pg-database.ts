@@ -89,6 +89,10 @@ export class PgDatabase implements SqlDatabase {
     };
   }
 
+  /**
+   * Replaces all connections. This happens when one turns read-only or silent, a new one reaches another server, or a
+   * fence does not match, because the others may lead to a former primary too.
+   */
   reconnect(): void {
     for (const pool of Object.values(this.#pools)) pool.replaceAll();
   }

@@ -31,7 +31,7 @@ interface Watch {
  * a replacement would stall too. A silent connection is replaced. Each statement begins with a comment that identifies
  * its connection, and the watchdog looks for it in `pg_stat_activity`.
  *
- * A time limit ends the caller's wait, and not the session, because no way to end a statement is safe:
+ * A time limit ends the caller's wait, and not the session, because the usual ways to end a statement fail here:
  * - Closing the socket leaves the process waiting for its lock or standby.
  * - `statement_timeout` does not end a commit's wait for a standby, and pgbouncer refuses it as a startup parameter.
  * - A cancel request makes that commit visible and reports success, although no standby has it.

@@ -30,7 +30,10 @@ export class RecentPace {
     return this.#finished * Math.exp(Math.min(0, this.#finishedAtMs - nowMs) / MEMORY_MS);
   }
 
-  /** Returns the time that a call should have left when it starts. */
+  /**
+   * Returns the time that a call should have left when it starts. A call that must wait and has less is refused,
+   * because it would probably waste its work.
+   */
   neededMs(rounds: number): number {
     return SAFETY_FACTOR * this.#roundMs * rounds;
   }

@@ -5,8 +5,8 @@
  * - Only a value that `get` can return is in a chunk. Every other one was zeroed, also in released chunks.
  * - Readers get copies, so entries can move or be zeroed at any time.
  * - Every chunk but the one being filled is at least half full.
- * - A cache's chunks are its own. Each copy of a partition has its own caches, so a copy that is dropped, damaged or
- *   split zeroes them without a search. Later removals would not reach them.
+ * - Each copy of a partition has its own caches and chunks. They are zeroed when the copy is dropped, damaged or split,
+ *   because later removals would not reach them.
  *
  * A full collection visits every object. With an object for each state and row, a million customers stop all lookups
  * for over 100 ms at a time. Here each hit pays for a copy instead, and the garbage collector does not zero the copies

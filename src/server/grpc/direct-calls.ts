@@ -6,7 +6,7 @@
  * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections. A
  * handler runs only when its request has ended, because a second message must fail the call before it has an effect.
  *
- * This replaces a listener that grpc-js does not document. If the node does not recognise that listener, it logs a
+ * This file replaces a listener that grpc-js does not document. If the node does not recognise that listener, it logs a
  * warning and leaves all calls to grpc-js. A test compares the answers of both paths: a direct one only lacks the
  * headers `date` and `grpc-encoding: identity`. Interceptors and the idle timeout of grpc-js would not see direct
  * calls.
