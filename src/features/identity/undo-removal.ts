@@ -2,7 +2,7 @@
  * Ends what `remove --person` has left of a customer whose events are back. Every step can be repeated.
  *
  * - It records a lifting instead of deleting a suppression, because removal logs and lists would add that again
- *   (`core/suppression.ts`). Earlier releases ignore the liftings there, and keep the person suppressed.
+ *   (`suppression.ts`). Earlier releases ignore the liftings there, and keep the person suppressed.
  * - It lifts only the names that the removal has recorded for this customer (`removal-scope.ts`). Without such a
  *   record, the restored events give the names.
  * - It claims the identifiers before it lifts, so that a webhook cannot create a second customer.
