@@ -25,7 +25,6 @@ import type {
   WriteRefusal,
 } from './consume-types.js';
 import type { Identifiers, Person, PersonLookupOptions } from './people-types.js';
-import type { Mistake, MistakesIn } from './result-check-types.js';
 import type { CustomerChanges, WriteOptions, WriteResult } from './value-types.js';
 
 /** The client's calls for one kind of aggregate, with the types of its model. */
@@ -65,13 +64,13 @@ export interface AggregateClient<Defined extends Aggregate> {
    * Like `Client.consume`, for the events of this aggregate. `eventTypes` narrows their type. The type of the
    * consumer's own state comes from the handler: `(event, { state }: Attempt<{ orders: number }>) => …`.
    *
-   * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names. Set it
-   * anyway to have the compiler check their data.
+   * In a result, this aggregate's events need no `aggregate`, unless `customer` has events of the same names. The
+   * compiler accepts any event there, because the node's model may accept more than this definition. To have one
+   * checked, write `{ type, data } satisfies TypedEvent<typeof wallet>`.
    */
   consume<State = unknown, Result extends TypedResult<Defined> = never>(
     name: string,
-    handler: Mistake<MistakesIn<Defined, Result>> &
-      TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
+    handler: TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
   ): Consumer;
   consume<
     Type extends EventTypeOf<Defined> = EventTypeOf<Defined>,
@@ -84,24 +83,21 @@ export interface AggregateClient<Defined extends Aggregate> {
     name: string,
     options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer' | 'onRefused'> & {
       onRefused?:
-        | (Mistake<MistakesIn<Defined, RefusalResult>> &
-            TypedHandler<
-              Defined,
-              WriteRefusal<
-                TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
-                NoInfer<TimerData>
-              >,
-              State,
-              RefusalResult
-            >)
+        | TypedHandler<
+            Defined,
+            WriteRefusal<TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, NoInfer<TimerData>>,
+            State,
+            RefusalResult
+          >
         | undefined;
-      onTimer?:
-        | (Mistake<MistakesIn<Defined, TimerResult>> &
-            TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult>)
-        | undefined;
+      onTimer?: TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult> | undefined;
     },
-    handler: Mistake<MistakesIn<Defined, Result>> &
-      TypedHandler<Defined, TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, State, Result>,
+    handler: TypedHandler<
+      Defined,
+      TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
+      State,
+      Result
+    >,
   ): Consumer;
 }
 
@@ -132,6 +128,7 @@ type EventFor<Defined extends Aggregate, Target> = Target extends Aggregate
 
 type OneOrMany<Item> = Item | readonly Item[];
 
+/** `Result` adds nothing to `TypedResult`. It stays because released programs can pass it to `consume`. */
 type TypedHandler<Defined extends Aggregate, Subject, State, Result> = (
   subject: Subject,
   attempt: Attempt<State>,
@@ -141,7 +138,7 @@ type UntypedResult = Awaited<ReturnType<EventHandler>>;
 
 type TypedResult<Defined extends Aggregate> = Exclude<UntypedResult, Effects> | HintedEffects<Defined>;
 
-/** Accepts the same as `Effects`. The hints make editors suggest events, and the compiler keep literals for the check. */
+/** Accepts the same as `Effects`. The hints make editors suggest events, and keep the types of literals. */
 interface HintedEffects<Defined extends Aggregate> extends Omit<Effects, 'append'> {
   append?: readonly HintedAppend<Defined>[] | undefined;
 }

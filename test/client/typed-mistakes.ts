@@ -1,5 +1,5 @@
 /** Mistakes that must not compile. Each comment quotes the compiler's error, which the test of the package compares. */
-import { type Client, customer, defineAggregate } from '../../src/client/index.js';
+import { type Client, customer, defineAggregate, type TypedEvent } from '../../src/client/index.js';
 import { z } from '../../src/core/model/index.js';
 
 const wallet = defineAggregate({
@@ -44,70 +44,33 @@ wallets.write('ana', { appends: [{ aggregate: 'wallet', events: { type: 'lost', 
 // @ts-expect-error is not assignable
 wallets.write('ana', { appends: [{ events }, { aggregate: customer, events }] });
 
-// @ts-expect-error there is no event 'recieved': did you mean 'received'?
-wallets.consume('a', () => ({ append: [{ customerId, events: { type: 'recieved', data } }] }));
-// @ts-expect-error there is no event 'receive': did you mean 'received'?
-wallets.consume('a', { eventTypes: ['received'] }, async ({ data }) => {
-  if (data.amount === 0) return;
-  if (data.amount === 1) return { state: 1 };
-  return {
-    append: [
-      { customerId, aggregate: 'cart', events },
-      { customerId, events: [events, { type: 'receive', data }] },
-    ],
-  };
-});
-// @ts-expect-error wallet has no event 'lost'
+// A consumer's result is checked where the program asks for it.
+type WalletEvent = TypedEvent<typeof wallet>;
 wallets.consume('a', () => ({
-  append: [{ customerId, aggregate: 'wallet', events: { type: 'lost', data } }],
-}));
-// @ts-expect-error the event 'received' has wrong or missing data.amount
-wallets.consume('a', (_) => ({
-  append: [{ customerId, aggregate: 'wallet', events: { type: 'received', data: { amount: '1' } } }],
-}));
-// @ts-expect-error the event 'received' has wrong or missing data.amount
-wallets.consume('a', () => ({
-  append: [{ customerId, aggregate, events: { type: 'received', data: { amont: 1 } } }],
-}));
-// @ts-expect-error the event 'rated' has wrong or missing data.tier
-wallets.consume('a', () => ({
-  append: [{ customerId, aggregate, events: { type: 'rated', data: { tier: 'lead' } } }],
-}));
-// @ts-expect-error there is no event 'taged': did you mean 'tagged'?
-customers.consume('a', () => ({ append: [{ customerId, events: { type: 'taged', data } }] }));
-// @ts-expect-error the event 'tagged' has wrong or missing data.tag
-customers.consume('a', () => ({ append: [{ customerId, events: { type: 'tagged', data } }] }));
-wallets.consume(
-  'a',
-  // @ts-expect-error there is no event 'ratted': did you mean 'rated'?
-  { onTimer: (_) => ({ append: [{ customerId, events: { type: 'ratted', data } }] }) },
-  () => {},
-);
-// @ts-expect-error there is no event 'Received': did you mean 'received'?
-wallets.consume('a', () => ({
-  append: ['bo'].map((customerId) => ({ customerId, events: { type: 'Received', data } })),
+  append: [
+    { customerId, aggregate, events: { type: 'rated', data: { tier: 'tin' } } satisfies WalletEvent },
+    // @ts-expect-error Did you mean '"received"'?
+    { customerId, events: { type: 'recieved', data } satisfies WalletEvent },
+    // @ts-expect-error Type '"lost"' is not assignable
+    { customerId, aggregate, events: [events, { type: 'lost', data }] satisfies WalletEvent[] },
+    // @ts-expect-error Type 'string' is not assignable to type 'number'
+    { customerId, aggregate, events: { type: 'received', data: { amount: '1' } } satisfies WalletEvent },
+    // @ts-expect-error Type '"lead"' is not assignable
+    { customerId, aggregate, events: { type: 'rated', data: { tier: 'lead' } } satisfies WalletEvent },
+  ],
 }));
 
 const member = customer.extend({
   stateVersion: 1,
   events: { 'shop.joined': { schema: z.strictObject({}), fold: () => ({}) } },
 });
-// @ts-expect-error customer has no event 'lost'
-client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'lost', data } }] }));
-// @ts-expect-error the event 'tagged' has wrong or missing data.tag
-client.for(member).consume('a', () => ({ append: [{ customerId, events: { type: 'tagged', data } }] }));
-
-wallets.consume(
-  'a',
-  // @ts-expect-error the event 'rated' has wrong or missing data.tier
-  { onRefused: (_) => ({ append: [{ customerId, aggregate, events: { type: 'rated', data } }] }) },
-  () => {},
-);
-wallets.consume(
-  'a',
-  // @ts-expect-error there is no event 'ratted': did you mean 'rated'?
-  { onRefused: (_) => ({ append: [{ customerId, events: { type: 'ratted', data } }] }) },
-  () => {},
-);
+type MemberEvent = TypedEvent<typeof member>;
+client.for(member).consume('a', () => ({
+  append: [
+    { customerId, events: { type: 'shop.joined', data: {} } satisfies MemberEvent },
+    // @ts-expect-error Did you mean '"tagged"'?
+    { customerId, events: { type: 'taged', data: { tag: 'a' } } satisfies MemberEvent },
+  ],
+}));
 // @ts-expect-error Property 'tier' does not exist
 wallets.consume('a', { eventTypes: ['received'], onRefused: ({ event }) => event?.data.tier }, () => {});

@@ -75,7 +75,7 @@ client
   .for(wallet as Aggregate)
   .consume('a', () => ({ append: [{ customerId, aggregate: 'cart', events: tagged }] }));
 
-// Events whose types say too little for a check.
+// Events with loose types.
 const rating = { tier: 'gold', at: new Date(), by: ['bo'] as const, extra: 1 };
 const aggregate = 'wallet';
 wallets.consume('a', () => ({ append: [{ customerId, aggregate, events: { type: text, data: {} } }] }));
@@ -229,5 +229,5 @@ export const genericDefinition = <State, Schemas extends Record<string, unknown>
   definition: AggregateDefinition<'counter', State, Schemas>,
 ) => defineAggregate(definition);
 
-// The annotation turns the check off.
+// A result can be annotated.
 wallets.consume('a', (): Effects => ({ append: [{ customerId, events: { type: 'receive', data: 1 } }] }));

@@ -101,6 +101,8 @@ export const OTHER_PROMISES: Guards = {
     ['compat/import-after-upgrade', 'files that commit 4faa682 has imported'],
     ['compat/fourth-release', "testReleasedShop('fourth')"],
     ['compat/fifth-release', "testReleasedShop('fifth')"],
+    ['compat/typed-programs', 'compile against the published declarations'],
+    ['compat/typed-programs', 'stores its results where that release did'],
   ],
   'A cluster serves requests during an upgrade': [
     ['compat/rolling-upgrade', 'testRaftRollingUpgrade(RELEASE_OF_PREVIOUS_LEVEL)'],

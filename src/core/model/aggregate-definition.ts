@@ -114,7 +114,7 @@ export interface DefinedAggregate<Type extends string, State, Event, Stored = Ev
   /** These two carry types for `EventOf` and `StoredEventOf`. They do not exist at run time. */
   readonly '~event'?: Event;
   readonly '~stored'?: Stored;
-  /** Carries the type for `DefaultVersionOf`. It is a method, so that it makes no aggregate unassignable. */
+  /** Carries a type argument that released programs can pass. As a method, it makes no aggregate unassignable. */
   '~defaultVersion'?(version: DefaultVersion): void;
 }
 
@@ -122,10 +122,6 @@ export interface DefinedAggregate<Type extends string, State, Event, Stored = Ev
 export type InferDefaultVersion<Version> = [Version] extends [unknown]
   ? unknown
   : { events: Record<string, { defaultVersion?: Version }> };
-
-/** `never` if it is certain that no event of the aggregate has a `defaultVersion`. */
-export type DefaultVersionOf<Defined extends Aggregate> =
-  Defined extends DefinedAggregate<string, unknown, unknown, unknown, infer Version> ? Version : number;
 
 /**
  * The events that can be appended: the union of `{ type, data }` with each schema's input. `*` adds any other type.
