@@ -1,7 +1,8 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Chart, drawCharts } from './charts.js';
-import { type Report, renderResults } from './report.js';
+import type { Report } from './report.js';
+import { renderResults } from './results-page.js';
 
 /** Writes the report as JSON, and its charts beside it. */
 export function saveReport(report: Report, file: string): void {
