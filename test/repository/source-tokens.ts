@@ -1,6 +1,6 @@
 /** TypeScript cut into tokens, as far as the import rules need it: what is code, what is a string, what is a comment. */
 export interface Token {
-  kind: 'word' | 'string' | 'punctuation';
+  kind: 'word' | 'string' | 'number' | 'punctuation';
   /** Without the quotes for strings. */
   text: string;
   line: number;
@@ -47,9 +47,10 @@ function mayBeginExpression(before: Token | undefined): boolean {
 }
 
 function addTokens(tokens: Token[], piece: RegExpExecArray, line: number): void {
-  const { string, template, word, punctuation } = piece.groups ?? {};
+  const { string, template, word, number, punctuation } = piece.groups ?? {};
   if (string !== undefined) tokens.push({ kind: 'string', text: string.slice(1, -1), line });
   if (word !== undefined) tokens.push({ kind: 'word', text: word, line });
+  if (number !== undefined) tokens.push({ kind: 'number', text: number, line });
   if (punctuation !== undefined) tokens.push({ kind: 'punctuation', text: punctuation, line });
   if (template === undefined) return;
   tokens.push({ kind: 'string', text: template.slice(1, -1), line });
