@@ -101,6 +101,7 @@ export const OTHER_PROMISES: Guards = {
     ['compat/import-after-upgrade', 'files that commit 4faa682 has imported'],
     ['compat/fourth-release', "testReleasedShop('fourth')"],
     ['compat/fifth-release', "testReleasedShop('fifth')"],
+    ['compat/sixth-release', "testReleasedShop('sixth')"],
     ['compat/typed-programs', 'compile against the published declarations'],
     ['compat/typed-programs', 'stores its results where that release did'],
   ],
@@ -108,6 +109,7 @@ export const OTHER_PROMISES: Guards = {
     ['compat/rolling-upgrade', 'testRaftRollingUpgrade(RELEASE_OF_PREVIOUS_LEVEL)'],
     ['compat/fourth-release', "testPostgresRollingUpgrade('fourth')"],
     ['compat/fifth-release', "testPostgresRollingUpgrade('fifth')"],
+    ['compat/sixth-release', "testPostgresRollingUpgrade('sixth')"],
   ],
   'The gate runs these guards': [['runner/tiers', 'the gate runs each file that is named for it']],
 };

@@ -6,6 +6,7 @@ const HEAVY = [
   'test/compat/other-rolling-upgrades.process.test.ts',
   'test/compat/fourth-release.gate.process.test.ts',
   'test/compat/fifth-release.gate.process.test.ts',
+  'test/compat/sixth-release.gate.process.test.ts',
   'test/engines/postgres/contract.gate.process.test.ts',
   'test/engines/postgres/newest.process.test.ts',
   'test/mutants/reverted-fixes.process.test.ts',
