@@ -25,13 +25,13 @@ export function tokensOf(source: string): Token[] {
   let line = 1;
   let at = 0;
   while (at < source.length) {
-    const expression = matchAt(REGULAR_EXPRESSION, source, at);
+    const expression = source[at] === '/' ? matchAt(REGULAR_EXPRESSION, source, at) : null;
     const piece =
       expression && mayBeginExpression(tokens.at(-1))
         ? expression
         : (matchAt(PIECE, source, at) as RegExpExecArray);
     addTokens(tokens, piece, line);
-    line += piece[0].split('\n').length - 1;
+    if (piece[0].includes('\n')) line += piece[0].split('\n').length - 1;
     at += piece[0].length;
   }
   return tokens;

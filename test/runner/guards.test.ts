@@ -4,7 +4,8 @@ import { codeBlocks } from '../docs/markdown.js';
 import { commandsOf, exchangesOf } from '../docs/transcript.js';
 import { REVERTED_FIXES } from '../mutants/mutants.js';
 import { ciFunction } from './ci-script.js';
-import { COMMANDS, GUARANTEES, OTHER_PROMISES } from './guards.js';
+import { FURTHER_GUARDS, LAWS } from './gate-files.js';
+import { COMMANDS, GUARANTEES, type Guard, IDEAS, OTHER_PROMISES } from './guards.js';
 import { gateFiles } from './test-files.js';
 
 const ADVICE = "test/runner/guards.ts must name a guard for each, in the README's order";
@@ -12,17 +13,46 @@ const gate = gateFiles();
 /** A test that is commented out guards nothing. */
 const codeOf = (file: string) => readFileSync(file, 'utf8').replace(/^ *(\/\/.*|\/\*[\s\S]*?\*\/)/gm, '');
 
-it.for(Object.entries({ ...GUARANTEES, ...COMMANDS, ...OTHER_PROMISES }))(
-  'the gate guards: %s',
-  ([, guards]) => {
-    const missing = guards.filter(
-      ([name, text]) => !gate.some((file) => file.startsWith(`test/${name}.`) && codeOf(file).includes(text)),
-    );
-    expect(missing, 'return these tests to the gate, or give test/runner/guards.ts their new names').toEqual(
-      [],
-    );
-  },
-);
+const nameOf = (file: string) => file.slice('test/'.length, file.indexOf('.'));
+const missingIn = (files: readonly string[], guards: readonly Guard[]) =>
+  guards.filter(
+    ([name, text]) => !files.some((file) => nameOf(file) === name && codeOf(file).includes(text)),
+  );
+
+const GUARDS = { ...GUARANTEES, ...COMMANDS, ...OTHER_PROMISES };
+const FILES = { ...LAWS, ...FURTHER_GUARDS };
+
+it.for(Object.entries(GUARDS))('the gate guards: %s', ([, guards]) => {
+  const advice = 'return these tests to the gate, or give test/runner/guards.ts their new names';
+  expect(missingIn(gate, guards), advice).toEqual([]);
+});
+
+it.for(Object.entries(IDEAS))('`npm test` has a test of: %s', ([, guards]) => {
+  const quick = gate.filter((file) => !file.includes('.gate.'));
+  const advice = 'return these tests to `npm test`, or name others in test/runner/guards.ts';
+  expect(missingIn(quick, guards), advice).toEqual([]);
+});
+
+it('the gate has every law and every further guard', () => {
+  const names = gate.map(nameOf);
+  const missing = Object.values(FILES)
+    .flat()
+    .filter((name) => !names.includes(name));
+  expect(
+    missing,
+    'return these files to the gate, or give test/runner/gate-files.ts their new names',
+  ).toEqual([]);
+});
+
+it('each `.gate` file names the promise that it guards', () => {
+  const listed = [
+    ...Object.values(GUARDS).flatMap((guards) => guards.map(([name]) => name)),
+    ...Object.values(FILES).flat(),
+  ];
+  const unlisted = gate.filter((file) => file.includes('.gate.') && !listed.includes(nameOf(file)));
+  const advice = 'list these files in test/runner/gate-files.ts, or rename them to `.slow` or `.process`';
+  expect(unlisted, advice).toEqual([]);
+});
 
 it('each guarantee of the README has guards', () => {
   const [section] = /(?<=^## Guarantees\n)[\s\S]*?(?=^## )/m.exec(readFileSync('README.md', 'utf8'))!;

@@ -1,6 +1,7 @@
 /**
  * What Ringfold promises, and the tests in the gate that guard each promise. guards.test.ts fails if a guard leaves
  * the gate, or if the README gains a guarantee or a command without one. Make a slow guard faster; do not move it.
+ * gate-files.ts lists the gate's other files.
  */
 
 /** A file in `test/` without its tier's ending, and a text that it contains, usually the name of a test. */
@@ -112,4 +113,22 @@ export const OTHER_PROMISES: Guards = {
     ['compat/sixth-release', "testPostgresRollingUpgrade('sixth')"],
   ],
   'The gate runs these guards': [['runner/tiers', 'the gate runs each file that is named for it']],
+};
+
+/** The five ideas of docs/internals/architecture.md. These guards stay in `npm test`. */
+export const IDEAS: Guards = {
+  gossip: [['adapters/swim/gossip', 'nodes find each other through one address']],
+  ring: [
+    ['adapters/hashring-ring', 'prefers the nodes clockwise from a key'],
+    ['core/cluster/placement', 'has all nodes lead about as much'],
+  ],
+  log: [
+    ['engines/raft/consensus/figure-2', 'deletes an entry that conflicts'],
+    ['contract/append', 'numbers events from 0 without gaps'],
+  ],
+  fold: [['contract/lookup', 'sees the state at any revision and at any time']],
+  client: [
+    ['client/route-updates', 'a client knows the owner of every part'],
+    ['client/exchange-stream', 'sends a burst in several messages'],
+  ],
 };

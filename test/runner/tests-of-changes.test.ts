@@ -6,7 +6,7 @@ import { testsOfChanges } from './tests-of-changes.js';
 const TESTS = testFiles();
 
 it.each([
-  ['src/tools/import/compare/new-file.ts', ['test/tools/import/']],
+  ['src/tools/backup/repository/new-file.ts', ['test/tools/backup/']],
   ['src/client/index.ts', ['test/client/']],
   ['src/adapters/postgres/pool.ts', ['test/adapters/', 'test/engines/postgres/']],
   ['src/main.ts', ['test/cli/']],
@@ -18,6 +18,23 @@ it.each([
   ['scripts/build.mjs', ['test/repository/']],
 ])('a change of %s runs %j', (file, filters) => {
   expect(testsOfChanges([file], TESTS)).toEqual(filters);
+});
+
+it.each([
+  ['src/features/identity/identify.ts', 'tools/import/global-ids'],
+  ['src/features/identity/identify.ts', 'features/webhooks/gone-orders'],
+  ['src/features/profiles/report.ts', 'tools/backup/'],
+  ['src/features/webhooks/route.ts', 'features/profiles/consent-sources'],
+  ['src/core/shop/sales/plan-sale.ts', 'tools/sql/feed-folds'],
+  ['src/service/shop/unfinished-sales-job.ts', 'features/reports/outages'],
+  ['src/sources/ready/stripe.ts', 'features/identity/removed-sales'],
+  ['src/tools/import/compare/lists.ts', 'features/identity/former-addresses'],
+  ['src/tools/input/lines.ts', 'tools/import/workbooks'],
+  ['src/cli/output/print-import.ts', 'tools/import/reconciliation'],
+])('a change of %s also runs the worked cases in %s', (file, cases) => {
+  const filters = testsOfChanges([file], TESTS);
+  const found = TESTS.filter((test) => filters.some((filter) => test.includes(filter)));
+  expect(found).toContainEqual(expect.stringContaining(`test/${cases}`));
 });
 
 it('names each test once', () => {

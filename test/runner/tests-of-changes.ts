@@ -1,18 +1,36 @@
 import { posix } from 'node:path';
 
+/**
+ * The worked cases of the shop's rules. A case sends its records through several entrances, such as an import, a
+ * webhook and a tracked message. So it runs most parts of the shop, whichever folder it is in.
+ */
+const SHOP_CASES = ['test/features/', 'test/tools/import/', 'test/tools/sql/feed-folds'];
+
 /** Code whose tests are not, or not only, in the directory with its name. Each key is the beginning of a path. */
 const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'src/adapters/openid/': ['test/server/http/'],
   'src/adapters/postgres/': ['test/engines/postgres/'],
   'src/api/': ['test/server/', 'test/service/'],
+  'src/cli/': SHOP_CASES,
   'src/codec/': ['test/compat/'],
+  'src/codec/shop/': SHOP_CASES,
   'src/core/feature-levels.ts': ['test/compat/'],
   'src/core/raft/': ['test/engines/raft/', 'test/sim/'],
-  'src/core/shop/': ['test/features/reports/', 'test/tools/import/'],
+  'src/core/shop/': SHOP_CASES,
   'src/engines/': ['test/compat/'],
-  'src/server/tracking/': ['test/features/tracking/'],
+  'src/features/': SHOP_CASES,
+  'src/features/identity/': ['test/tools/backup/'],
+  'src/features/profiles/': ['test/tools/backup/'],
+  'src/server/tracking/': SHOP_CASES,
+  'src/service/shop/': SHOP_CASES,
   'src/service/subscribe/': ['test/tools/backup/positions-after-restore'],
-  'src/sources/': ['test/features/webhooks/', 'test/tools/import/'],
+  'src/sources/': SHOP_CASES,
+  'src/tools/backup/removals/listed-suppressions.ts': SHOP_CASES,
+  'src/tools/histories/': SHOP_CASES,
+  'src/tools/import/': SHOP_CASES,
+  'src/tools/input/': SHOP_CASES,
+  'src/tools/sql/': ['test/features/segments/traits'],
+  'src/tools/terminal/': SHOP_CASES,
   'proto/': ['test/clients/', 'test/compat/'],
   'examples/': ['test/docs/'],
   'README.md': ['test/docs/'],

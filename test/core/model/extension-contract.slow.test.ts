@@ -26,6 +26,9 @@ it('gives the nodes of these tests the extension', async () => {
   expect((await stateOf(node.store, 'ana')).state).toMatchObject({ hasEvents: true });
 });
 
-describe.each(['persons', 'reports', 'tracking', 'tracked-orders', 'segments'])('%s', async (subject) => {
-  await import(`../../contract/shop/${subject}.test.ts`);
-});
+describe.each(['persons', 'reports.gate', 'tracking.gate', 'tracked-orders.gate', 'segments.gate'])(
+  '%s',
+  async (subject) => {
+    await import(`../../contract/shop/${subject}.test.ts`);
+  },
+);

@@ -26,7 +26,7 @@ export async function injectAll(
     expect(await run.end()).toEqual([]);
   }
   const removed = new Set(runs.flatMap((run) => [...run.removed]));
-  // The promised time is checked on the simulated clock, in test/scenarios/erasure-rounds.test.ts.
+  // The promised time is checked on the simulated clock, in test/scenarios/erasure-rounds.gate.test.ts.
   expect(await leftOnDisks(options.cluster, removed)).toEqual([]);
   expect(await differencesOnDisk(options.cluster)).toEqual([]);
   console.log(

@@ -40,6 +40,17 @@ function newId(where: 'down' | 'up'): string {
       return `user-${serial}`;
 }
 
+/** A report also reads the hidden customer of the id, whose partition depends on the cluster's key. */
+async function newWritableId(): Promise<string> {
+  const { hiddenIds } = shop.node.features.people.services;
+  await hiddenIds.load(shop.context);
+  for (;;) {
+    const value = newId('up');
+    if (hiddenIds.of({ kind: 'customer', value }).every((id) => shop.cluster.partitionOf(id) !== down))
+      return value;
+  }
+}
+
 /**
  * Prepares several stories, and sends the last statement of each while the partition is down. Returns the stories that
  * were acknowledged. The others have a hidden customer in that partition.
@@ -295,7 +306,7 @@ it('does not remove an imported account without the customer that its webhook ha
 });
 
 it('applies an opt-out to all who can be reached, and then fails', async () => {
-  const [reached, unreached] = [newId('up'), newId('down')];
+  const [reached, unreached] = [await newWritableId(), newId('down')];
   const events = [
     anEvent('registered', { email: 'family@example.com' }),
     { ...anEvent('consent-given', { purpose: 'news' }), occurredAtMs: Date.parse(day(1)) },
