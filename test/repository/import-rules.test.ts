@@ -67,6 +67,11 @@ describe('the import rules', () => {
       { path: 'codec/shop/people.ts', source: "import '../../core/shop/people.js'" },
     ];
     expect(brokenImportRules(files)).toEqual([]);
+    const throughMasks = [
+      { path: 'engines/x.ts', source: "import '../api/masks.js'" },
+      { path: 'api/masks.ts', source: "import '../core/shop/people.js'" },
+    ];
+    expect(brokenImportRules(throughMasks)).toEqual([expect.stringContaining('engines/x.ts → api/masks.ts')]);
   });
 
   it.each([

@@ -88,7 +88,7 @@ const SHOP_FOLDERS = [SHOP_RULES, 'codec/shop/', 'service/shop/', 'features/', '
 const STORE_LAYERS = ['service', 'partition', 'engines', 'codec'];
 
 /** The table of calls has the shop's calls too, with their codecs and rights. It holds no handlers. */
-const SHARED_LAYER = 'api';
+const TABLE_OF_CALLS = /^api\/([a-z-]+-)?calls\.ts$/;
 
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
@@ -162,7 +162,7 @@ function shopImportsOfStore(importsByPath: ReadonlyMap<string, readonly FoundImp
         broken.push(
           `src/${path}:${line} imports '${specifier}': the store does not import the shop (${route}); use service/node-features.ts, or an aggregate's hooks`,
         );
-      else if (!routes.has(target) && layerOf(target) !== SHARED_LAYER)
+      else if (!routes.has(target) && !TABLE_OF_CALLS.test(target))
         routes.set(target, `${route} → ${target}`);
     }
   return broken;

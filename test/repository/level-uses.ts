@@ -25,6 +25,8 @@ const UNNAMED_LEVEL = new RegExp(
     `${LEFT_LEVEL} ${OPERATOR} (?!FEATURE_LEVELS|undefined)`,
     String.raw`(?<!FEATURE_LEVELS \. \w+ |undefined )${OPERATOR} ${RIGHT_LEVEL}`,
     String.raw`\b(?:fromLevel|retiredAtLevel|hasLevel) [(:] \d`,
+    // Whether an index or projection exists at the cluster's level.
+    String.raw`(?<!function |\. |get |private )\bisInUse \(`,
   ].join('|'),
   'g',
 );

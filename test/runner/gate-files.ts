@@ -60,7 +60,11 @@ export const LAWS: Files = {
     'tools/backup/row-backups',
     'tools/histories/merged-histories',
   ],
-  'An import loses no line and repeats none': ['cli/append-ids', 'tools/import/framing'],
+  'An import loses no line and repeats none, and no field of a webhook crashes a node': [
+    'features/webhooks/vendors',
+    'cli/append-ids',
+    'tools/import/framing',
+  ],
 };
 
 /** The other files of the gate, by the promise that each guards. No law covers their cases. */
@@ -105,8 +109,9 @@ export const FURTHER_GUARDS: Files = {
     'service/model-rollout',
     'service/routing/mixed-models',
   ],
-  "Bad input is refused, and a model's rules hold at every entrance": [
+  "Bad input is refused, and a model's rules and stages hold at every entrance": [
     'client/check-appends',
+    'features/profiles/statements',
     'features/tracking/model-faults',
     'features/webhooks/tiny-values',
     'server/exact-values',
@@ -121,6 +126,7 @@ export const FURTHER_GUARDS: Files = {
     'features/admission/admission-queue',
     'features/admission/entrances',
     'features/profiles/full-state',
+    'features/reports/outages',
     'features/segments/definitions-lease',
     'features/segments/failed-segment',
     'features/segments/stale-definitions',
@@ -136,6 +142,7 @@ export const FURTHER_GUARDS: Files = {
     'cli/busiest-customers',
     'client/spans',
     'features/reports/calls',
+    'features/segments/traits',
     'features/tracking/rights',
     'features/webhooks/route',
     'server/customer-data-leaks',
@@ -150,6 +157,7 @@ export const FURTHER_GUARDS: Files = {
     'contract/redact',
     'contract/shop/person-removal',
     'contract/shop/visitors',
+    'features/identity/removed-sales',
     'features/profiles/erased-values',
     'features/webhooks/deletion-requests',
     'partition/erasure/redact',
@@ -186,7 +194,6 @@ export const FURTHER_GUARDS: Files = {
     'features/reports/unfinished-sales',
     'features/reports/with-other-features',
     'features/tracking/linked-orders',
-    'features/webhooks/vendors',
     'tools/import/tracked-orders',
   ],
   'A segment has the right members, and mails nobody for old data': [
@@ -225,6 +232,7 @@ export const FURTHER_GUARDS: Files = {
     'features/tracking/steps',
     'service/queries/scale-counts',
   ],
+  'Each client and the command line can make every call': ['service/entrances'],
   'The store opens without the shop': ['service/without-features'],
-  "The README's model works": ['docs/readme-aggregate'],
+  "The README's model works": ['core/model/readme-aggregate'],
 };

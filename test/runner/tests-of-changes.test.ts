@@ -26,10 +26,11 @@ it.each([
   ['src/features/profiles/report.ts', 'tools/backup/'],
   ['src/features/webhooks/route.ts', 'features/profiles/consent-sources'],
   ['src/core/shop/sales/plan-sale.ts', 'tools/sql/feed-folds'],
-  ['src/service/shop/unfinished-sales-job.ts', 'features/reports/outages'],
-  ['src/sources/ready/stripe.ts', 'features/identity/removed-sales'],
+  ['src/service/shop/unfinished-sales-job.ts', 'features/webhooks/order-identity'],
+  ['src/sources/ready/stripe.ts', 'features/webhooks/prevented-disputes'],
   ['src/tools/import/compare/lists.ts', 'features/identity/former-addresses'],
   ['src/tools/input/lines.ts', 'tools/import/workbooks'],
+  ['src/lib/time/time-zone.ts', 'tools/import/tables'],
   ['src/cli/output/print-import.ts', 'tools/import/reconciliation'],
 ])('a change of %s also runs the worked cases in %s', (file, cases) => {
   const filters = testsOfChanges([file], TESTS);

@@ -1,11 +1,11 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { connect } from '../../src/client/index.js';
-import { startRingfold } from '../support/ringfold-process.js';
-import { temporaryDirectory } from '../support/temporary-directory.js';
-import { codeBlocks, ROOT } from './markdown.js';
-import { typeErrors } from './type-check.js';
+import { connect } from '../../../src/client/index.js';
+import { codeBlocks, ROOT } from '../../docs/markdown.js';
+import { typeErrors } from '../../docs/type-check.js';
+import { startRingfold } from '../../support/ringfold-process.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 it("the README's aggregate compiles, and a node folds its events", async () => {
   const { text, line } = codeBlocks('README.md').find((block) => block.text.includes('defineAggregate'))!;
