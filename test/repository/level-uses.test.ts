@@ -13,7 +13,8 @@ type UsesByFlag = { [Flag in keyof typeof FEATURE_LEVELS]?: number };
 const SOURCE = join(import.meta.dirname, '../../src');
 const ADVICE =
   'below its level, a new feature must refuse: use `requireLevel` or `needs`. ' +
-  'If an old call must behave as it did, count the use in a list of level-uses.test.ts';
+  'If an old call must behave as it did, count the use in OLD_BEHAVIOURS. Count a refusal with its own error in ' +
+  'OTHER_REFUSALS, and a use that names no flag in WITHOUT_FLAG. The numbers below are the sums of these lists';
 
 /** Below the flag's level, these uses keep an old behaviour. */
 const OLD_BEHAVIOURS: UsesByFlag = {
