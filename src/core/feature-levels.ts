@@ -154,6 +154,8 @@ export const FEATURE_LEVELS = {
   foldFingerprints: 10,
   /** A consumer's refused write is delivered to its program. Older software would deliver it as a timer. */
   refusedWrites: 10,
+  /** The indexes that writes search are built without a query. An older store starts that work only when it is upgraded. */
+  eagerIndexes: 11,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,3 +1,5 @@
+import { FEATURE_LEVELS } from '../feature-levels.js';
+
 /**
  * The state versions of built-in aggregates start here, while authors count from 1. So a state stored for a built-in
  * aggregate is never mistaken for a state of the aggregate that replaces it.
@@ -56,4 +58,12 @@ export function isInUse(
   featureLevel: number,
 ): boolean {
   return featureLevel >= fromLevel && (retiredAtLevel === undefined || featureLevel < retiredAtLevel);
+}
+
+/** Whether a view is built even if nobody queries it. That holds for every view of a model file. */
+export function beginsUnasked(
+  { version, isEager = false }: { readonly version: number; readonly isEager?: boolean },
+  featureLevel: number,
+): boolean {
+  return version < BUILT_IN_STATE_VERSIONS_FROM || (isEager && featureLevel >= FEATURE_LEVELS.eagerIndexes);
 }

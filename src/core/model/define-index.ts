@@ -195,7 +195,7 @@ function searchedKeys(
   return { equals: searched(equals), prefix: searched(prefix), from: searched(from), to: searched(to) };
 }
 
-/** Gives an index a name that callers can neither list nor search. */
+/** Gives an index a name that callers can neither list nor search. Ringfold's own writes search it, so it is eager. */
 export function reservedIndex(index: Index): Index {
-  return { ...index, name: `$${index.name}` };
+  return { ...index, name: `$${index.name}`, isEager: true };
 }

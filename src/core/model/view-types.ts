@@ -47,6 +47,8 @@ interface Derived {
    * The feature level from which a built-in view is built. Below it, a node of an earlier release can lead a partition.
    */
   readonly fromLevel?: number;
+  /** Marks a built-in view that writes search. It is kept from the first event, while others begin at their first query. */
+  readonly isEager?: boolean;
 }
 
 /** An index as the node uses it: what `defineIndex` makes, with the user's types erased. */

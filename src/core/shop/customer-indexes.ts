@@ -102,13 +102,13 @@ const earlierIndexes: Index[] = [
 
 /** The built-in indexes. Raise an index's version when its keys change. */
 export const customerIndexes: readonly Index[] = [
-  emailIndex(2, normalEmail),
-  { ...phoneIndex(2, normalPhone), select: selectPhones },
+  { ...emailIndex(2, normalEmail), isEager: true },
+  { ...phoneIndex(2, normalPhone), select: selectPhones, isEager: true },
   { ...tagIndex(3, tagKeys), select: selectTags, shownKey: tagOf, fromLevel: FEATURE_LEVELS.keptTags },
-  orderIndex(2, normalOrderId),
+  { ...orderIndex(2, normalOrderId), isEager: true },
   { ...lastOrderIndex(2), fromLevel: FEATURE_LEVELS.orderTimes },
   nameIndex,
-  { ...paymentIndex, fromLevel: FEATURE_LEVELS.ledger },
+  { ...paymentIndex, fromLevel: FEATURE_LEVELS.ledger, isEager: true },
   { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf, retiredAtLevel: FEATURE_LEVELS.keptTags },
   { ...lastOrderIndex(1), retiredAtLevel: FEATURE_LEVELS.orderTimes },
   ...earlierIndexes,

@@ -16,7 +16,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Retain } from '../../core/model/aggregate.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
+import { beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { type ParkedEvent, refusedRevisions } from '../../core/stream/consumer-stream-state.js';
@@ -336,10 +336,12 @@ export class RetentionJob implements Job {
     const ofType = (one: { aggregateType: string }) => one.aggregateType === aggregateType;
     const checkpoints = scope.checkpoints().keepers.filter(ofType);
     const definitions = [...model.indexes, ...model.projections].filter(ofType);
-    // Wait for the user's views that have not begun. Do not wait for built-in ones, which begin only when queried.
+    // Wait for the views that are about to begin, but not for those that begin only when queried.
+    const level = this.environment.featureLevel();
     const isToBegin = definitions.some(
       (one) =>
-        one.version < BUILT_IN_STATE_VERSIONS_FROM &&
+        isInUse(one, level) &&
+        beginsUnasked(one, level) &&
         !checkpoints.some((checkpoint) => checkpoint.id === idOf(one)),
     );
     if (isToBegin || this.views.isBuilding(aggregateType)) return false;

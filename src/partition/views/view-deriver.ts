@@ -1,6 +1,6 @@
-import { decodeCursor } from '../../codec/checkpoint.js';
+import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
@@ -36,7 +36,9 @@ export class Deriver {
   /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
-  /** The views that were queried. A new built-in view is built only after its first query. */
+  /** The feature level at which the tracks were loaded. It decides which views there are. */
+  private loadedAtLevel = 0;
+  /** The views that were queried. Some built-in views are built only after their first query. */
   private readonly queried = new Set<Derived>();
   private isSettling = false;
   private isClosed = false;
@@ -168,8 +170,7 @@ export class Deriver {
   private async stepOnce(index: number): Promise<boolean> {
     this.scope.check();
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
-    if (this.tracks?.some(({ views }) => [...views.keys()].some((view) => !this.isInUse(view))))
-      this.unload();
+    if (this.loadedAtLevel !== this.environment.featureLevel()) this.unload();
     this.tracks ??= await this.load();
     const { tracks } = this;
     const track = this.nextTrack(tracks, index);
@@ -210,18 +211,19 @@ export class Deriver {
   private async load(): Promise<Track[]> {
     await this.scope.readIndex();
     const { model, viewProblems } = this.environment;
+    this.loadedAtLevel = this.environment.featureLevel();
     const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
     const places = new Map<string, { context: DeriveContext; cursor: Cursor; views: Track['views'] }>();
     for (const view of viewsOf(model)) {
       if (this.sources.failureOf(view) !== undefined || !this.isInUse(view)) continue;
       const record = records.get(idOf(view));
       const isBuiltIn = view.version >= BUILT_IN_STATE_VERSIONS_FROM;
-      if (record === undefined && isBuiltIn && !this.isWanted(view, records.keys())) continue;
+      if (record === undefined && !this.isWanted(view, records.keys())) continue;
       if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
         viewProblems.recordChanged(view);
       const { definition, context } = this.sources.of(view);
-      const name = `${context.model === model} ${record === undefined ? '' : latin1Text(record.cursor)}`;
       const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
+      const name = `${context.model === model} ${latin1Text(encodeCursor(cursor))}`;
       const place = places.get(name) ?? { context, cursor, views: new Map() };
       place.views.set(definition, record);
       places.set(name, place);
@@ -235,9 +237,10 @@ export class Deriver {
     this.tracks = undefined;
   }
 
-  /** A built-in view begins with the first query, or by itself if an earlier version of it is stored. */
+  /** Whether a view without a checkpoint begins now. A new version of a stored view needs no query. */
   private isWanted(view: Derived, storedIds: Iterable<string>): boolean {
-    return this.queried.has(view) || [...storedIds].some((id) => isEarlierVersion(id, view));
+    if (beginsUnasked(view, this.loadedAtLevel) || this.queried.has(view)) return true;
+    return [...storedIds].some((id) => isEarlierVersion(id, view));
   }
 
   private isInUse(view: Derived): boolean {
@@ -259,9 +262,11 @@ export class Deriver {
 
   private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
     const behind = tracks.filter((track) => track.isBehind(index));
-    // The track that is furthest ahead goes first, so that a new view does not delay the others.
-    if (behind.length > 0)
-      return behind.reduce((one, other) => (other.readIndex > one.readIndex ? other : one));
+    // The track that is furthest ahead goes first. So a new view does not delay the others, and all views that wait for
+    // a build to end share the next one.
+    const isAhead = (one: Track, other: Track) =>
+      (one.readIndex - other.readIndex || one.progress - other.progress) > 0;
+    if (behind.length > 0) return behind.reduce((one, other) => (isAhead(other, one) ? other : one));
     return tracks.find((track) => track.isUnsaved && (this.isSettling || track.isIdle));
   }
 

@@ -85,10 +85,10 @@ export class ViewsJob implements Job {
       if (deriver.hasBacklog) backlog.ring();
     });
     for (;;) {
-      await scope.nextRound(environment.deriveIntervalMs, backlog);
-      if (environment.featureLevel() < FEATURE_LEVELS.views) continue;
-      while (!(await deriver.count())) await scope.nextSlice();
+      if (environment.featureLevel() >= FEATURE_LEVELS.views)
+        while (!(await deriver.count())) await scope.nextSlice();
       backlog.reset();
+      await scope.nextRound(environment.deriveIntervalMs, backlog);
     }
   }
 
