@@ -14,6 +14,7 @@ import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports
 import { Journal } from './feed/change-journal.js';
 import { Tail } from './feed/commit-tail.js';
 import { beingRestored, RestoreStatus } from './restore/restore-status.js';
+import type { FilterMemory } from './rows/bloom-filter.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';
 import { CustomerRows } from './rows/customer-rows.js';
 import { type CustomerAddress, SlotKeys } from './rows/keys.js';
@@ -40,6 +41,7 @@ export interface CopyEnvironment {
   clock: Clock;
   digest: Digest;
   customerCache: ChunkPool;
+  filterMemory: FilterMemory;
   served: ServedCounts;
   tailSizeBytesMax: number;
   feedStepEventsMax?: number;
@@ -99,7 +101,7 @@ export class PartitionCopy implements RowReader {
     this.feedStepEventsMax = environment.feedStepEventsMax ?? Number.POSITIVE_INFINITY;
     this.customers = new CustomerRows(storage, this.keys, digest, customerCache);
     this.addCache(this.customers.cache);
-    this.checkpoints = new CheckpointRows(storage, this.keys);
+    this.checkpoints = new CheckpointRows(storage, this.keys, environment.filterMemory);
     this.restoration = new RestoreStatus({ storage, keys: this.keys, finishedRestoreId });
     this.tail = new Tail(tailSizeBytesMax, 0, clock.nowMs());
     this.journal = new Journal(this, environment.featureLevel);

@@ -29,6 +29,7 @@ import {
   type SlotKeys,
 } from './rows/keys.js';
 import { RowCursor } from './rows/row-cursor.js';
+import type { RowFilters } from './rows/row-filters.js';
 import { kindsWhere, ROW_KINDS } from './rows/row-kinds.js';
 import type { RowReader } from './rows/row-reader.js';
 import type { Outcome } from './write/outcome.js';
@@ -157,6 +158,16 @@ export class PartitionScope implements RowReader {
   /** Where the partition's views and consumers stand. */
   checkpoints(): Checkpoints {
     return this.read(() => this.copy.checkpoints.published());
+  }
+
+  /** The durable row with a customer's keys in an index. @param who as `customerPart` makes it */
+  customerKeysRow(checkpoint: number, who: Uint8Array): Uint8Array | undefined {
+    return this.read(() => this.copy.checkpoints.indexRow('published', 'customerKeys', checkpoint, who));
+  }
+
+  /** Knows of most absent index rows that they are absent. */
+  get filters(): RowFilters {
+    return this.copy.checkpoints.filters;
   }
 
   /** Fences a read that a collaborator makes, such as a fold. A synchronous read stays synchronous. */

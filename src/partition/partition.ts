@@ -43,6 +43,7 @@ import { SplitCopyJob } from './split/copy-job.js';
 import { type PartitionSplits, Splitting } from './split/splitting.js';
 import { ExpiryJob } from './values/expiry-job.js';
 import type { ViewEnvironment } from './views/derive-step.js';
+import { PostingFiltersJob } from './views/posting-filters-job.js';
 import { ViewsJob } from './views/views-job.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
@@ -157,7 +158,7 @@ export class Partition {
     this.splitCopy = new SplitCopyJob(splitting, this.machine);
     this.jobs = [
       views,
-      views.filters,
+      new PostingFiltersJob(copy.checkpoints),
       expiry,
       foldedStates,
       retention,

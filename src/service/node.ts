@@ -24,6 +24,7 @@ import { type JobObserver, JobRunner } from '../partition/jobs.js';
 import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
+import { FilterMemory } from '../partition/rows/bloom-filter.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
 import type { Clock } from '../ports/clock.js';
@@ -206,6 +207,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         truncationIntervalMs: settings.truncationIntervalMs,
         foldCache: this.foldCache,
         customerCache: new ChunkPool(settings.customerCacheBytes, cacheSeed),
+        filterMemory: new FilterMemory(),
         served: this.#served,
         tailSizeBytesMax: settings.tailBytesPerPartition,
         feedStepEventsMax: settings.feedStepEventsMax,

@@ -62,8 +62,11 @@ export function isInUse(
 
 /** Whether a view is built even if nobody queries it. That holds for every view of a model file. */
 export function beginsUnasked(
-  { version, isEager = false }: { readonly version: number; readonly isEager?: boolean },
+  view: { readonly version: number; readonly isEager?: boolean },
   featureLevel: number,
 ): boolean {
-  return version < BUILT_IN_STATE_VERSIONS_FROM || (isEager && featureLevel >= FEATURE_LEVELS.eagerIndexes);
+  return (
+    view.version < BUILT_IN_STATE_VERSIONS_FROM ||
+    (view.isEager === true && featureLevel >= FEATURE_LEVELS.eagerIndexes)
+  );
 }

@@ -117,13 +117,13 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
   const guard = new FoldGuard();
   const folding = { fold: derive as (given: unknown) => unknown };
   const toKey = keyMaker(normalize as Normalize | undefined);
-  const keysFor = (given: unknown, calledFor: CalledFor) => {
+  const keysFor = (given: unknown, calledFor: () => CalledFor) => {
     if (!isBuiltIn) guard.protect(given);
     try {
       return keysIn(folding.fold(given), toKey);
     } catch (thrown) {
       const reason = guard.reasonFor(thrown, folding, given, undefined);
-      throw derivedFailure({ ...identity, version }, calledFor, reason, thrown);
+      throw derivedFailure({ ...identity, version }, calledFor(), reason, thrown);
     }
   };
   return {
@@ -132,7 +132,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     aggregateType,
     needsExtension: isExtension(aggregate),
     isUnique: unique,
-    hasPlainKeys: isBuiltIn,
+    isBuiltIn,
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     // Built-in functions are left out, because their source text depends on how a release is built.
     fingerprint: fingerprintOf(
@@ -143,12 +143,16 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     ),
     keysOf: (state, customerId) =>
       eventKeys === undefined
-        ? keysFor(state, { functionName, target: `customer '${customerId}'`, details: { customerId } })
+        ? keysFor(state, () => ({
+            functionName,
+            target: `customer '${customerId}'`,
+            details: { customerId },
+          }))
         : [],
     keysOfEvent:
       eventKeys === undefined
         ? undefined
-        : (event) => keysFor(event, { functionName, ...eventContext(event) }),
+        : (event) => keysFor(event, () => ({ functionName, ...eventContext(event) })),
     select: (searched) => selectKeys(searchedKeys(identity.name, searched, toKey)),
   };
 }

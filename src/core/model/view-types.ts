@@ -56,8 +56,13 @@ export interface Index extends Derived {
   readonly kind: 'index';
   /** No two customers should have the same key. */
   readonly isUnique: boolean;
-  /** No key is a list. Otherwise a search must find that out by a scan, each time while the index is empty. */
-  readonly hasPlainKeys?: boolean;
+  /**
+   * Ringfold has defined it. Then no key is a list, which a search must otherwise find out by a scan, and `keysOfEvent`
+   * neither reads the state nor changes the event.
+   */
+  readonly isBuiltIn?: boolean;
+  /** Marks a built-in index whose keys stay the same if only its `eventTypes` are folded. */
+  readonly readsListedEventsOnly?: boolean;
   /**
    * Returns the customer's keys, without duplicates.
    * @throws FOLD_FAILED when the author's function throws, or returns invalid, too many or too large keys

@@ -90,6 +90,7 @@ export const nameIndex: Index = {
   }),
   select: selectNames,
   shownKey: writtenName,
+  readsListedEventsOnly: true,
 };
 
 /** Earlier versions, which nodes of an earlier release still maintain and query. Their keys must not change. */
@@ -102,9 +103,15 @@ const earlierIndexes: Index[] = [
 
 /** The built-in indexes. Raise an index's version when its keys change. */
 export const customerIndexes: readonly Index[] = [
-  { ...emailIndex(2, normalEmail), isEager: true },
-  { ...phoneIndex(2, normalPhone), select: selectPhones, isEager: true },
-  { ...tagIndex(3, tagKeys), select: selectTags, shownKey: tagOf, fromLevel: FEATURE_LEVELS.keptTags },
+  { ...emailIndex(2, normalEmail), isEager: true, readsListedEventsOnly: true },
+  { ...phoneIndex(2, normalPhone), select: selectPhones, isEager: true, readsListedEventsOnly: true },
+  {
+    ...tagIndex(3, tagKeys),
+    select: selectTags,
+    shownKey: tagOf,
+    fromLevel: FEATURE_LEVELS.keptTags,
+    readsListedEventsOnly: true,
+  },
   { ...orderIndex(2, normalOrderId), isEager: true },
   { ...lastOrderIndex(2), fromLevel: FEATURE_LEVELS.orderTimes },
   nameIndex,

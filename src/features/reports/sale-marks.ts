@@ -70,6 +70,7 @@ export const marksIndex = {
       version: 1,
       of: saleMarks,
       keys: ({ open }) => (open.length === 0 ? [] : [[open[0]!.atMs, open.length]]),
+      events: ['marked', 'cleared'],
     }),
   ),
   fromLevel: FEATURE_LEVELS.saleMarks,

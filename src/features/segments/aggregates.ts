@@ -78,5 +78,6 @@ export const membersIndex = reservedIndex(
       ...failed.map(failureKey),
       dueAtMs || undefined,
     ],
+    events: ['entered', 'left', 'backfill-entered', 'backfill-left', 'checked'],
   }),
 );

@@ -24,6 +24,8 @@ export interface FeedFilter {
   inBulk?: boolean;
   /** A scan hands over the commits that it skips before a wanted one, for a reader that folds states. */
   withSkipped?: boolean;
+  /** A step may bring events that were removed after it began. That lets a scan read the customers' rows in pages. */
+  toleratesRemoved?: boolean;
 }
 
 /** Reserved aggregates pass only if the filter names them. */

@@ -18,6 +18,7 @@ import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/upcast.js';
 import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
+import { type CustomerRecord, headOf } from '../../core/stream/records.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { ByteRange, PartitionScope, Row, RowScan } from '../partition-scope.js';
@@ -26,6 +27,7 @@ import { lastRowKey } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { PassedBeforeRestore } from './cursor-coverage.js';
+import { customersOfCommits } from './customers-of-commits.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
 import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
 import {
@@ -51,6 +53,7 @@ export type FeedScope = Pick<
   | 'check'
   | 'read'
   | 'scan'
+  | 'page'
   | 'changedHashes'
   | 'head'
   | 'customerIdOf'
@@ -97,6 +100,8 @@ export class Feed {
   private readonly beganAtIndex: number;
   /** The journal's answer for the current scan, once it was asked. */
   private changed: { hashes: Uint32Array | undefined } | undefined;
+  /** Customers that were read together with the scan's current page. */
+  private pageCustomers: ReadonlyMap<string, CustomerRecord> | undefined;
 
   constructor(
     scope: FeedScope,
@@ -195,6 +200,10 @@ export class Feed {
   private stepTail(): FeedStep {
     const step = new FeedStep(this.source, this.filter);
     const { tail } = this.scope;
+    if (this.hasNothingInTail) {
+      this.passUpTo(this.scope.appliedIndex);
+      return step;
+    }
     const entries = tail.after(this.position.fromIndex, STEP_COMMITS_MAX, STEP_TAIL_BYTES_MAX);
     const reachesEnd = entries.length === tail.countAfter(this.position.fromIndex);
     for (let at = 0, end = 1; at < entries.length; at = end++) {
@@ -205,7 +214,11 @@ export class Feed {
       else {
         while (entries[end]?.index === entry.index && !isRemoval(entries[end]!)) end++;
         if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
-        else if (!mayName(entry.row, this.wantedNames) || this.isCutOff(entry))
+        else if (
+          !this.hasAggregate(entry.aggregateType) ||
+          !mayName(entry.row, this.wantedNames) ||
+          this.isCutOff(entry)
+        )
           this.position = after(entry.index);
         else isWhole = this.passTailCommit(placedOf(entry), entry.index, step);
       }
@@ -214,6 +227,14 @@ export class Feed {
     // Also advance past the entries that have left nothing in the tail.
     if (reachesEnd) this.passUpTo(this.scope.appliedIndex);
     return step;
+  }
+
+  /** Whether all that is left in the tail belongs to aggregates outside the filter. */
+  private get hasNothingInTail(): boolean {
+    const types = [...this.filter.aggregateTypes];
+    return (
+      types.length > 0 && types.every((type) => this.scope.tail.lastIndexOf(type) <= this.position.fromIndex)
+    );
   }
 
   /**
@@ -326,11 +347,14 @@ export class Feed {
         const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
         // A page may be short for reasons of the store; only an empty one is the end.
         if (rows.length === 0) this.endScan(scan);
+        else if (this.filter.toleratesRemoved && this.passedIndex === undefined && !this.scope.remote)
+          this.pageCustomers = await customersOfCommits(this.scope, rows);
         const pass = () => rows.length > 0 && this.passRows(rows, scan.toIndex, step);
         if (!(await withRows(this.scope, pass, expectCustomers(this.scope, rows)))) break;
         passed += rows.length;
       }
     } finally {
+      this.pageCustomers = undefined;
       await reading.close();
     }
     return step;
@@ -505,8 +529,11 @@ export class Feed {
 
   /** Undefined when nothing of the stream is left. */
   private firstRevisionOf(customerId: string, aggregateType: string): number | undefined {
-    const address = addressOf(customerId);
-    return this.scope.head(address, aggregateType, 'peek')?.firstRevision;
+    const scanned = this.pageCustomers?.get(customerId);
+    const head = scanned
+      ? headOf(scanned, aggregateType)
+      : this.scope.head(addressOf(customerId), aggregateType, 'peek');
+    return head?.firstRevision;
   }
 }
 

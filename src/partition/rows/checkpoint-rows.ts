@@ -1,9 +1,10 @@
 import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
-import type { Cancel } from '../../ports/clock.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
+import type { FilterMemory } from './bloom-filter.js';
 import type { SlotKeys } from './keys.js';
+import { type FilteredKind, type RowFilter, RowFilters } from './row-filters.js';
 
 /** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
 class StagedRows {
@@ -22,16 +23,17 @@ class StagedRows {
  * durable yet: the rows in the batch under way, and the rows for the next one.
  */
 export class CheckpointRows {
+  readonly filters: RowFilters;
   private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private staged = new StagedRows();
   private sealed = new StagedRows();
-  private readonly putListeners = new Set<(key: Uint8Array) => void>();
   private durable: Checkpoints | undefined;
   /** There may be rows of dropped views or consumers. */
   hasDropped = true;
 
-  constructor(storage: PartitionStorage, keys: SlotKeys) {
+  constructor(storage: PartitionStorage, keys: SlotKeys, filterMemory: FilterMemory) {
+    this.filters = new RowFilters(filterMemory);
     this.storage = storage;
     this.keys = keys;
   }
@@ -60,6 +62,22 @@ export class CheckpointRows {
     return this.storage.getSync(key);
   }
 
+  /** Reads a row that is usually absent, for a write to an index. */
+  indexRow(
+    age: 'published' | 'latest',
+    kind: FilteredKind,
+    checkpoint: number,
+    rest: Uint8Array,
+  ): Uint8Array | undefined {
+    if (!this.filters.mayHave(kind, checkpoint, rest)) return undefined;
+    const key = this.keys.ofCheckpoint(kind, checkpoint, rest);
+    const row = age === 'latest' ? this.latestRow(key) : this.storage.getSync(key);
+    // A remote store fetches an entry's rows in one query anyway.
+    if (row === undefined && this.storage.remote === undefined)
+      this.filters.recordMiss(kind, checkpoint, 'write');
+    return row;
+  }
+
   putCheckpoints(batch: RowBatch, checkpoints: Checkpoints): void {
     batch.put(this.keys.checkpoints(), encodeCheckpoints(checkpoints));
     this.staged.checkpoints = checkpoints;
@@ -70,18 +88,14 @@ export class CheckpointRows {
     if (value === null) batch.delete(key);
     else batch.put(key, value);
     this.staged.rows.set(latin1Text(key), value);
-    if (value !== null) for (const listener of this.putListeners) listener(key);
+    if (value !== null) this.filters.add(key);
   }
 
-  /**
-   * Calls `listener` with the key of each row that a scan may miss if it begins now: at once for the rows that are not
-   * durable yet, and for later rows when they are put.
-   */
-  followPuts(listener: (key: Uint8Array) => void): Cancel {
+  /** Empties a filter for a scan that begins now, and adds the rows that the scan may miss because they are not durable. */
+  beginFilter(filter: RowFilter): void {
+    this.filters.begin(filter);
     for (const { rows } of [this.sealed, this.staged])
-      for (const [text, value] of rows) if (value !== null) listener(Buffer.from(text, 'latin1'));
-    this.putListeners.add(listener);
-    return () => this.putListeners.delete(listener);
+      for (const [text, value] of rows) if (value !== null) this.filters.add(Buffer.from(text, 'latin1'));
   }
 
   /** What was put so far is in the batch that is written next. */
@@ -98,6 +112,7 @@ export class CheckpointRows {
       const isKept = ({ number }: CheckpointRecord) => next.keepers.some((one) => one.number === number);
       this.hasDropped ||= this.durable?.keepers.every(isKept) === false;
       this.durable = next;
+      this.filters.keepOnly(this.latest().keepers);
     }
     this.sealed.clear();
     return next;

@@ -23,6 +23,7 @@ import type { CacheUse } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { stateOfListedEvents, UnparsedEvent } from './built-in-keys.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
@@ -93,25 +94,26 @@ export class DeriveStep {
     this.cacheUse = cacheUse;
     const { scope, environment } = context;
     for (const [definition, record] of views) {
-      const rowsOf = (kind: 'total' | 'customerKeys') => (key: Uint8Array) =>
-        record && scope.get(scope.keys.ofCheckpoint(kind, record.number, key));
+      const totalRowOf = (key: Uint8Array) =>
+        record && scope.get(scope.keys.ofCheckpoint('total', record.number, key));
+      const keysRowOf = (who: Uint8Array) => record && scope.customerKeysRow(record.number, who);
       if (definition.kind === 'projection') {
         const counter =
           definition.expiresAfterMs === undefined
-            ? new Totals(this.guarded(definition), rowsOf('total'))
+            ? new Totals(this.guarded(definition), totalRowOf)
             : new ExpiringTotals(
                 this.guarded(definition),
-                rowsOf('total'),
+                totalRowOf,
                 environment.featureLevel() >= FEATURE_LEVELS.totalRuns,
                 () => environment.viewProblems.recordMergedRuns(this.listed(definition)),
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {
         const onFull = () => environment.viewProblems.recordDroppedKeys(this.listed(definition));
-        const counter = new EventKeys(this.guarded(definition), rowsOf('customerKeys'), onFull);
+        const counter = new EventKeys(this.guarded(definition), keysRowOf, onFull);
         this.counters.push({ definition, counter });
       } else {
-        this.indexes.push(new StateKeys(definition, rowsOf('customerKeys')));
+        this.indexes.push(new StateKeys(definition, keysRowOf));
       }
     }
   }
@@ -194,7 +196,11 @@ export class DeriveStep {
     const indexState = (state: unknown) => this.setKeys(customerId, state, indexes);
     const recover = (thrown: unknown) => this.indexAfterFailure(thrown, customerId, aggregateType, indexes);
     try {
-      const state = this.stateAfter(customerId, aggregateType, commits);
+      const aggregate = this.context.model.aggregate(aggregateType);
+      const definitions = indexes.map(({ definition }) => definition);
+      const state =
+        stateOfListedEvents(aggregate, definitions, commits) ??
+        this.stateAfter(customerId, aggregateType, commits);
       if (state instanceof Promise) return state.then(indexState, recover);
       indexState(state);
       return undefined;
@@ -289,6 +295,14 @@ export class DeriveStep {
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
     const { scope, model } = this.context;
     const aggregate = model.aggregate(event.aggregateType);
+    if (
+      counters.every(({ definition }) => isBuiltIn(definition)) &&
+      aggregate.isNewest(event.type, event.version)
+    ) {
+      const unparsed = new UnparsedEvent(event);
+      for (const counter of counters) this.countOne(counter, unparsed);
+      return undefined;
+    }
     const data: unknown = parseJsonBytes(event.data);
     const metadata = metadataOf(event);
     const project = (find: () => unknown): ProjectedEvent =>
@@ -356,25 +370,30 @@ export class DeriveStep {
 
   /** Runs an author's function and records its problems, unless it must run again once the state is folded. */
   private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): void {
+    try {
+      if (isBuiltIn(definition)) derive();
+      else this.timed(definition, derive);
+    } catch (thrown) {
+      if (isLate()) return;
+      const error = RingfoldError.from(thrown);
+      if (error.code !== 'FOLD_FAILED') throw error;
+      this.context.environment.viewProblems.recordFailure(this.listed(definition), error);
+    }
+  }
+
+  private timed(definition: Derived, derive: () => void): void {
     const { clock } = this.context.scope;
-    const { viewProblems } = this.context.environment;
     const beganAtMs = clock.monotonicMs();
     if (beganAtMs - this.#cpuReadAtMs >= CPU_READING_MS_MAX) {
       this.#cpuReadAtMs = beganAtMs;
       this.#cpuMs = cpuMsOf(clock);
     }
-    try {
-      derive();
-      const durationMs = clock.monotonicMs() - beganAtMs;
-      // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
-      const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, cpuMsOf(clock) - this.#cpuMs) : 0;
-      if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
-    } catch (thrown) {
-      if (isLate()) return;
-      const error = RingfoldError.from(thrown);
-      if (error.code !== 'FOLD_FAILED') throw error;
-      viewProblems.recordFailure(this.listed(definition), error);
-    }
+    derive();
+    const durationMs = clock.monotonicMs() - beganAtMs;
+    // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
+    const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, cpuMsOf(clock) - this.#cpuMs) : 0;
+    if (usedMs > DERIVE_MS_MAX)
+      this.context.environment.viewProblems.recordSlow(this.listed(definition), usedMs);
   }
 
   /** A view that both models of a rollout define is reported once, under its new definition. */
@@ -395,6 +414,10 @@ interface EventCounter {
 interface DefinedCounter {
   readonly definition: Derived;
   readonly counter: EventCounter;
+}
+
+function isBuiltIn(view: Derived): boolean {
+  return view.kind === 'index' && view.isBuiltIn === true;
 }
 
 function notFoldedYet(): RingfoldError {

@@ -27,7 +27,6 @@ import {
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
-import type { PostingFiltersJob } from './posting-filters-job.js';
 
 /** The most rows that one read of a scan returns. */
 const PAGE_ROWS = 64;
@@ -37,16 +36,15 @@ const ONE_MORE = Buffer.of(0);
 /** Finds the customer of one key without a scan. Returns undefined if the key has several. */
 export function findOne(
   scope: PartitionScope,
-  filters: PostingFiltersJob,
   checkpoint: number,
   key: Uint8Array,
 ): KeyPage | undefined | Promise<KeyPage | undefined> {
-  if (!filters.mayHave(checkpoint, key)) return NO_PAGE;
+  if (!scope.filters.mayHave('posting', checkpoint, key)) return NO_PAGE;
   const rowKey = scope.keys.ofCheckpoint('posting', checkpoint, key);
   const read = () => {
     const row = scope.get(rowKey);
     if (row !== undefined) return pageOfOne(scope, key, row);
-    filters.recordMiss(checkpoint);
+    scope.filters.recordMiss('posting', checkpoint, 'search');
     return NO_PAGE;
   };
   return withRows(scope, read, (hold) => hold.add(rowKey));

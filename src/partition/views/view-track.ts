@@ -273,6 +273,8 @@ function filterOf(views: readonly Derived[]): FeedFilter {
     eventTypes: new Set(wantsAllTypes ? [] : views.flatMap(({ eventTypes }) => [...eventTypes])),
     asStored: true,
     inBulk: true,
+    // Applying an entry skips the customers that were removed since its step began.
+    toleratesRemoved: true,
     withSkipped: views.some((view) => view.kind === 'index' && view.keysOfEvent === undefined),
   };
 }

@@ -25,7 +25,6 @@ import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
-import { PostingFiltersJob } from './posting-filters-job.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
 import { beingBuilt, Deriver } from './view-deriver.js';
@@ -62,15 +61,12 @@ export class ViewsJob implements Job {
   readonly name = 'views';
   readonly on = 'leader';
   readonly retryMs = 100;
-  /** The job that keeps the indexes' Bloom filters. The partition runs it beside this one. */
-  readonly filters: PostingFiltersJob;
   private readonly copy: PartitionCopy;
   private readonly lookups: Lookups;
   private readonly environment: ViewEnvironment;
   private latest: Deriver | undefined;
 
   constructor(copy: PartitionCopy, lookups: Lookups, environment: ViewEnvironment) {
-    this.filters = new PostingFiltersJob(copy.checkpoints);
     this.copy = copy;
     this.lookups = lookups;
     this.environment = environment;
@@ -109,7 +105,7 @@ export class ViewsJob implements Job {
       const oneKey = definition?.kind === 'index' && after === undefined ? equals : undefined;
       const record =
         oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
-      const found = record && findOne(scope, this.filters, record.number, oneKey!);
+      const found = record && findOne(scope, record.number, oneKey!);
       if (found instanceof Promise)
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
@@ -125,13 +121,10 @@ export class ViewsJob implements Job {
   findKeys(run: RunKeys, matches: RunMatches): void | Promise<void> {
     const scope = new PartitionScope(this.copy);
     const find = (checkpoint: number | undefined, { key, at }: RunKey) =>
-      andThen(
-        checkpoint === undefined ? undefined : findOne(scope, this.filters, checkpoint, key),
-        (page) => {
-          if (page === undefined) matches[at] = undefined;
-          else for (const { who } of page.rows) matches[at]?.push(who);
-        },
-      );
+      andThen(checkpoint === undefined ? undefined : findOne(scope, checkpoint, key), (page) => {
+        if (page === undefined) matches[at] = undefined;
+        else for (const { who } of page.rows) matches[at]?.push(who);
+      });
     const findAll = (readIndex: number) =>
       startEach(run, ([index, keys]) =>
         andThen(this.#checkpointForRun(scope, index, readIndex), (checkpoint) =>
@@ -231,7 +224,7 @@ export class ViewsJob implements Job {
     if (record === undefined) throw beingBuilt(definition, this.progress().get(definition) ?? 0);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
-      (oneKey && (await findOne(scope, this.filters, record.number, oneKey))) ??
+      (oneKey && (await findOne(scope, record.number, oneKey))) ??
       (await readPostings(scope, record.number, query))
     );
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BloomFilter } from '../../../src/partition/views/bloom-filter.js';
+import { BloomFilter, FilterMemory } from '../../../src/partition/rows/bloom-filter.js';
 
 const scratch = new Uint32Array(1);
 const scratchBytes = new Uint8Array(scratch.buffer);
@@ -10,7 +10,7 @@ function keyOf(number: number): Uint8Array {
 }
 
 function filterOf(count: number): BloomFilter {
-  const filter = new BloomFilter();
+  const filter = new BloomFilter(new FilterMemory());
   for (let number = 0; number < count; number++) filter.add(keyOf(number));
   return filter;
 }
