@@ -127,7 +127,9 @@ export class Partition {
     const lookups = new Lookups(copy, foldCache, foldedStates);
     const positions = new Positions(copy, environment.sessionToken);
     this.reads = new CustomerReads(copy, model, positions, lookups);
-    this.writes = new CustomerWrites(environment, copy, positions, this.reads);
+    this.writes = new CustomerWrites(environment, copy, positions, this.reads, (writes) =>
+      this.views.pace(writes),
+    );
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);
     this.consumers = new PartitionConsumers(copy, environment.jobs, this.writes, environment);

@@ -27,6 +27,7 @@ import { FoldCache } from '../partition/read/fold-cache.js';
 import { FilterMemory } from '../partition/rows/bloom-filter.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
+import { WritePacer } from '../partition/views/write-pacer.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { Engine, ServiceAddresses } from '../ports/engine.js';
@@ -214,6 +215,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         scanSteps: new Semaphore(SCAN_STEPS_MAX),
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
+        writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,
         onRestoration: () => this.handleRestoration(),
       },

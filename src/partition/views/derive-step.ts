@@ -28,6 +28,7 @@ import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
 import type { ViewProblems } from './view-problems.js';
+import type { WritePacer } from './write-pacer.js';
 
 /** A view: an index or a projection. */
 export type Derived = Index | Projection;
@@ -41,6 +42,7 @@ export interface ViewEnvironment {
   /** Limits the steps that scan the store to `SCAN_STEPS_MAX` at a time. */
   scanSteps: Semaphore;
   viewProblems: ViewProblems;
+  writePacer: WritePacer;
 }
 
 export interface DeriveContext {

@@ -62,6 +62,22 @@ export class Deriver {
     );
   }
 
+  /** The entries that eager views have yet to count. A build does not count, and neither does the scan after a start. */
+  get eagerLag(): number {
+    let lag = 0;
+    for (const track of this.tracks ?? [])
+      if (track.hasCaughtUp && track.hasEagerView)
+        lag = Math.max(lag, this.scope.appliedIndex - track.countedIndex);
+    return lag;
+  }
+
+  /** Counts until `eagerLag` is at most `lagMax`, or until `untilMs` on the monotonic clock. */
+  async reduceEagerLag(lagMax: number, untilMs: number): Promise<void> {
+    const { clock } = this.scope;
+    while (this.eagerLag > lagMax && clock.monotonicMs() < untilMs)
+      await clock.scheduler.forCall('views', this.step(this.scope.appliedIndex));
+  }
+
   /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
   progress(): Map<Derived, number> {
     const progress = new Map<Derived, number>();

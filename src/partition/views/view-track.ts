@@ -2,7 +2,7 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
 import { canRead } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
@@ -13,6 +13,7 @@ import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { withRows } from '../rows/prefetch-rows.js';
+import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 
@@ -20,6 +21,8 @@ import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from '
 const UNSAVED_STEPS_MAX = 8;
 /** The checkpoint is also saved after this time without an event, so that a restart need not read the events again. */
 const IDLE_MS = 1000;
+/** A model file may use a date as a version, which is higher than any built-in version. */
+const BUILT_IN_VERSIONS_MAX = 1000;
 
 /** Changes to the rows of one view that no event has caused. */
 export type Amendment = Partial<Pick<CheckpointChange, 'customers' | 'totals'>>;
@@ -38,6 +41,8 @@ export class Track {
   sweptAtMs = Number.NEGATIVE_INFINITY;
   /** The views may still have rows of customers that a split has moved away. */
   mayHaveMoved = true;
+  /** The track has reached the tail once, so only later writes can make it lag. */
+  hasCaughtUp: boolean;
   readonly context: DeriveContext;
   private feed: CursorFeed;
   private savedIndex: number;
@@ -51,6 +56,7 @@ export class Track {
     this.countedIndex = cursor.fromIndex;
     this.savedIndex = cursor.fromIndex;
     this.changedAtMs = context.scope.clock.monotonicMs();
+    this.hasCaughtUp = !this.needsScan;
   }
 
   /** The feed has passed all events up to this index. */
@@ -69,6 +75,11 @@ export class Track {
   /** Whether the previous model of a rollout counts these views. */
   get isPrevious(): boolean {
     return this.context.model === this.context.environment.model.previous;
+  }
+
+  get hasEagerView(): boolean {
+    for (const { isEager } of this.views.keys()) if (isEager) return true;
+    return false;
   }
 
   get isCaughtUp(): boolean {
@@ -114,6 +125,7 @@ export class Track {
     if (hasChanges || wasCaughtUp || this.unsavedSteps >= UNSAVED_STEPS_MAX)
       await this.save(changes, derivedAtIndex);
     if (!this.isOvertaken) this.countedIndex = this.readIndex;
+    this.hasCaughtUp ||= !this.needsScan;
   }
 
   /** Changes rows without moving the cursor. Returns false if `amendmentOf` found nothing to change. */
@@ -211,16 +223,23 @@ export class Track {
     this.unsavedSteps = 0;
   }
 
-  /** The ids of earlier versions of the track's views, unless the model still has them. */
+  /**
+   * The ids of earlier versions of the track's views, unless the model still has them. Also those of the built-in
+   * indexes that the model has replaced: they would hold up retention, and keep former keys.
+   */
   private replacedVersions(): string[] {
     const { scope, environment } = this.context;
     const { indexes, projections } = environment.model;
+    const dropsBuiltIn = environment.featureLevel() >= FEATURE_LEVELS.eagerIndexes;
     const inUse = [...indexes, ...projections].filter((view) => isInUse(view, environment.featureLevel()));
     const known = new Set(inUse.map(idOf));
+    const isReplaced = (id: string) =>
+      [...this.views.keys()].some((view) => isEarlierVersion(id, view)) ||
+      (isBuiltInId(id) && dropsBuiltIn && !indexes.some((index) => idOf(index) === id));
     return scope
       .checkpoints()
       .keepers.map(({ id }) => id)
-      .filter((id) => !known.has(id) && [...this.views.keys()].some((view) => isEarlierVersion(id, view)));
+      .filter((id) => !known.has(id) && isReplaced(id));
   }
 
   private restartAt(cursor: Cursor): void {
@@ -238,7 +257,16 @@ export class Track {
 }
 
 export function isEarlierVersion(id: string, { kind, name, version }: Derived): boolean {
-  return id.startsWith(`${kind}/${name}/`) && Number(id.slice(id.lastIndexOf('/') + 1)) < version;
+  return id.startsWith(`${kind}/${name}/`) && versionIn(id) < version;
+}
+
+function isBuiltInId(id: string): boolean {
+  const version = versionIn(id) - BUILT_IN_STATE_VERSIONS_FROM;
+  return isIndex({ id }) && version >= 0 && version < BUILT_IN_VERSIONS_MAX;
+}
+
+function versionIn(id: string): number {
+  return Number(id.slice(id.lastIndexOf('/') + 1));
 }
 
 function changesRows({ customers, totals }: CheckpointChange): boolean {

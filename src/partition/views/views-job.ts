@@ -148,6 +148,11 @@ export class ViewsJob implements Job {
     );
   }
 
+  /** Resolves when these applied writes may be answered. Undefined if they may be now. See `WritePacer`. */
+  pace(writes: readonly CallContext[]): Promise<unknown> | undefined {
+    return this.latest && this.environment.writePacer.delay(this.latest, writes);
+  }
+
   /** The number of customers with each key. @throws as `read` */
   async countCustomers(index: Index, keys: readonly Key[], { deadlineMs }: CallContext): Promise<number[]> {
     const scope = new PartitionScope(this.copy);

@@ -57,7 +57,7 @@ import { answeredStreams, firstAnswer, stagedDigest } from './answer-after-stage
 import { checkStoredRequest } from './compare-retry.js';
 import { checkEventLevels } from './customer-event-levels.js';
 import { foreseenWrite } from './deferred-write.js';
-import { type Answerer, EntryRuns, type WriteCall } from './entry-runs.js';
+import { type Answerer, EntryRuns, type Pace, type WriteCall } from './entry-runs.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
 import { RuleCheckedWrites, type RuleEnvironment } from './rule-checked-writes.js';
@@ -89,12 +89,13 @@ export class CustomerWrites {
     copy: PartitionCopy,
     positions: Positions,
     reads: CustomerReads,
+    pace: Pace,
   ) {
     this.environment = environment;
     this.copy = copy;
     this.positions = positions;
     const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
-    this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined);
+    this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined, pace);
     this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs) : undefined;
   }
 

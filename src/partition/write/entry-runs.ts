@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
-import { type Reply, relay } from '../../lib/async/reply.js';
+import { andThen, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { Outcome } from './outcome.js';
@@ -19,6 +19,9 @@ export type Answerer<Request, Result> = (
   call: WriteCall<Request, Result>,
   outcome: Outcome,
 ) => Result | Promise<Result>;
+
+/** Returns a promise, which never rejects, if the answers to these applied writes must wait. */
+export type Pace = (writes: readonly CallContext[]) => Promise<unknown> | undefined;
 
 interface Proposal<Request = unknown, Result = unknown> {
   readonly entry: LogEntry;
@@ -40,9 +43,11 @@ export class EntryRuns {
   /** By customer: settles when the customer's last delayed entry is added or refused. */
   private readonly delayed = new ChurningMap<string, Promise<void>>();
   readonly #unanswered: UnansweredEntries | undefined;
+  readonly #pace: Pace;
 
   /** @param unanswered needed only for `whenAnswered` */
-  constructor(copy: PartitionCopy, unanswered: UnansweredEntries | undefined) {
+  constructor(copy: PartitionCopy, unanswered: UnansweredEntries | undefined, pace: Pace) {
+    this.#pace = pace;
     this.#unanswered = unanswered;
     this.copy = copy;
   }
@@ -127,10 +132,13 @@ export class EntryRuns {
     const proposedAtMs = clock.monotonicMs();
     this.copy.countWrites(run.length);
     for (const { call } of run) call.context.trace?.beginWrite(this.copy.number, proposedAtMs);
-    void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
+    const contexts = run.map(contextOf);
+    void this.copy.log.proposeAll(run.map(entryOf), contexts).then((outcomes) => {
       const appliedAtMs = clock.monotonicMs();
       for (const { call } of run) call.context.trace?.end('replicating', appliedAtMs);
-      for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
+      return andThen(this.#pace(contexts), () => {
+        for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
+      });
     });
   }
 
