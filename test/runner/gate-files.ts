@@ -39,6 +39,7 @@ export const LAWS: Files = {
     'partition/retention-properties',
     'scenarios/index-builds',
   ],
+  'No call waits for a pass over the store': ['scenarios/growth'],
   'A cache or a codec changes no answer': [
     'client/exchange-ends',
     'codec/service',

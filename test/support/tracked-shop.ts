@@ -20,18 +20,25 @@ export class TrackedShop extends ImportedShop {
   browserKey = '';
 
   static async start(options: StartNodeOptions = {}): Promise<TrackedShop> {
-    const shop = new TrackedShop(
-      await startRealNode({ partitions: 2, trackingListen: '127.0.0.1:0', ...options }),
-    );
-    shop.serverKey = (await shop.admin.writeKeys.create('shop')).key;
-    shop.browserKey = (await shop.admin.writeKeys.create('site', { isBrowser: true })).key;
+    const shop = await TrackedShop.startWithoutKeys(options);
+    await shop.createKeys();
     return shop;
+  }
+
+  /** The node is empty, so it can take a restore. */
+  static async startWithoutKeys(options: StartNodeOptions = {}): Promise<TrackedShop> {
+    return new TrackedShop(await startRealNode({ partitions: 2, trackingListen: '127.0.0.1:0', ...options }));
   }
 
   private constructor(node: RunningNode) {
     super(node);
     this.admin = connectAdmin(node.controlAddress);
     this.url = node.trackingUrl!;
+  }
+
+  async createKeys(): Promise<void> {
+    this.serverKey = (await this.admin.writeKeys.create('shop')).key;
+    this.browserKey = (await this.admin.writeKeys.create('site', { isBrowser: true })).key;
   }
 
   /** @param body is sent as JSON, unless it is text or bytes */
