@@ -22,6 +22,8 @@ export class ApiError extends Error {
   /** The cluster can do this only after `ringfold upgrade`. */
   readonly needsUpgrade: boolean;
   readonly isBeingBuilt: boolean;
+  /** How far that build is, such as `42 %`. */
+  readonly progress: string | undefined;
   readonly hasSessionEnded: boolean;
 
   constructor({
@@ -36,6 +38,7 @@ export class ApiError extends Error {
     this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
     this.isBeingBuilt = details?.isBeingBuilt !== undefined;
+    this.progress = details?.progress?.toString();
   }
 }
 

@@ -40,7 +40,7 @@ function Results({ text }: { text: string }) {
   const { model, rights } = useSession();
   const path = withQuery('search', { q: text, states: true, persons: true });
   const result = useResource<SearchResult>(path);
-  const { customers, hasMore, failures = [], building = [] } = result.value ?? {};
+  const { customers, hasMore, failures = [], building = [], buildProgress } = result.value ?? {};
   const isWaiting = building.length > 0;
   useEffect(() => {
     if (isWaiting && result.isCurrent) result.reload();
@@ -72,8 +72,8 @@ function Results({ text }: { text: string }) {
       <Progress of={result} />
       {isWaiting && (
         <p class="notice warning" role="status">
-          Preparing the search by {building.join(', ')}. This happens once. Results appear here when it is
-          done.
+          Preparing the search by {building.join(', ')}
+          {buildProgress && ` (${buildProgress})`}. This happens once. Results appear here when it is done.
         </p>
       )}
       {!isWaiting && failures.length > 0 && (

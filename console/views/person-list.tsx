@@ -67,6 +67,7 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   const { segments = [] } = useResource<{ segments: { name: string }[] }>('segments').value ?? {};
   const segmentNames = [...new Set([...segments.map(({ name }) => name), ...(segment ? [segment] : [])])];
   const isBeingBuilt = list.error instanceof ApiError && list.error.isBeingBuilt;
+  const progress = list.error instanceof ApiError && list.error.progress;
   const isTooLarge = list.error instanceof ApiError && list.error.status === 413;
   return (
     <>
@@ -134,7 +135,7 @@ export function PersonList({ query }: { query: URLSearchParams }) {
       )}
       {isBeingBuilt && (
         <p class="notice warning" role="status">
-          This segment is being built. Its members appear here when it is done.
+          This segment is being built{progress && ` (${progress})`}. Its members appear here when it is done.
         </p>
       )}
       {value !== undefined && value.countedAt === undefined && (

@@ -200,9 +200,11 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'report',
     codec: getReadableModelCodec,
     route: 'any_node',
-    right(caller, { withOutline }) {
+    right(caller, { withOutline, withNames, withBuilds }) {
       if (withOutline && !caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
-      caller.needAny('read');
+      // An import or a restore ends with this question, and its account may have no right to read.
+      const mayLoad = caller.rights.operate || caller.rights.append.length > 0;
+      if (!(withBuilds && mayLoad) || withNames) caller.needAny('read');
     },
     filter: (getAll, access) => async (request, context) => {
       const caller = access.callerOf(context.principal);

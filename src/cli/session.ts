@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import picocolors from 'picocolors';
 import type { TlsOptions } from '../client/types.js';
 import { originOf, RingfoldError } from '../core/errors.js';
+import { watchingBuilds } from '../tools/terminal/builds.js';
 import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
 import { LineWriter } from '../tools/terminal/line-writer.js';
 import { NoteWriter } from '../tools/terminal/note-writer.js';
@@ -12,6 +13,9 @@ import { followTlsFiles } from './client-tls.js';
 import { warnIfOlder, writesData } from './older-command.js';
 import type { Connect, ProgramParts } from './program-dependencies.js';
 import { settingsOf } from './settings.js';
+
+/** The commands that may wait for an index. `import` shows builds in its own line of progress. */
+const SEARCHERS = new Set(['find', 'projection', 'report', 'remove', 'person', 'why']);
 
 function openSession(command: Command, terminal: Terminal, connect: Connect, ended: AbortSignal): Session {
   const settings = settingsOf(command, terminal);
@@ -47,7 +51,9 @@ function openSession(command: Command, terminal: Terminal, connect: Connect, end
       try {
         if (needsLevelCheck) await warnIfOlder(client, session);
         needsLevelCheck = false;
-        return await work(client);
+        if (settings.json || !SEARCHERS.has(command.name())) return await work(client);
+        const show = (text: string) => text && notes.prose(text).catch(() => undefined);
+        return await watchingBuilds(client, show, () => work(client));
       } finally {
         await client.close();
       }

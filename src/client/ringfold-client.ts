@@ -400,10 +400,11 @@ export class RingfoldClient implements Client {
   }
 
   async readableModel(options: CallOptions & ReadableModelRequest = {}): Promise<ReadableModel> {
-    const bounds = this.boundsOf(options, [...CALL_OPTIONS, 'withOutline', 'withNames']);
+    const bounds = this.boundsOf(options, [...CALL_OPTIONS, 'withOutline', 'withNames', 'withBuilds']);
     return askReadableModel(this.nodes, bounds, {
       withOutline: options.withOutline === true,
       withNames: options.withNames === true,
+      withBuilds: options.withBuilds === true,
     });
   }
 

@@ -8,11 +8,13 @@ import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { coding } from './method.js';
 import { decodeOrigin, encodeOrigin } from './origin.js';
+import { jsonText } from './plain.js';
 import { decodeFolds, encodeFolds } from './recorded-folds.js';
 import { accountsFromWire, accountsToWire } from './wire/access.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './wire/model-summary.js';
 
 const messages = ringfold.internal;
+const BUILDS = jsonText<RestoreAnswer['builds']>();
 
 export function encodeRestoreStep(step: RestoreStep): Uint8Array {
   const hash = 'hash' in step ? step.hash : undefined;
@@ -79,13 +81,19 @@ function basesOf({ indexBase, versionsUntil }: ringfold.internal.RestoreStep.IBe
   return { indexBase: indexBase ?? 0, versionsUntil: versionsUntil ?? 0 };
 }
 
-export function encodeRestoreAnswer({ partitions, model, views, finished }: RestoreAnswer): Uint8Array {
+export function encodeRestoreAnswer({
+  partitions,
+  model,
+  views,
+  finished,
+  builds,
+}: RestoreAnswer): Uint8Array {
   const message = { partitions: [...partitions], model: modelSummaryToWire(model), views, finished };
-  return messages.RestoreAnswer.encode(message).finish();
+  return messages.RestoreAnswer.encode({ ...message, builds: BUILDS.toWire(builds) }).finish();
 }
 
 export function decodeRestoreAnswer(bytes: Uint8Array): RestoreAnswer {
-  const { partitions, model, views, finished } = messages.RestoreAnswer.decode(bytes);
+  const { partitions, model, views, finished, builds } = messages.RestoreAnswer.decode(bytes);
   return {
     partitions: partitions.map(({ start, end, restoredAtIndex }) => ({
       start: start ?? 0,
@@ -95,6 +103,7 @@ export function decodeRestoreAnswer(bytes: Uint8Array): RestoreAnswer {
     model: modelSummaryFromWire(model as ringfold.v1.AggregateModel[]),
     views,
     finished: finished == null ? undefined : finishedRestoreFromMessage(finished),
+    ...(builds !== '' && { builds: BUILDS.fromWire(builds) }),
   };
 }
 

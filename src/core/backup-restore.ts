@@ -1,4 +1,5 @@
 /** The restore of a whole backup into an empty cluster (docs/internals/decisions/0036). */
+
 import type { Account } from './access/account.js';
 import type { FinishedRestore } from './cluster/cluster-record.js';
 import type { RecordedFolds } from './cluster/recorded-folds.js';
@@ -6,6 +7,7 @@ import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import type { KeyRange } from './key-range.js';
 import type { ModelSummary } from './model/model-summary.js';
+import type { ClusterBuilds } from './view-builds.js';
 
 export interface BackupRestores {
   /**
@@ -69,6 +71,8 @@ export interface RestoreAnswer {
   readonly views?: Uint8Array;
   /** Undefined: the restore is not complete. */
   readonly finished: FinishedRestore | undefined;
+  /** Only in the answer to a `check` of a complete restore, and only if the cluster can tell. */
+  readonly builds?: ClusterBuilds | undefined;
 }
 
 export interface RestoredPartition extends KeyRange {

@@ -9,6 +9,7 @@ import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
 import type { Sickness } from './sickness.js';
 import type { MarkedPosition } from './stream/term-marks.js';
+import type { NodeBuilds } from './view-builds.js';
 import type { WebhookLosses } from './webhook-losses.js';
 
 /** A member as the record and the failure detector see it. */
@@ -111,6 +112,8 @@ export interface NodeView {
   readonly model: ModelSummary;
   /** Indexes and projections that are being built, or have a problem. */
   readonly derived: readonly DerivedStatus[];
+  /** How far all its indexes and projections are. Absent if the node is too old to report it. */
+  readonly builds?: NodeBuilds | undefined;
   /** What its externally reachable data ports lack: `access control`, `TLS`, or both. Absent if nothing. */
   readonly portsLack?: readonly string[];
   /** Absent if there are none, or the node is too old to report them. */

@@ -156,6 +156,8 @@ export const FEATURE_LEVELS = {
   refusedWrites: 10,
   /** The indexes that writes search are built without a query. An older store starts that work only when it is upgraded. */
   eagerIndexes: 11,
+  /** Nodes ask each other how far their indexes are built. Older software lacks that call. */
+  buildSurveys: 11,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

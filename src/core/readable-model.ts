@@ -3,6 +3,7 @@ import type { Aggregate, Retain } from './model/aggregate.js';
 import { fingerprintOf } from './model/fingerprint.js';
 import type { Model } from './model/model.js';
 import type { RunningModel } from './model/model-outline.js';
+import type { ClusterBuilds } from './view-builds.js';
 
 /** What a program that keeps a copy of the data must know to tell whether its copy is still valid. */
 export interface ReadableModel {
@@ -16,6 +17,8 @@ export interface ReadableModel {
   readonly outline?: RunningModel;
   /** Only with `withNames`, and not from a node of an earlier release. */
   readonly names?: ModelNames;
+  /** Only with `withBuilds`, and not from a cluster of an earlier release. Its form may change. */
+  readonly builds?: ClusterBuilds | undefined;
 }
 
 export interface ReadableModelRequest {
@@ -23,6 +26,8 @@ export interface ReadableModelRequest {
   readonly withOutline?: boolean | undefined;
   /** Asks for the event types, fields and indexes, as `GET /v1/model` lists them. */
   readonly withNames?: boolean | undefined;
+  /** Asks what `ringfold import` reports at its end. The right to append or to operate is enough for this. */
+  readonly withBuilds?: boolean | undefined;
 }
 
 export interface ModelNames {

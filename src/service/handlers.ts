@@ -22,6 +22,7 @@ import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
 import type { FeatureHandlers } from './node-features.js';
+import type { BuildSurvey } from './queries/build-survey.js';
 import { methodsOf } from './service-methods.js';
 
 /** The parts of a node that answer calls. None of them checks rights. */
@@ -34,6 +35,7 @@ export interface Services {
   readonly builtInModel: Model;
   readonly startedAtMs: number;
   readonly queries: CustomerQueries;
+  readonly builds: Pick<BuildSurvey, 'cluster'>;
   readonly consumers: EventConsumers;
   readonly features: FeatureHandlers;
   readonly restores: BackupRestores;
@@ -50,6 +52,7 @@ export function handlersOf({
   builtInModel,
   startedAtMs,
   queries,
+  builds,
   consumers,
   features,
   restores,
@@ -62,10 +65,11 @@ export function handlersOf({
     ...methodsOf(consumers, CONSUMER_CALLS),
     ...streams,
     ...features,
-    getReadableModel: async ({ withOutline, withNames }) => ({
+    getReadableModel: async ({ withOutline, withNames, withBuilds }) => ({
       ...readableModel(model, undefined),
       ...(withOutline && { outline: runningModel(model, builtInModel, startedAtMs) }),
       ...(withNames && { names: modelNames(model, builtInModel) }),
+      ...(withBuilds && { builds: await builds.cluster() }),
     }),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),

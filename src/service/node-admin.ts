@@ -31,6 +31,7 @@ import type { Engine } from '../ports/engine.js';
 import { CallEnd } from './call-end.js';
 import type { ModelReport } from './model-status.js';
 import type { NodeFeatures } from './node-features.js';
+import type { BuildSurvey } from './queries/build-survey.js';
 import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {
@@ -38,6 +39,7 @@ export interface NodeAdminOptions {
   partitions: LocalPartitions;
   backups: BackupAdmin;
   views: ViewStatus;
+  builds: Pick<BuildSurvey, 'here'>;
   consumers: { readonly progress: NodeView['consumers'] };
   jobs: { readonly stalled: NodeView['stalledJobs'] };
   softwareVersion: string;
@@ -166,6 +168,7 @@ export class NodeAdmin implements ClusterAdmin {
       model,
       modelStatus: modelReport.status,
       derived: views.status(),
+      builds: this.options.builds.here(),
       consumers: consumers.progress,
       stalledJobs: jobs.stalled,
       ...features.status,

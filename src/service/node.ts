@@ -4,6 +4,7 @@
  * within one partition belongs in src/partition, and work across partitions or nodes belongs here. Time and chance come
  * only from ports, so the simulator can run this code.
  */
+
 import { setMaxListeners } from 'node:events';
 import type { Calls } from '../api/calls.js';
 import { PEER_CALLS } from '../api/peer-calls.js';
@@ -51,6 +52,7 @@ import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import type { FeatureHost, FeatureSet, FeatureSettings, NodeFeatures } from './node-features.js';
+import { BuildSurvey } from './queries/build-survey.js';
 import { ClashCount } from './queries/clash-count.js';
 import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
 import { KeyQueries } from './queries/key-queries.js';
@@ -250,7 +252,17 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
 
     // ---- views and consumers
 
+    const { builtInModel } = featureSet;
+    const builds = new BuildSurvey({
+      model: parts.model,
+      builtInModel,
+      clock,
+      engine,
+      partitions: local,
+      jobs: this.jobs,
+    });
     const queries = new KeyQueries({
+      builds,
       engine,
       partitions: local,
       ownerWatch,
@@ -289,13 +301,19 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       ownerWatch,
     };
     const features = featureSet.create(this, featureParts, settings);
-    const { builtInModel } = featureSet;
     this.features = features;
 
     // ---- the operator's calls
 
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
-    this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
+    this.restores = new NodeRestores({
+      ...parts,
+      engine,
+      routing,
+      partitions: local,
+      gate: this.gate,
+      builds,
+    });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.#changedFolds = new ChangedFolds(given.model, catalog, logger);
     this.modelReport = new ModelReport(given.model, builtInModel, failures, features, {
@@ -312,6 +330,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       partitions: local,
       backups: new NodeBackups({ engine, moments, model, clock, random }),
       views: new ViewStatus(local, viewProblems, clashes),
+      builds,
       consumers: this.consumers,
       jobs: this.jobs,
       softwareVersion: parts.softwareVersion,
@@ -339,6 +358,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       builtInModel,
       startedAtMs: clock.nowMs(),
       queries: this.queries,
+      builds,
       consumers: this.consumers,
       features: features.handlers,
       restores: this.restores,

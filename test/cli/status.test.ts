@@ -273,6 +273,7 @@ describe('a cluster that is degraded', () => {
       clashes: 0,
       clashingKey: '',
     };
+    // These nodes are too old to report their builds. The third has finished, and so lists nothing.
     say(1, { ...email, countedPercent: 10 }, { ...email, name: 'city', version: 2, isChanged: true });
     say(
       2,
@@ -282,7 +283,7 @@ describe('a cluster that is degraded', () => {
     );
     const { stdout } = await run(['status'], { adminAt: members.at });
     expect(stdout.split('\n').filter((line) => line.startsWith('warning: '))).toEqual([
-      "warning: index 'email' is being built: 30 % of the events are counted",
+      "warning: index 'email' is being built: 53 %",
       "warning: index 'city' version 2 was changed, but its version was not. Raise it, so that everything is counted again",
       "warning: index 'sku' version 1 left out 7 events or customers. The last failure: why",
       `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana"`,

@@ -67,6 +67,23 @@ export const nodeView: fc.Arbitrary<domain.NodeView> = fc.record({
   clusterId: text,
   softwareVersion: text,
   movesInProgress: count,
+  builds: fc.record({
+    ranges: fc.array(fc.record({ start: count, end: count }), { maxLength: 2 }),
+    views: fc.array(
+      fc.record({
+        kind: fc.constantFrom('index' as const, 'projection' as const),
+        name: text,
+        version: count,
+        isNeeded: fc.boolean(),
+        countedHashes: number,
+        isBuilding: fc.boolean(),
+        isCatchingUp: fc.boolean(),
+        hasStopped: fc.boolean(),
+        leftMs: number,
+      }),
+      { maxLength: 2 },
+    ),
+  }),
   derived: fc.array(
     fc.record({
       kind: fc.constantFrom('index' as const, 'projection' as const),

@@ -61,7 +61,7 @@ Exit code 7: the cluster has a problem. Warnings do not change the exit code.
 Exit code 5: the node at --control does not answer.`;
 
 async function showStatus(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ExitCode> {
-  const status = await ask(session, parts, admin);
+  const status = await askStatus(session, parts, admin);
   const { text, degraded } = rendered(session, status);
   await session.out.line(text);
   return degraded ? EXIT.degraded : EXIT.ok;
@@ -76,7 +76,7 @@ async function watchStatus(
   const clear = session.columnsMax !== undefined && !session.settings.json ? CLEAR_SCREEN : '';
   for (;;) {
     try {
-      const { text } = rendered(session, await ask(session, parts, admin));
+      const { text } = rendered(session, await askStatus(session, parts, admin));
       await session.out.line(`${clear}${text}`);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
@@ -89,7 +89,7 @@ async function watchStatus(
   }
 }
 
-function ask(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ClusterStatus> {
+export function askStatus(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ClusterStatus> {
   const callOptions = quickCall(session, DEADLINE_MS_DEFAULT);
   return askClusterStatus({
     admin,

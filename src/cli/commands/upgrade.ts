@@ -3,6 +3,7 @@ import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admi
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { shortId } from '../../core/short-id.js';
+import { viewsText } from '../../core/view-builds.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -10,6 +11,8 @@ import { addControlOption, type ControlOptions, withAdmin } from '../control-ses
 import { type Column, renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
+import { buildsOf } from '../status/build-findings.js';
+import { askStatus } from './status.js';
 
 interface UpgradeCommandOptions extends ControlOptions {
   check?: boolean;
@@ -23,7 +26,7 @@ export function addUpgradeCommand(program: Command, parts: ProgramParts): void {
     .option('--check', 'only list the nodes that still need the new version')
     .addHelpText('after', EXAMPLES);
   setAction<UpgradeCommandOptions>(command, parts, (session, options) =>
-    withAdmin(session, parts, options, (admin) => upgrade(session, options, admin)),
+    withAdmin(session, parts, options, (admin) => upgrade(session, parts, options, admin)),
   );
 }
 
@@ -41,6 +44,7 @@ Exit code 7: some nodes still need the new version. Nothing was changed.`;
 
 async function upgrade(
   session: Session,
+  parts: ProgramParts,
   { check = false }: UpgradeCommandOptions,
   admin: AdminClient,
 ): Promise<ExitCode> {
@@ -53,7 +57,17 @@ async function upgrade(
       `The node at --control does not know feature level ${FEATURE_LEVEL}. ` +
         'To reach that level, install this version on every node and run the command again.',
     );
+  if (!check && !session.settings.json) await noteBuilds(session, parts, admin);
   return EXIT.ok;
+}
+
+async function noteBuilds(session: Session, parts: ProgramParts, admin: AdminClient): Promise<void> {
+  // The upgrade has succeeded, whether or not the nodes answer this.
+  const builds = await askStatus(session, parts, admin).then(buildsOf, () => []);
+  const running = builds.filter(({ state }) => state === 'building');
+  if (running.length === 0) return;
+  const names = printable(viewsText(running).text);
+  await session.notes.prose(`The cluster now builds ${names}. \`ringfold status\` shows how far it is.`);
 }
 
 async function ask(admin: AdminClient, options: UpgradeOptions): Promise<UpgradeView> {

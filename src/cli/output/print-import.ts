@@ -17,6 +17,7 @@ import {
 } from '../../tools/import/report/import-summary.js';
 import { reconciliationJson, reconciliationLines } from '../../tools/import/report/reconciliation.js';
 import { type InputSource, openInput } from '../../tools/input/input-source.js';
+import { readinessJson, readinessText } from '../../tools/terminal/builds.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -50,9 +51,12 @@ async function runWithProgress(
   const progress = startProgress(session, 'import', source.sizeBytes);
   const timer = setInterval(() => {
     const share = fileImport.importedShare;
-    if (share === undefined)
-      progress.update(0, `reading, ${(source.bytesRead() / 2 ** 20).toFixed(1)} MiB so far`);
-    else progress.update(source.bytesRead() * share, progressNote(fileImport.totals));
+    const note =
+      share === undefined
+        ? `reading, ${(source.bytesRead() / 2 ** 20).toFixed(1)} MiB so far`
+        : progressNote(fileImport.totals);
+    // The bar has room for one text, and a build is the likely reason why it stands still.
+    progress.update(source.bytesRead() * (share ?? 0), fileImport.building || note);
   }, PROGRESS_INTERVAL_MS);
   try {
     return await fileImport.run((text) => session.notes.prose(printable(text)));
@@ -70,6 +74,7 @@ async function printJson(session: Session, file: string, report: ImportReport): 
       ...(preview && previewJson(preview)),
       ...(consumers.length > 0 && { consumers }),
       reconciliation: reconciliationJson(reconciliation),
+      ...readinessJson(report.builds),
     }),
   );
   for (const { lineNumber, error, text } of badLines.reports) {
@@ -94,6 +99,7 @@ async function printText(session: Session, file: string, report: ImportReport): 
   }
   await printBadLines(session, file, badLines);
   for (const warning of warnings) await session.notes.prose(printable(warning));
+  if (report.builds !== undefined) await session.notes.prose(readinessText(report.builds));
 }
 
 /** Prints the reason and the beginning of each bad line. */

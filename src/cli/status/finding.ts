@@ -9,6 +9,13 @@ export interface Finding {
   readonly nodeIds?: readonly string[];
   /** The partitions that have no leader or no majority. */
   readonly partitions?: readonly number[];
+  /** With `derived_being_built`: the views that share a pass, and its progress in the whole cluster. */
+  readonly build?: {
+    readonly views: readonly { readonly kind: string; readonly name: string }[];
+    readonly percent: number;
+    /** Absent until there is an estimate. */
+    readonly leftMs?: number | undefined;
+  };
 }
 
 export type FindingKind =

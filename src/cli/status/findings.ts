@@ -1,11 +1,12 @@
 import { successionAdvice } from '../../core/backup-admin.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { shortId } from '../../core/short-id.js';
+import { keyOfView, viewsText } from '../../core/view-builds.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { parentOf } from '../../tools/backup/files/locations.js';
+import { buildFindings } from './build-findings.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
 import type { Finding, FindingKind } from './finding.js';
 import { healthFindings } from './health-findings.js';
@@ -35,6 +36,7 @@ export function findingsOf(status: ClusterStatus): Finding[] {
     ...unfinishedSales(status),
     ...modelFindings(status),
     ...lossFindings(status),
+    ...buildFindings(status),
     ...derived(status),
     ...consumerFindings(status),
     ...(isOnDatabase ? database(status) : voters(status)),
@@ -263,17 +265,11 @@ function database({ members }: ClusterStatus): Finding[] {
 /** Checks indexes and projections. Each node reports the partitions that it leads. */
 function derived({ members }: ClusterStatus): Finding[] {
   const reported = members.flatMap(({ node }) => node?.derived ?? []);
-  const byDefinition = groupBy(reported, ({ kind, name, version }) =>
-    version >= BUILT_IN_STATE_VERSIONS_FROM ? `${kind} '${name}'` : `${kind} '${name}' version ${version}`,
-  );
-  return [...byDefinition].flatMap(([definition, parts]): Finding[] => {
+  return [...groupBy(reported, keyOfView).values()].flatMap((parts): Finding[] => {
+    const definition = viewsText([parts[0]!]).text;
     const findings: Finding[] = [];
     const add = (kind: FindingKind, message: string) =>
       findings.push({ severity: 'warning', kind, message: `${definition} ${message}` });
-    const partitions = parts.reduce((sum, part) => sum + part.partitions, 0);
-    const percents = parts.reduce((sum, part) => sum + part.partitions * part.countedPercent, 0);
-    const percent = partitions === 0 ? 100 : Math.floor(percents / partitions);
-    if (percent < 100) add('derived_being_built', `is being built: ${percent} % of the events are counted`);
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const { lastFailure = '' } = parts.find((part) => part.lastFailure !== '') ?? {};
     if (failures > 0)

@@ -123,5 +123,5 @@ export const searchCodec = callCodec<SearchRequest, SearchResult>(
       throw invalid(`the text of a search must have 1 to ${LIMITS.keyBytesMax} characters`);
     },
   }),
-  plain(v1.SearchResponse, { customers: each(MATCH) }),
+  plain(v1.SearchResponse, { customers: each(MATCH), buildProgress: ABSENT_IF_EMPTY }),
 );

@@ -1,8 +1,9 @@
 import type { NodeView, ReplicaStatus } from '../../core/cluster-admin.js';
 import { ringfold } from '../generated/messages.js';
-import { ABSENT_IF_EMPTY, callCodec, each, plain, v1 } from '../plain.js';
+import { ABSENT_IF_EMPTY, callCodec, each, optional, plain, v1 } from '../plain.js';
 import { DESCRIBE_NODE_REQUEST } from './admin-requests.js';
 import { enumCoding } from './enum-coding.js';
+import { nodeBuildsCoding, viewKindOf } from './view-builds.js';
 
 const { Role } = ringfold.v1.ReplicaStatus;
 
@@ -16,13 +17,14 @@ const roles = enumCoding<ReplicaStatus['role']>('role of a replica', {
 
 const REPLICA = plain(v1.ReplicaStatus, { role: roles, isBeingRestored: (isSet) => isSet || undefined });
 
-const DERIVED = plain(v1.DerivedStatus, { kind: (kind) => (kind === 'index' ? 'index' : 'projection') });
+const DERIVED = plain(v1.DerivedStatus, { kind: viewKindOf });
 
 export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: boolean }, NodeView>(
   DESCRIBE_NODE_REQUEST,
   plain(v1.DescribeNodeResponse, {
     replicas: each(REPLICA),
     derived: each(DERIVED),
+    builds: optional(nodeBuildsCoding),
     portsLack: ABSENT_IF_EMPTY,
     consumers: ABSENT_IF_EMPTY,
     stalledJobs: ABSENT_IF_EMPTY,

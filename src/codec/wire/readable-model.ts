@@ -17,5 +17,6 @@ export const getReadableModelCodec = callCodec<ReadableModelRequest, ReadableMod
     aggregates: each(AGGREGATE),
     outline: jsonText<ReadableModel['outline']>(),
     names: jsonText<ReadableModel['names']>(),
+    builds: jsonText<ReadableModel['builds']>(),
   }),
 );

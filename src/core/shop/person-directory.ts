@@ -90,4 +90,6 @@ export interface SearchResult {
   readonly failures: readonly string[];
   /** The indexes that are still being built. */
   readonly building: readonly string[];
+  /** How far one of them is in the whole cluster, such as `42 %, about 3 min left`. Absent if that is not known. */
+  readonly buildProgress?: string | undefined;
 }

@@ -39,7 +39,7 @@ export async function membersOf(
     throw new RingfoldError(
       'UNAVAILABLE',
       `segment '${name}' is still being built (${builtPercent} %); try again`,
-      { details: { isBeingBuilt: true } },
+      { details: { isBeingBuilt: true, progress: `${builtPercent} %` } },
     );
   const isMember = async (customerId: string, reading: Reading) =>
     (await calls.explainSegment({ name, customerId }, reading)).reason?.holds ?? false;

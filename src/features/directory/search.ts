@@ -20,6 +20,7 @@ const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 export async function search(parts: CallerParts, text: string, context: CallContext): Promise<SearchResult> {
   const { calls, catalog, model, limits, logger } = parts;
   const building = new Set<string>();
+  let buildProgress = '';
   let hasUnreadNames = false;
   const searching: SearchContext = { ...context, isSearch: true };
   const byId = async (customerId: string, aggregate: string): Promise<SearchMatch[]> => {
@@ -39,7 +40,9 @@ export async function search(parts: CallerParts, text: string, context: CallCont
       const page = await calls
         .find({ index, keys, limit, pageToken, isDescending: false }, context)
         .catch((thrown: unknown) => {
-          if (RingfoldError.from(thrown).details.isBeingBuilt !== undefined) building.add(index);
+          const { isBeingBuilt, progress = '' } = RingfoldError.from(thrown).details;
+          if (isBeingBuilt !== undefined) building.add(index);
+          buildProgress ||= String(progress);
           throw thrown;
         });
       const matching = page.customers.filter(({ key }) => isMatch(key!));
@@ -100,6 +103,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     hasMore: matches.size > limits.searchMatchesMax || hasUnreadNames,
     failures: [...new Set(failures.map(({ message }) => message))],
     building: [...building].sort(),
+    ...(buildProgress !== '' && { buildProgress }),
   };
 }
 

@@ -10,6 +10,7 @@ import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
+import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
 import { isEarlierVersion, Track } from './view-track.js';
 
@@ -19,7 +20,6 @@ const STEPS_MAX = 16;
 const BACKLOG_APPENDS = 256;
 const SWEEP_INTERVAL_MS_MIN = 60_000;
 const SWEEPS_IN_A_LIFE = 10;
-const RETRY_BEHIND_MS = 500;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 
 /**
@@ -33,6 +33,7 @@ export class Deriver {
   private readonly environment: ViewEnvironment;
   private readonly sources: ViewSources;
   private readonly scope: PartitionScope;
+  readonly #meter: BuildMeter;
   /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
@@ -47,6 +48,7 @@ export class Deriver {
     this.environment = environment;
     this.sources = new ViewSources(scope, lookups, environment);
     this.scope = scope;
+    this.#meter = new BuildMeter(scope);
     this.scope.signal.addEventListener('abort', this.close);
   }
 
@@ -86,6 +88,18 @@ export class Deriver {
       if (track !== undefined) progress.set(view, track.progress);
     }
     return progress;
+  }
+
+  /** How far a view is, whether it is loaded or not. */
+  buildOf(view: Derived): PartitionBuild {
+    const storedIds = this.scope.checkpoints().keepers.map(({ id }) => id);
+    const build = this.#meter.buildOf(
+      this.definitionOf(view),
+      this.trackOf(view),
+      this.isWanted(view, storedIds),
+    );
+    const hasStopped = build.state !== 'unasked' && this.sources.failureOf(view) !== undefined;
+    return hasStopped ? { ...build, state: 'stopped' } : build;
   }
 
   /** Brings the views up to the applied index, in at most `STEPS_MAX` steps. Returns false if work may be left. */
@@ -135,8 +149,7 @@ export class Deriver {
       // view is rebuilt.
       const record = this.trackOf(view)?.views.get(this.definitionOf(view));
       if (record !== undefined && !this.isStored(record)) this.unload();
-      if (this.scope.clock.monotonicMs() >= untilMs)
-        throw beingBuilt(view, this.trackOf(view)?.progress ?? 0);
+      if (this.scope.clock.monotonicMs() >= untilMs) throw beingBuilt(view);
       await this.scope.clock.scheduler.forCall('views', this.step(index));
     }
   }
@@ -202,7 +215,9 @@ export class Deriver {
   private advanceInTurn(track: Track): Promise<void> {
     return this.environment.scanSteps.run(async () => {
       // The track may have been closed while it waited.
-      if (this.tracks?.includes(track)) await this.advance(track);
+      if (!this.tracks?.includes(track)) return;
+      this.#meter.recordStep(track);
+      await this.advance(track);
     });
   }
 
@@ -255,7 +270,7 @@ export class Deriver {
 
   /** Whether a view without a checkpoint begins now. A new version of a stored view needs no query. */
   private isWanted(view: Derived, storedIds: Iterable<string>): boolean {
-    if (beginsUnasked(view, this.loadedAtLevel) || this.queried.has(view)) return true;
+    if (beginsUnasked(view, this.environment.featureLevel()) || this.queried.has(view)) return true;
     return [...storedIds].some((id) => isEarlierVersion(id, view));
   }
 
@@ -321,14 +336,6 @@ export class Deriver {
     }
     return false;
   }
-}
-
-export function beingBuilt({ kind, name }: Derived, progress: number): RingfoldError {
-  return new RingfoldError(
-    'UNAVAILABLE',
-    `${kind} '${name}' is still being built (${Math.floor(progress * 100)} % of a partition's events are counted); try again`,
-    { retryAfterMs: RETRY_BEHIND_MS, details: { isBeingBuilt: true } },
-  );
 }
 
 function replacedByUpgrade({ kind, name }: Derived): RingfoldError {

@@ -1,7 +1,6 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { customerHash } from '../../core/hash.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
 import { canRead } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
@@ -16,6 +15,7 @@ import { withRows } from '../rows/prefetch-rows.js';
 import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
+import { countedShare } from './view-progress.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
 const UNSAVED_STEPS_MAX = 8;
@@ -64,12 +64,9 @@ export class Track {
     return this.feed.cursor.fromIndex;
   }
 
-  /** The share of the partition's past that is counted, from 0 to 1. A scan goes in the order of the hashes. */
+  /** The share of the partition's past that is counted, from 0 to 1. */
   get progress(): number {
-    const { fromIndex, scan } = this.feed.cursor;
-    if (scan === undefined) return fromIndex === 0 ? 0 : 1;
-    const { start, end } = this.context.scope.range;
-    return scan.last === undefined ? 0 : (customerHash('', scan.last.customerId) - start) / (end - start);
+    return countedShare(this.feed.cursor, this.context.scope.range);
   }
 
   /** Whether the previous model of a rollout counts these views. */

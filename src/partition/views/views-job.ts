@@ -8,7 +8,6 @@
  * acknowledged append.
  */
 
-import { decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -27,7 +26,8 @@ import type { Lookups } from '../read/lookup.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
-import { beingBuilt, Deriver } from './view-deriver.js';
+import { Deriver } from './view-deriver.js';
+import { beingBuilt, isBuilt, type PartitionBuild } from './view-progress.js';
 
 export interface ViewQuery extends KeyQuery {
   /** Undefined: all customers are listed. */
@@ -192,6 +192,17 @@ export class ViewsJob implements Job {
     return this.latest?.progress() ?? new Map();
   }
 
+  /** How far each of these views is. It starts no build. Undefined if the copy does not serve. */
+  builds(views: readonly Derived[]): PartitionBuild[] | undefined {
+    try {
+      const { deriver } = this;
+      return views.map((view) => deriver.buildOf(view));
+    } catch (thrown) {
+      if (thrown instanceof RingfoldError) return undefined;
+      throw thrown;
+    }
+  }
+
   /** Whether a view of the aggregate is still counting the events that were stored before it began. */
   isBuilding(aggregateType: string): boolean {
     return [...this.progress()].some(([view, share]) => view.aggregateType === aggregateType && share < 1);
@@ -226,17 +237,11 @@ export class ViewsJob implements Job {
     const reached = this.deriver.reach(definition, index, untilMs);
     // A step of a build may wait long for its turn. Answer in time, or the asking node takes the partition to be down.
     const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
-    if (record === undefined) throw beingBuilt(definition, this.progress().get(definition) ?? 0);
+    if (record === undefined) throw beingBuilt(definition);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
       (oneKey && (await findOne(scope, record.number, oneKey))) ??
       (await readPostings(scope, record.number, query))
     );
   }
-}
-
-function isBuilt(scope: PartitionScope, view: Derived): boolean {
-  const viewId = idOf(view);
-  const record = scope.checkpoints().keepers.find(({ id }) => id === viewId);
-  return record !== undefined && decodeCursor(record.cursor).fromIndex > 0;
 }

@@ -250,6 +250,10 @@ export const SearchResult = named(
     hasMore: z.boolean(),
     failures: names.describe('Why the result may be incomplete.'),
     building: names.describe('The indexes that are still being built. Ask again for their matches.'),
+    buildProgress: z
+      .string()
+      .optional()
+      .describe('How far one of them is, such as `42 %, about 3 min left`.'),
   }),
 );
 
@@ -400,6 +404,16 @@ export const Cluster = named(
         message: z.string(),
         nodeIds: listOf(z.string()).optional().describe('The nodes at fault, if it is about their health.'),
         partitions: listOf(count).optional().describe('The partitions that have no leader or no majority.'),
+        build: z
+          .object({
+            views: listOf(z.object({ kind: z.string(), name: z.string() })),
+            percent: count,
+            leftMs: count.optional().describe('Absent until there is an estimate.'),
+          })
+          .optional()
+          .describe(
+            'Indexes and projections that are built together, and how far they are in the whole cluster.',
+          ),
       }),
     ),
     members: listOf(Member),

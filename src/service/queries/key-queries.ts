@@ -38,12 +38,14 @@ import { similarName } from '../../lib/text/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
+import type { BuildSurvey } from './build-survey.js';
 import { DownPartitions } from './down-partitions.js';
 import { Gathering, type GatheringParts } from './gathering.js';
 import { liveTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 import { ViewOwners, type ViewOwnersOptions } from './view-owners.js';
 
 export interface KeyQueriesOptions extends ViewOwnersOptions {
+  builds: Pick<BuildSurvey, 'refusal'>;
   stopping: AbortSignal;
 }
 
@@ -230,9 +232,11 @@ export class KeyQueries implements CustomerQueries {
         // A leader that has finished a rollout no longer has the stand-in, so the caller waits for the build after all.
         if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
           return await this.page([beingBuilt], request, coverage, context);
-        if (error.details.isBeingBuilt !== undefined) beingBuilt ??= definition;
-        if (earlier === undefined) throw isUnknown ? unknownElsewhere(definition, error) : error;
-        if (!isUnknown && !(hasStandIn && error.details.isBeingBuilt !== undefined)) throw error;
+        const isBuilding = error.details.isBeingBuilt !== undefined;
+        if (isBuilding) beingBuilt ??= definition;
+        if (earlier === undefined && isUnknown) throw unknownElsewhere(definition, error);
+        if (!isUnknown && !isBuilding) throw error;
+        if (isBuilding && !hasStandIn) throw await this.options.builds.refusal(definition, context);
       }
     }
     throw new RingfoldError('INTERNAL', 'a definition has a version');

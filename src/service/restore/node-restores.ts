@@ -3,6 +3,7 @@
  * rows before all are closed and known to be empty. One change of the cluster's record finishes the restore and
  * installs the backup's accounts. The restored partitions open only after that, even if the command has died.
  */
+
 import { hasNarrowRights } from '../../core/access/fine-grained-rights.js';
 import type {
   BackupRestores,
@@ -29,6 +30,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { AccountGate } from '../access/account-gate.js';
+import type { BuildSurvey } from '../queries/build-survey.js';
 import type { RestoreRouting } from './restore-routing.js';
 
 export interface NodeRestoresOptions {
@@ -39,6 +41,7 @@ export interface NodeRestoresOptions {
   engine: Engine;
   partitions: LocalPartitions;
   gate: AccountGate;
+  builds: Pick<BuildSurvey, 'cluster'>;
 }
 
 const ASKED_AT_ONCE_MAX = 64;
@@ -65,7 +68,11 @@ export class NodeRestores implements BackupRestores {
     const { engine, routing } = this.options;
     checkStep(step);
     if (engine.ownership.map.isEmpty) throw nodeIsJoining();
-    if (this.isFinished(step.restoreId)) return await this.open(step.restoreId, context);
+    if (this.isFinished(step.restoreId)) {
+      const answer = await this.open(step.restoreId, context);
+      // The command waits for the indexes with this step, because it may have no token for other calls.
+      return step.kind === 'check' ? { ...answer, builds: await this.options.builds.cluster() } : answer;
+    }
     switch (step.kind) {
       case 'check':
         return await this.check(step, context);

@@ -13,10 +13,13 @@
  * - A retry after a lost answer changes no count (write/retried-writes.ts).
  * - A stage changes only its own result. Any stage can refuse a line, through `BadLines`.
  */
+
 import { resolve } from 'node:path';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { ClusterBuilds } from '../../core/view-builds.js';
 import type { InputSource } from '../input/input-source.js';
+import { askBuilds, watchingBuilds } from '../terminal/builds.js';
 import { BadLines } from './bad-lines.js';
 import type { WritePolicy } from './compare/comparison.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
@@ -65,10 +68,15 @@ export interface ImportReport {
   readonly preview: ImportPreview | undefined;
   /** What ended the import early, other than a bad line. */
   readonly failure: unknown;
+  /** What the cluster still builds. Undefined after a dry run or an early end, and if the cluster cannot tell. */
+  readonly builds: ClusterBuilds | undefined;
 }
 
 /** Connects the stages for one file: read, resolve, compare, write and report. */
 export class FileImport {
+  /** What the cluster is building while the import runs. Empty if nothing. */
+  building = '';
+  #builds: ClusterBuilds | undefined;
   readonly #connection: Connection;
   readonly #source: InputSource;
   readonly #options: ImportOptions;
@@ -135,7 +143,7 @@ export class FileImport {
     };
     const work = (client?: Client) => runImport(fileOptions, this.#stages(client, audience, dryRun));
     const { failure } = await (dryRun?.withClient(this.#connection, work) ??
-      this.#connection.withClient(work));
+      this.#connection.withClient((client) => this.#followingBuilds(client, work)));
     const reconciliation = this.#reconciliation(
       failure === undefined && this.#badLines.stoppedAt === undefined,
     );
@@ -154,7 +162,18 @@ export class FileImport {
       consumers: audience.consumers,
       preview: this.#preview,
       failure,
+      builds: this.#builds,
     };
+  }
+
+  async #followingBuilds(client: Client, work: (client: Client) => ReturnType<typeof runImport>) {
+    const show = (text: string) => {
+      this.building = text;
+    };
+    const result = await watchingBuilds(client, show, () => work(client));
+    if (result.failure === undefined && this.#badLines.stoppedAt === undefined)
+      this.#builds = await askBuilds(client, this.#connection.callOptions);
+    return result;
   }
 
   /** @param client undefined in a dry run that reaches no node */

@@ -10,15 +10,19 @@ export interface Progress {
 
 const LINE_INTERVAL_MS = 5000;
 
-/** @param total undefined if unknown: then only the notes are shown, without a bar */
+/**
+ * @param total undefined if unknown: then only the notes are shown, without a bar
+ * @param hasEstimate false if the notes give the time left, so that the bar needs no estimate of its own
+ */
 export function startProgress(
   { settings, terminal, notes }: Session,
   name: string,
   total?: number,
+  { hasEstimate = true } = {},
 ): Progress {
   // Show no progress with `--json`, because scripts need only the summary.
   if (settings.json) return { update: () => {}, stop: () => {} };
-  if (terminal.stderr.isTTY) return barProgress(terminal.stderr, name, total);
+  if (terminal.stderr.isTTY) return barProgress(terminal.stderr, name, total, hasEstimate);
   return lineProgress((line) => void notes.line(line), terminal.monotonicMs, name, total);
 }
 
@@ -31,7 +35,12 @@ function timeLeft(seconds: unknown): string {
   return seconds < 60 ? `${seconds} s left` : `${Math.round(seconds / 60)} min left`;
 }
 
-function barProgress(stream: NodeJS.WritableStream, name: string, total: number | undefined): Progress {
+function barProgress(
+  stream: NodeJS.WritableStream,
+  name: string,
+  total: number | undefined,
+  hasEstimate: boolean,
+): Progress {
   const bar = new SingleBar({
     stream,
     format: total ? `${name} [{bar}] {percentage}%  {note}  {eta_formatted}` : `${name}  {note}`,
@@ -39,7 +48,7 @@ function barProgress(stream: NodeJS.WritableStream, name: string, total: number 
     hideCursor: true,
     etaBuffer: 100,
     barsize: BAR_COLUMNS,
-    formatTime: timeLeft,
+    formatTime: hasEstimate ? timeLeft : () => '',
   });
   bar.start(total ?? 0, 0, { note: '' });
   return {

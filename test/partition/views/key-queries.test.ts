@@ -6,6 +6,7 @@ import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { beingBuilt } from '../../../src/partition/views/view-progress.js';
 import type { Catalog, Engine, Ownership, Peers } from '../../../src/ports/engine.js';
 import { KeyQueries } from '../../../src/service/queries/key-queries.js';
 import { anyCall } from '../../support/open-node.js';
@@ -29,6 +30,7 @@ function find(options: { partitions: number; others: boolean; featureLevel?: num
   const queries = new KeyQueries({
     model: builtInModel,
     clock: systemClock,
+    builds: { refusal: async (view) => beingBuilt(view) },
     stopping: new AbortController().signal,
     engine: { nodeId: 'n1', catalog, ownership, peers, health: { isSick: false } } as Engine,
     partitions: { partition: () => expect.unreachable('no partition is here') },

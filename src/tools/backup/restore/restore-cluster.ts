@@ -8,9 +8,12 @@
 
 import type { Client } from '../../../client/types.js';
 import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import type { ClusterBuilds } from '../../../core/view-builds.js';
 import { counted, printable } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
+import { readinessJson, readinessText } from '../../terminal/builds.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import { ByteRate } from '../bandwidth-limit.js';
@@ -18,8 +21,10 @@ import { type Backup, isScrubbed, ROW_FORMAT } from '../format/manifest.js';
 import { checkPart } from '../format/read-part.js';
 import { removalsToApply } from '../removals/removals-to-apply.js';
 import { verifyRemainingRows } from '../verify/verify-backup.js';
+import { awaitIndexes } from './await-indexes.js';
 import { checkUntil, untilNotes } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
+import { takeStep } from './load-rows.js';
 import { type RestoreOptions, restoreHistories } from './restore-histories.js';
 import { RestoreProgress } from './restore-progress.js';
 import { restoreRows } from './restore-rows.js';
@@ -52,6 +57,10 @@ const FORMAT_1_NOTE =
   '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
   'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
   'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';
+
+const UNCHECKED_NOTE =
+  'This cluster is too old to tell whether its indexes are built. Orders may fail until they are. Install this ' +
+  'version on every node, and run `ringfold upgrade`.';
 
 /** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
 export async function restoreCluster(
@@ -93,8 +102,7 @@ export async function restoreCluster(
       isVerified,
       rate: new ByteRate(rate),
     };
-    const restored = await session.withClient((client) => restoreWithProgress(session, client, selection));
-    await report(session, chain.at(-1)!, restored, performance.now() - startMs);
+    await session.withClient((client) => restoreWithProgress(session, client, selection, startMs));
   } finally {
     await removals.close();
   }
@@ -110,7 +118,12 @@ function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): bool
   );
 }
 
-async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {
+async function restoreWithProgress(
+  session: Session,
+  client: Client,
+  what: Selection,
+  startMs: number,
+): Promise<void> {
   const { callOptions, notes } = session;
   const { directory, manifest } = what.chain.at(-1)!;
   // Start the progress bar at the first update, so that it does not mix with the notes printed before.
@@ -120,41 +133,63 @@ async function restoreWithProgress(session: Session, client: Client, what: Selec
     progress.update(100 * share, counted(events, 'event'));
   };
   const onNote = (note: string) => notes.prose(printable(note));
+  const conclude = async (restored: Restored) => {
+    progress?.stop();
+    await report(session, what.chain.at(-1)!, restored, startMs, () =>
+      awaitIndexes(session, () => buildsAfter(restored, client, session)),
+    );
+  };
   try {
     const options = { ...what, callOptions, onProgress };
-    if (manifest.format === ROW_FORMAT) return await restoreRows({ ...options, client, onNote });
+    if (manifest.format === ROW_FORMAT)
+      return await conclude(await restoreRows({ ...options, client, onNote }));
     const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
-    const totals = await restoreHistories({
+    await restoreHistories({
       ...options,
       client: restoreTarget(client, session),
       progress: new RestoreProgress(directory, await client.clusterId(callOptions), selection),
       onResume: () => onNote('continuing the restore that broke off'),
       onNoProgressFile: ({ message }) => onNote(`If this restore breaks off, it cannot continue: ${message}`),
+      onRestored: (totals) => conclude({ totals }),
     });
-    return { totals };
   } finally {
     progress?.stop();
   }
 }
 
+/** Undefined if the cluster cannot tell. */
+async function buildsAfter(
+  { finished }: Restored,
+  client: Client,
+  { callOptions }: Session,
+): Promise<ClusterBuilds | undefined> {
+  if (finished !== undefined) {
+    // The backup's accounts may be in force now. Only the steps of this restore need no token.
+    const step = { kind: 'check', restoreId: finished.restoreId, cutVersions: [] } as const;
+    return (await takeStep({ client, callOptions }, step)).builds;
+  }
+  if ((await client.featureLevel(callOptions)) < FEATURE_LEVELS.buildSurveys) return undefined;
+  return (await client.readableModel({ ...callOptions, withBuilds: true })).builds;
+}
+
+/** Reports the restored data before the wait, so that an interruption loses no note. */
 async function report(
   { settings, out, notes }: Session,
   { directory, manifest }: Backup,
   { totals, finished }: Restored,
-  durationMs: number,
+  startMs: number,
+  awaitBuilds: () => Promise<ClusterBuilds | undefined>,
 ): Promise<void> {
+  const durationMs = performance.now() - startMs;
   const accountCount = manifest.accounts?.length ?? 0;
   const accounts = accountCount === 0 ? 'none' : finished?.hasTakenAccounts ? 'restored' : 'kept';
   const address = printable(settings.address);
-  if (settings.json) {
-    const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
-    await out.line(JSON.stringify({ ...result, durationMs: Math.round(durationMs) }));
-  } else if (totals === undefined) {
+  if (!settings.json && totals === undefined) {
     const time = momentText(finished!.atMs);
     await out.line(
       `the restore of this backup to ${address} was already complete (${time}); nothing was changed`,
     );
-  } else {
+  } else if (!settings.json && totals !== undefined) {
     const events = counted(totals.events + totals.repeatedEvents, 'event');
     const values = counted(totals.values + totals.repeatedValues, 'value');
     await out.line(`${events} and ${values} restored to ${address} (${(durationMs / 1000).toFixed(1)} s)`);
@@ -170,4 +205,14 @@ async function report(
       `${inBackup}, which the cluster has taken: the old cluster's tokens now apply, as they were at the backup. Set ` +
         'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
     );
+  const builds = await awaitBuilds();
+  if (!settings.json) return await notes.prose(builds === undefined ? UNCHECKED_NOTE : readinessText(builds));
+  const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
+  await out.line(
+    JSON.stringify({
+      ...result,
+      durationMs: Math.round(performance.now() - startMs),
+      ...readinessJson(builds),
+    }),
+  );
 }

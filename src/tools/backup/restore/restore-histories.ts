@@ -30,6 +30,8 @@ export interface RestoreOptions {
   onResume: () => Promise<void>;
   /** Called when the progress file cannot be written, so that an interrupted restore could not continue. */
   onNoProgressFile: (reason: RingfoldError) => Promise<void>;
+  /** The last step. The progress file stays until it succeeds, so that the same command can repeat it. */
+  onRestored?: (totals: RestoredTotals) => Promise<void>;
 }
 
 /** Time between two writes of the progress file. */
@@ -58,6 +60,7 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
     const ends = await Promise.allSettled(writers);
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
     await restoreSuppressions(options);
+    await options.onRestored?.(totals);
   } catch (thrown) {
     if (canResume) await progress.write(nextHashes);
     throw thrown;

@@ -1,0 +1,144 @@
+import { nodeBuildsCoding } from '../../codec/wire/view-builds.js';
+import type { CallContext } from '../../core/customer-store.js';
+import type { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { isInUse } from '../../core/model/built-in-versions.js';
+import type { Model } from '../../core/model/model.js';
+import { viewsOf } from '../../core/model/rollout.js';
+import {
+  type ClusterBuilds,
+  clusterBuildsOf,
+  keyOfView,
+  type NodeBuild,
+  type NodeBuilds,
+  progressText,
+} from '../../core/view-builds.js';
+import { NO_BYTES } from '../../lib/binary/bytes.js';
+import { byName } from '../../lib/collections/by-name.js';
+import type { JobRunner } from '../../partition/jobs.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
+import type { Derived } from '../../partition/views/derive-step.js';
+import { beingBuilt, type PartitionBuild } from '../../partition/views/view-progress.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Engine } from '../../ports/engine.js';
+
+export interface BuildSurveyOptions {
+  model: Model;
+  builtInModel: Model;
+  clock: Clock;
+  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+  partitions: Pick<LocalPartitions, 'owned'>;
+  jobs: Pick<JobRunner, 'stalled'>;
+}
+
+const METHOD = 'ViewBuilds';
+/** A node that has not answered by then is left out. */
+const ANSWER_MS_MAX = 2000;
+/** Refusals share a survey for this long, because thousands of calls may be refused in a second. */
+const SHARED_MS = 1000;
+/** A refusal waits this long for the cluster's progress, and then goes without it. */
+const REFUSAL_WAIT_MS_MAX = 250;
+/** A node counts this many appends well within the time for which a query waits. */
+const APPENDS_BEHIND_MAX = 10_000;
+
+/** A view in one partition, with the width of the partition's range. */
+type Part = PartitionBuild & { readonly hashes: number; readonly isStalled: boolean };
+
+/** Asks the partitions' leaders how far their views are, and answers that question. It never starts a build. */
+export class BuildSurvey {
+  readonly #options: BuildSurveyOptions;
+  /** By name, because a model may replace such an index with its own. */
+  readonly #neededNames: ReadonlySet<string>;
+  #shared: { atMs: number; builds: Promise<ClusterBuilds> } | undefined;
+
+  constructor(options: BuildSurveyOptions) {
+    this.#options = options;
+    const indexes = [...options.builtInModel.indexes, ...options.model.indexes];
+    this.#neededNames = new Set(indexes.filter(({ isEager }) => isEager).map(({ name }) => name));
+    options.engine.peers.handle(METHOD, () => nodeBuildsCoding.encode(this.here()));
+  }
+
+  /** This node's report. */
+  here(): NodeBuilds {
+    const { model, engine, partitions, jobs } = this.#options;
+    const views = viewsOf(model).filter((view) => isInUse(view, engine.catalog.featureLevel));
+    views.sort(byName);
+    const stalled = new Set(jobs.stalled.filter(({ job }) => job === 'views').map((one) => one.partition));
+    const led = partitions.owned().flatMap(({ number, range: { start, end }, views: job }) => {
+      const more = { hashes: end - start, isStalled: stalled.has(number) };
+      const parts = job.builds(views)?.map((build): Part => ({ ...build, ...more }));
+      return parts === undefined ? [] : { range: { start, end }, parts };
+    });
+    return {
+      ranges: led.map(({ range }) => range),
+      views: views.map((view, at) =>
+        this.#sum(
+          view,
+          led.map(({ parts }) => parts[at]!),
+        ),
+      ),
+    };
+  }
+
+  /** Never fails. Undefined at a feature level at which no index is built unasked, so that no store is known to be ready. */
+  async cluster(): Promise<ClusterBuilds | undefined> {
+    return this.#hasLevel ? await this.#ask() : undefined;
+  }
+
+  /** Returns the refusal of a query for a view that is being built, with the progress of the whole cluster. */
+  async refusal(view: Derived, { deadlineMs }: CallContext): Promise<RingfoldError> {
+    const { clock } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (this.#shared === undefined || nowMs - this.#shared.atMs >= SHARED_MS)
+      this.#shared = { atMs: nowMs, builds: this.#ask() };
+    const waitMs = Math.max(0, Math.min(REFUSAL_WAIT_MS_MAX, (deadlineMs - nowMs) / 2));
+    const known = await within(clock, waitMs, this.#shared.builds);
+    if (!known?.isComplete) return beingBuilt(view);
+    const build = known.builds.find((one) => keyOfView(one) === keyOfView(view));
+    // A view that is built everywhere can refuse only because it lags.
+    return beingBuilt(view, progressText(build ?? { state: 'catching_up', percent: 0 }));
+  }
+
+  get #hasLevel(): boolean {
+    return this.#options.engine.catalog.featureLevel >= FEATURE_LEVELS.buildSurveys;
+  }
+
+  async #ask(): Promise<ClusterBuilds> {
+    const { engine, clock } = this.#options;
+    const { ownership, peers } = engine;
+    const owners = new Set(this.#hasLevel ? ownership.map.inOrder.map((one) => ownership.ownerOf(one)) : []);
+    const options = { principal: '', deadlineMs: clock.monotonicMs() + ANSWER_MS_MAX };
+    const others = [...owners].filter((nodeId) => nodeId !== undefined && nodeId !== engine.nodeId);
+    const answers = await Promise.allSettled(
+      others.map(async (nodeId) =>
+        nodeBuildsCoding.decode(await peers.call(nodeId!, METHOD, NO_BYTES, options)),
+      ),
+    );
+    return clusterBuildsOf([
+      this.here(),
+      ...answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : [])),
+    ]);
+  }
+
+  #sum({ kind, name, version }: Derived, parts: readonly Part[]): NodeBuild {
+    const sum = (some: readonly Part[], of: (part: Part) => number) =>
+      some.reduce((all, part) => all + of(part), 0);
+    const building = parts.filter(({ state }) => state === 'building');
+    const hashesLeft = sum(building, ({ share, hashes }) => (1 - share) * hashes);
+    const hashesPerMs = sum(building, ({ sharePerMs, hashes }) => sharePerMs * hashes);
+    return {
+      kind,
+      name,
+      version,
+      isNeeded: kind === 'index' && this.#neededNames.has(name),
+      countedHashes: Math.floor(sum(parts, ({ share, hashes }) => share * hashes)),
+      isBuilding: building.length > 0,
+      isCatchingUp: sum(parts, ({ appendsBehind }) => appendsBehind) > APPENDS_BEHIND_MAX,
+      hasStopped: parts.some(
+        ({ state, isStalled }) => state === 'stopped' || (isStalled && state !== 'unasked'),
+      ),
+      leftMs:
+        hashesPerMs === 0 ? 0 : Math.min(Math.ceil(hashesLeft / hashesPerMs) || 1, Number.MAX_SAFE_INTEGER),
+    };
+  }
+}
