@@ -137,6 +137,7 @@ export const FURTHER_GUARDS: Files = {
     'scenarios/stalled-jobs',
     'server/call-monitor',
     'server/grpc/retries',
+    'service/queries/build-progress',
     'service/queries/searches',
   ],
   'No caller sees or changes more than its account allows': [
@@ -214,6 +215,7 @@ export const FURTHER_GUARDS: Files = {
     'tools/backup/restore',
     'tools/backup/restored-copy',
     'tools/backup/restored-folds',
+    'tools/backup/restored-indexes',
     'tools/backup/verify',
     'tools/histories/export-import',
     'tools/histories/export-values',

@@ -1,0 +1,239 @@
+/** What `restore`, `import` and the commands that search say about builds. */
+
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { connect, connectAdmin } from '../../../src/client/index.js';
+import type { Client } from '../../../src/client/types.js';
+import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { customer, defineIndex } from '../../../src/core/model/index.js';
+import type { StartNodeOptions } from '../../../src/embedded.js';
+import type { RingfoldNode } from '../../../src/service/node.js';
+import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
+import { type CommandLineOptions, run } from '../../support/command-line.js';
+import { onNodeOpened, stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { startRealNode } from '../../support/real-node.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { waitUntil } from '../../support/wait-until.js';
+import { aWallet, paid } from '../../support/wallet-model.js';
+import { connectFormat1Admin } from '../format-1-admin.js';
+
+const READY = /The store is ready\. $/;
+const ONE_LINE = '{"customerId":"ana","type":"closed","data":{}}';
+const LINES = Array.from({ length: 30 }, (_, at) =>
+  JSON.stringify({ customerId: `guest-${at}`, type: 'registered', data: { email: `${at}@example.com` } }),
+).join('\n');
+
+interface CommandOptions extends CommandLineOptions {
+  token?: string;
+  /** Changes the command's client. */
+  prepare?: (client: Client) => void;
+}
+
+async function start(options: StartNodeOptions = {}) {
+  let inner!: RingfoldNode;
+  onNodeOpened((opened) => {
+    inner ??= opened;
+  });
+  const node = await startRealNode({ partitions: 2, ...options });
+  onTestFinished(() => node.stop());
+  const command = async (words: readonly string[], { token, prepare, ...more }: CommandOptions = {}) => {
+    const result = await run(words, {
+      connect() {
+        const client = connect({ address: node.address, token });
+        prepare?.(client);
+        return client;
+      },
+      adminAt: () => connectAdmin({ address: node.controlAddress, token }),
+      ...more,
+    });
+    return { ...result, stderr: result.stderr.replaceAll(/\s+/g, ' ') };
+  };
+  /** Holds the scans of builds, but not those with which a restore looks for a first row. */
+  const holdBuilds = () => {
+    const { storage } = inner.engine;
+    const scan = storage.scan.bind(storage);
+    let release!: () => void;
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    vi.spyOn(storage, 'scan').mockImplementation((range, given) => {
+      const rows = scan(range, given);
+      if (given?.limit === 1) return rows;
+      return { next: (rowsMax) => released.then(() => rows.next(rowsMax)), close: () => rows.close() };
+    });
+    onTestFinished(release);
+    return release;
+  };
+  const grant = async (words: string[], token?: string) =>
+    (await command(['access', 'grant', ...words], { token })).stdout.trim();
+  return { node, inner, command, holdBuilds, grant };
+}
+
+async function backUp({ command }: Awaited<ReturnType<typeof start>>, options: CommandOptions = {}) {
+  const directory = join(await temporaryDirectory(), 'backup');
+  const { exitCode, stderr } = await command(['backup', directory], options);
+  expect(exitCode, stderr).toBe(0);
+  return directory;
+}
+
+async function filled(options?: StartNodeOptions) {
+  const source = await start(options);
+  await source.command(['import', '-'], { stdin: LINES });
+  return source;
+}
+
+/** Counts the answers that name a build. */
+function countingWaits(onWait: (count: number) => void) {
+  let count = 0;
+  const noted = <Answer extends { builds?: { builds: readonly unknown[] } | undefined }>(answer: Answer) => {
+    if (answer.builds?.builds.length) onWait(++count);
+    return answer;
+  };
+  return (client: Client) => {
+    const [step, model] = [client.restoreBackup.bind(client), client.readableModel.bind(client)];
+    client.restoreBackup = (...given) => step(...given).then(noted);
+    client.readableModel = (...given) => model(...given).then(noted);
+  };
+}
+
+describe('a restore', () => {
+  it('waits for the indexes without a token, and waits again after Ctrl-C', async () => {
+    const source = await filled();
+    const token = await source.grant(['boss', '--operate', '--read', '*', '--unmasked']);
+    const backup = await backUp(source, { token });
+    const { command, holdBuilds } = await start();
+    const release = holdBuilds();
+    const ctrlC = new AbortController();
+    const first = await command(['restore', backup], {
+      interrupted: ctrlC.signal,
+      prepare: countingWaits((count) => count === 3 && ctrlC.abort()),
+    });
+    expect(first.exitCode).toBe(EXIT.interrupted);
+    expect(first.stdout).toContain('30 events and 0 values restored');
+    expect(first.stderr).toMatch(/RINGFOLD_TOKEN.*run the same command again\. interrupted $/);
+
+    const { findings } = JSON.parse((await command(['status', '--json'], { token })).stdout);
+    expect(findings.filter(({ kind }: { kind: string }) => kind === 'derived_being_built')).toMatchObject([
+      {
+        message: "indexes 'email', 'order', 'payment' and 'phone' are being built: 0 %",
+        build: { percent: 0 },
+      },
+    ]);
+
+    const again = await command(['restore', backup, '--json'], {
+      prepare: countingWaits((count) => count === 3 && release()),
+    });
+    expect(JSON.parse(again.stdout)).toMatchObject({ wasComplete: true, isReady: true, builds: [] });
+    expect((await command(['restore', backup])).stderr).toMatch(READY);
+  });
+
+  it('of format 1 waits too, and continues after Ctrl-C', async () => {
+    const source = await filled();
+    const backup = await backUp(source, { adminAt: () => connectFormat1Admin(source.node.controlAddress) });
+    const { command } = await start();
+    const ctrlC = new AbortController();
+    const building = {
+      kind: 'index',
+      name: 'email',
+      version: 1,
+      isNeeded: true,
+      state: 'building',
+      percent: 5,
+    } as const;
+    const first = await command(['restore', backup], {
+      interrupted: ctrlC.signal,
+      prepare(client) {
+        client.readableModel = async () => {
+          ctrlC.abort();
+          return { account: '', aggregates: [], builds: { isComplete: true, builds: [building] } };
+        };
+      },
+    });
+    expect(first.exitCode).toBe(EXIT.interrupted);
+    expect((await command(['restore', backup])).stderr).toMatch(READY);
+  });
+
+  it("waits for a model's own `email`, and only names its other views", async () => {
+    const own = (name: string) => defineIndex({ name, version: 1, of: customer, keys: () => ['all'] });
+    const backup = await backUp(await filled());
+    const { command, holdBuilds } = await start({ aggregates: [own('email'), own('city')] });
+    holdBuilds();
+    const { stderr } = await command(['restore', backup], {
+      prepare(client) {
+        const step = client.restoreBackup.bind(client);
+        client.restoreBackup = async (...given) => {
+          const { builds, ...answer } = await step(...given);
+          if (!builds?.isComplete) return { ...answer, builds };
+          expect(builds.builds.find(({ name }) => name === 'email')).toMatchObject({ isNeeded: true });
+          return {
+            ...answer,
+            builds: { ...builds, builds: builds.builds.filter(({ isNeeded }) => !isNeeded) },
+          };
+        };
+      },
+    });
+    expect(stderr).toMatch(/The store is ready\. It still builds index 'city' version 1 \(0 %\)\. $/);
+  });
+
+  it('ends if a needed index has stopped, and does not say that the store is ready', async () => {
+    const source = await start({ aggregates: [aWallet({ events: { paid, refunded: paid } })] });
+    await source.command(['append', 'ana', 'refunded', '{"amount":1}', '--aggregate', 'wallet']);
+    const older = aWallet();
+    const { command } = await start({
+      aggregates: [older, defineIndex({ name: 'order', version: 1, of: older, keys: () => ['a'] })],
+    });
+    const { exitCode, stderr } = await command(['restore', await backUp(source)]);
+    expect(exitCode).toBe(0);
+    expect(stderr).toContain(
+      "The store is not ready yet. It cannot build index 'order' version 1: see `ringfold status`.",
+    );
+  });
+
+  it('into a cluster of an earlier level does not wait, and `upgrade` names the builds', async () => {
+    const backup = await backUp(await filled());
+    const { command, inner, holdBuilds } = await start();
+    const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.buildSurveys - 1, inner);
+    holdBuilds();
+    const { exitCode, stderr } = await command(['restore', backup]);
+    expect(exitCode).toBe(0);
+    expect(stderr).toMatch(/^This cluster is too old to tell/);
+    expect((await command(['import', '-'], { stdin: ONE_LINE })).stderr).not.toContain('ready');
+    upgrade();
+    expect((await command(['upgrade'])).stderr).toBe(
+      "The cluster now builds indexes 'email', 'order', 'payment' and 'phone'. `ringfold status` shows how far it is. ",
+    );
+  });
+});
+
+it('an import says that the store is ready, also to an account that may only append', async () => {
+  const { command, grant, inner } = await start();
+  const boss = await grant(['boss', '--operate']);
+  const token = await grant(['loader', '--append', 'customer'], boss);
+  expect((await command(['import', '-'], { stdin: LINES, token })).stderr).toMatch(READY);
+  expect(
+    JSON.parse((await command(['import', '-', '--json'], { stdin: LINES, token })).stdout),
+  ).toMatchObject({ isReady: true, builds: [] });
+  expect(inner.admin.describeThisNode().builds!.views.find(({ name }) => name === 'name')).toMatchObject({
+    countedHashes: 0,
+    isBuilding: false,
+  });
+});
+
+it('a command that waits for an index shows its progress, and an import names it', async () => {
+  const { command, holdBuilds } = await start();
+  await command(['restore', await backUp(await filled())]);
+  const release = holdBuilds();
+  let output = '';
+  const finding = command(['find', 'tag', 'vip'], {
+    onOutput: (text) => {
+      output += text;
+    },
+  });
+  await waitUntil(() => output.includes("building index 'tag' (0 %)"), 'the note');
+  const { stderr } = await command(['import', '-'], {
+    stdin: ONE_LINE,
+  });
+  expect(stderr).toMatch(/The store is ready\. It still builds index 'tag' \(0 %\)\. $/);
+  release();
+  expect((await finding).exitCode).toBe(EXIT.notFound);
+});
