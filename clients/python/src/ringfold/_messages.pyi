@@ -36,7 +36,8 @@ class WatchRoutesResponse(_Message):
 class GetReadableModelRequest(_Message):
     with_outline: bool
     with_names: bool
-    def __init__(self, *, with_outline: bool | None = ..., with_names: bool | None = ...) -> None: ...
+    with_builds: bool
+    def __init__(self, *, with_outline: bool | None = ..., with_names: bool | None = ..., with_builds: bool | None = ...) -> None: ...
 
 class GetReadableModelResponse(_Message):
     account: str
@@ -44,7 +45,8 @@ class GetReadableModelResponse(_Message):
     masked: bool
     outline: str
     names: str
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ...) -> None: ...
+    builds: str
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str
@@ -1128,7 +1130,8 @@ class SearchResponse(_Message):
     has_more: bool
     failures: Sequence[str]
     building: Sequence[str]
-    def __init__(self, *, customers: Sequence[SearchResponse.Match] | None = ..., has_more: bool | None = ..., failures: Sequence[str] | None = ..., building: Sequence[str] | None = ...) -> None: ...
+    build_progress: str
+    def __init__(self, *, customers: Sequence[SearchResponse.Match] | None = ..., has_more: bool | None = ..., failures: Sequence[str] | None = ..., building: Sequence[str] | None = ..., build_progress: str | None = ...) -> None: ...
 
 class ReportRequest(_Message):
     report: bytes
