@@ -67,7 +67,7 @@ async function noteBuilds(session: Session, parts: ProgramParts, admin: AdminCli
   const running = builds.filter(({ state }) => state === 'building');
   if (running.length === 0) return;
   const names = printable(viewsText(running).text);
-  await session.notes.prose(`The cluster now builds ${names}. \`ringfold status\` shows how far it is.`);
+  await session.out.prose(`The cluster now builds ${names}. \`ringfold status\` shows how far it is.`);
 }
 
 async function ask(admin: AdminClient, options: UpgradeOptions): Promise<UpgradeView> {

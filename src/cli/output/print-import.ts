@@ -99,7 +99,7 @@ async function printText(session: Session, file: string, report: ImportReport): 
   }
   await printBadLines(session, file, badLines);
   for (const warning of warnings) await session.notes.prose(printable(warning));
-  if (report.builds !== undefined) await session.notes.prose(readinessText(report.builds));
+  if (report.builds !== undefined) await session.out.prose(readinessText(report.builds));
 }
 
 /** Prints the reason and the beginning of each bad line. */

@@ -294,10 +294,7 @@ describe('a target', () => {
     expect(await newer.clientWith().get('ana')).toMatchObject({ status: 'not_found' });
     const upgradeState = ({ litres }: { litres: number }) => ({ litres: litres + 100 });
     const converting = await target({ aggregates: [tank({ stateVersion: 2, upgradeState })] });
-    expect(await converting.command(['restore', directory])).toMatchObject({
-      exitCode: 0,
-      stderr: 'The store is ready. ',
-    });
+    expect(await converting.command(['restore', directory])).toMatchObject({ exitCode: 0, stderr: '' });
     const found = await converting.clientWith().get('ana', { aggregate: 'tank' });
     expect(found).toMatchObject({ state: { litres: 120 } });
   });

@@ -46,7 +46,11 @@ async function start(options: StartNodeOptions = {}) {
       adminAt: () => connectAdmin({ address: node.controlAddress, token }),
       ...more,
     });
-    return { ...result, stderr: result.stderr.replaceAll(/\s+/g, ' ') };
+    return {
+      ...result,
+      said: result.stdout.replaceAll(/\s+/g, ' '),
+      stderr: result.stderr.replaceAll(/\s+/g, ' '),
+    };
   };
   /** Holds the scans of builds, but not those with which a restore looks for a first row. */
   const holdBuilds = () => {
@@ -124,7 +128,7 @@ describe('a restore', () => {
       prepare: countingWaits((count) => count === 3 && release()),
     });
     expect(JSON.parse(again.stdout)).toMatchObject({ wasComplete: true, isReady: true, builds: [] });
-    expect((await command(['restore', backup])).stderr).toMatch(READY);
+    expect((await command(['restore', backup])).said).toMatch(READY);
   });
 
   it('of format 1 waits too, and continues after Ctrl-C', async () => {
@@ -150,7 +154,7 @@ describe('a restore', () => {
       },
     });
     expect(first.exitCode).toBe(EXIT.interrupted);
-    expect((await command(['restore', backup])).stderr).toMatch(READY);
+    expect((await command(['restore', backup])).said).toMatch(READY);
   });
 
   it("waits for a model's own `email`, and only names its other views", async () => {
@@ -158,7 +162,7 @@ describe('a restore', () => {
     const backup = await backUp(await filled());
     const { command, holdBuilds } = await start({ aggregates: [own('email'), own('city')] });
     holdBuilds();
-    const { stderr } = await command(['restore', backup], {
+    const { said } = await command(['restore', backup], {
       prepare(client) {
         const step = client.restoreBackup.bind(client);
         client.restoreBackup = async (...given) => {
@@ -172,7 +176,7 @@ describe('a restore', () => {
         };
       },
     });
-    expect(stderr).toMatch(/The store is ready\. It still builds index 'city' version 1 \(0 %\)\. $/);
+    expect(said).toMatch(/The store is ready\. It still builds index 'city' version 1 \(0 %\)\. $/);
   });
 
   it('ends if a needed index has stopped, and does not say that the store is ready', async () => {
@@ -182,9 +186,9 @@ describe('a restore', () => {
     const { command } = await start({
       aggregates: [older, defineIndex({ name: 'order', version: 1, of: older, keys: () => ['a'] })],
     });
-    const { exitCode, stderr } = await command(['restore', await backUp(source)]);
+    const { exitCode, said } = await command(['restore', await backUp(source)]);
     expect(exitCode).toBe(0);
-    expect(stderr).toContain(
+    expect(said).toContain(
       "The store is not ready yet. It cannot build index 'order' version 1: see `ringfold status`.",
     );
   });
@@ -197,9 +201,9 @@ describe('a restore', () => {
     const { exitCode, stderr } = await command(['restore', backup]);
     expect(exitCode).toBe(0);
     expect(stderr).toMatch(/^This cluster is too old to tell/);
-    expect((await command(['import', '-'], { stdin: ONE_LINE })).stderr).not.toContain('ready');
+    expect((await command(['import', '-'], { stdin: ONE_LINE })).said).not.toContain('ready');
     upgrade();
-    expect((await command(['upgrade'])).stderr).toBe(
+    expect((await command(['upgrade'])).said).toContain(
       "The cluster now builds indexes 'email', 'order', 'payment' and 'phone'. `ringfold status` shows how far it is. ",
     );
   });
@@ -209,7 +213,7 @@ it('an import says that the store is ready, also to an account that may only app
   const { command, grant, inner } = await start();
   const boss = await grant(['boss', '--operate']);
   const token = await grant(['loader', '--append', 'customer'], boss);
-  expect((await command(['import', '-'], { stdin: LINES, token })).stderr).toMatch(READY);
+  expect((await command(['import', '-'], { stdin: LINES, token })).said).toMatch(READY);
   expect(
     JSON.parse((await command(['import', '-', '--json'], { stdin: LINES, token })).stdout),
   ).toMatchObject({ isReady: true, builds: [] });
@@ -230,10 +234,10 @@ it('a command that waits for an index shows its progress, and an import names it
     },
   });
   await waitUntil(() => output.includes("building index 'tag' (0 %)"), 'the note');
-  const { stderr } = await command(['import', '-'], {
+  const { said } = await command(['import', '-'], {
     stdin: ONE_LINE,
   });
-  expect(stderr).toMatch(/The store is ready\. It still builds index 'tag' \(0 %\)\. $/);
+  expect(said).toMatch(/The store is ready\. It still builds index 'tag' \(0 %\)\. $/);
   release();
   expect((await finding).exitCode).toBe(EXIT.notFound);
 });

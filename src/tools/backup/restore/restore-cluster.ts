@@ -206,7 +206,8 @@ async function report(
         'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
     );
   const builds = await awaitBuilds();
-  if (!settings.json) return await notes.prose(builds === undefined ? UNCHECKED_NOTE : readinessText(builds));
+  if (!settings.json)
+    return await (builds === undefined ? notes.prose(UNCHECKED_NOTE) : out.prose(readinessText(builds)));
   const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
   await out.line(
     JSON.stringify({
