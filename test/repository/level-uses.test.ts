@@ -31,6 +31,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   deletedEmails: 1,
   deletionCauses: 1,
   directWrites: 1,
+  eagerIndexes: 1,
   foldFingerprints: 2,
   historyMarks: 1,
   importedEvents: 4,
@@ -136,11 +137,12 @@ const WITHOUT_FLAG = {
   'raft-catalog.ts': 1,
   'related-customers.ts': 2,
   'restore-history.ts': 1,
+  'retention-job.ts': 1,
   'shop-hooks.ts': 1,
   'unfinished-sales-job.ts': 1,
   'upgrade.ts': 2,
   'vendor-number-lookup.ts': 1,
-  'view-deriver.ts': 1,
+  'view-deriver.ts': 2,
   'view-track.ts': 1,
 };
 
