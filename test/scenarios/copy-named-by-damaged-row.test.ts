@@ -2,13 +2,14 @@ import { expect, test } from 'vitest';
 import { decodeSplitCopy } from '../../src/codec/replica-rows.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, STAYING } from './support/customers.js';
-import { ERASE_SOON, GROUP, ordersOn } from './support/steps.js';
+import { ERASE_SOON, GROUP, letViewsRest, ordersOn } from './support/steps.js';
 
 test('a copy for a split goes with its replica, although the row that names it is damaged', async () => {
   const cluster = new Cluster({ settings: { ...ERASE_SOON, partitions: 2 } });
   const [a, b, c] = await cluster.start('a', 'b', 'c');
   const customers = [...STAYING, ...LEAVING];
   for (const customerId of customers) await cluster.run(placeOrders(a, customerId, 'order'));
+  await letViewsRest(cluster);
 
   // One node is slow to copy, so both splits wait while another node has its copies.
   const slowCopies = c.disk.holdScans(({ kind }) => kind === 'appendId');

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
+import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
@@ -7,18 +8,19 @@ import { onceBuilt } from '../../support/once-built.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 
+/** Has the first version of `tag`, which tells spellings apart. No version of that index is eager. */
 const earlierModel = createModel(
   [customer],
   builtInModel.indexes.flatMap(({ retiredAtLevel, ...index }) =>
-    retiredAtLevel === undefined ? [] : [index],
+    retiredAtLevel === FEATURE_LEVELS.normalKeys ? [index] : [],
   ),
 );
 
-const register = (node: RingfoldNode, customerId: string, email: string) =>
-  node.store.append(anAppend(customerId, [anEvent('registered', { email })]), anyCall);
+const addTag = (node: RingfoldNode, customerId: string, tag: string) =>
+  node.store.append(anAppend(customerId, [anEvent('tagged', { tag })]), anyCall);
 
 async function find(node: RingfoldNode, equals: string): Promise<string[]> {
-  const request = { index: 'email', keys: { equals }, limit: 10, pageToken: '', isDescending: false };
+  const request = { index: 'tag', keys: { equals }, limit: 10, pageToken: '', isDescending: false };
   return (await onceBuilt(() => node.queries.find(request, anyCall))).customers
     .map(({ customerId }) => customerId)
     .sort();
@@ -27,8 +29,8 @@ async function find(node: RingfoldNode, equals: string): Promise<string[]> {
 it('a store with an earlier version of an index builds the new one unasked', async () => {
   const options = { store: new MemoryStore(), settings: { partitions: 1 } };
   let node = await openTestNode({ ...options, model: earlierModel });
-  await register(node, 'noel', 'noe\u0308l@example.com');
-  expect(await find(node, 'no\u00ebl@example.com')).toEqual([]);
+  await addTag(node, 'noel', 'VIP');
+  expect(await find(node, 'vip')).toEqual([]);
   await node.close();
 
   node = await openTestNode({ ...options, model: builtInModel });
@@ -36,18 +38,20 @@ it('a store with an earlier version of an index builds the new one unasked', asy
   await node.start({ client: 'localhost:1', control: 'localhost:2' });
   await expect
     .poll(() =>
-      [...partition!.views.progress()].map(([{ name, version }, share]) => [name, version % 1000, share]),
+      [...partition!.views.progress()]
+        .filter(([{ isEager }]) => !isEager)
+        .map(([{ name, version }, share]) => [name, version % 1000, share]),
     )
-    .toEqual([['email', 2, 1]]);
-  expect(await find(node, 'no\u00ebl@example.com')).toEqual(['noel']);
+    .toEqual([['tag', 3, 1]]);
+  expect(await find(node, 'vip')).toEqual(['noel']);
   await node.close();
 
   node = await openTestNode({ ...options, model: earlierModel });
-  await register(node, 'twin', 'no\u00ebl@example.com');
-  expect(await find(node, 'no\u00ebl@example.com')).toEqual(['twin']);
+  await addTag(node, 'twin', 'vip');
+  expect(await find(node, 'vip')).toEqual(['twin']);
   await node.close();
 
   node = await openTestNode({ ...options, model: builtInModel });
-  expect(await find(node, 'no\u00ebl@example.com')).toEqual(['noel', 'twin']);
+  expect(await find(node, 'vip')).toEqual(['noel', 'twin']);
   await node.close();
 });

@@ -36,11 +36,12 @@ export async function leaveBehind(
   customerId: string,
 ): Promise<void> {
   const lost = cluster.network.drop(({ to, group }) => to === follower.id && group === GROUP);
-  await cluster.run(overflowLog(leader, customerId));
   const { raft } = raftOf(leader.node).groups.replicas.get(GROUP)!.log!;
+  const lastReceivedIndex = raft.lastIndex;
+  await cluster.run(overflowLog(leader, customerId));
   await cluster.eventually(
     "the leader's log has dropped the entries",
-    () => raft.logStart.index === raft.lastIndex,
+    () => raft.logStart.index > lastReceivedIndex,
   );
   lost.end();
 }

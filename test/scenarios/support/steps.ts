@@ -15,8 +15,16 @@ export const GROUP = groupOf(0);
 /** With this setting a node clears its disk twice a second. */
 export const ERASE_SOON = { eraseWithinMs: 1000 };
 
+/** The views save their position after a second without events. */
+const VIEWS_REST_MS = 1500;
+
 export async function placeOrder(cluster: Cluster, at: StoryNode, customerId: string, orderId: string) {
   return await cluster.run(at.node.store.append(anAppend(customerId, [anOrder(orderId)]), anyCall));
+}
+
+/** Waits until the views have saved their position, which they do soon after the last event. The logs then stand still. */
+export async function letViewsRest(cluster: Cluster): Promise<void> {
+  await cluster.pass(VIEWS_REST_MS);
 }
 
 /** Returns the order ids of a customer, from the node's own replica if it has one that serves. */
