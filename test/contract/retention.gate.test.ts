@@ -357,9 +357,10 @@ onEmbeddedEngine(() => {
     it('counts all events before they go; one that begins later counts what is left', async () => {
       await meters.node.close();
       await meters.open(meter(), [total(1)]);
-      await meters.measure('ada', 150);
+      // Few appends, because a backlog would wake the job of the views.
+      await meters.measure('ada', 150, 10);
       expect(await read()).toEqual([sumTo(150)]);
-      await meters.measure('ada', 150);
+      await meters.measure('ada', 150, 10);
       // It has not counted the latest events yet: none goes that it may still need.
       await meters.retain();
       expect(await meters.revisions('ada')).toHaveLength(300);

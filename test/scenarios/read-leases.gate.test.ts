@@ -4,7 +4,7 @@ import { aGet, stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, STAYING } from './support/customers.js';
 import type { Sent } from './support/network.js';
-import { GROUP, moveReplica, nodesByRole, placeOrder } from './support/steps.js';
+import { GROUP, letViewsRest, moveReplica, nodesByRole, placeOrder } from './support/steps.js';
 import type { StoryNode, StoryNodeOptions } from './support/story-node.js';
 
 const PROMISE_MS = 150;
@@ -19,6 +19,7 @@ async function start(optionsOf: (id: string) => StoryNodeOptions = () => ({}), i
   await cluster.settle();
   const [leader, follower, other, spare] = await nodesByRole(cluster);
   await placeOrder(cluster, leader, ADA, 'first');
+  await letViewsRest(cluster);
   // The state is cached from here on, and no lease or promise is left.
   await cluster.run(stateOf(leader.node.store, ADA));
   await cluster.pass(2 * PROMISE_MS);

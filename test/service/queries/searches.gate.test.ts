@@ -128,9 +128,9 @@ describe('a search of the reachable partitions', () => {
       const rows = scan(...given);
       return { next: (rowsMax) => slowDisk.then(() => rows.next(rowsMax)), close: () => rows.close() };
     });
-    const building = calls.findReachable(query('ana@example.com', 'email'), anyCall);
+    const building = calls.findReachable(query('vip', 'tag'), anyCall);
     const other = await reach();
-    await expect(building).rejects.toThrow("index 'email' is still being built");
+    await expect(building).rejects.toThrow("index 'tag' is still being built");
     expect(other).toMatchObject({ ids: buyers.toSorted(), missing: undefined });
     expect(other.tookMs).toBeLessThan(SOON_MS);
   });
