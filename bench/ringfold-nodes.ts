@@ -57,6 +57,12 @@ export interface RunningRingfold extends Contender {
   readonly find: Operation;
 }
 
+/** Resolves when the index `name`, which begins at its first query, is built. */
+export async function buildNameIndex(client: Client): Promise<void> {
+  const found = await client.find('name', { prefix: 'customer' }, { ...patiently, limit: 1 }).toArray();
+  checkThat(found.length === 1, 'the index of names finds a customer');
+}
+
 /** Arguments of nodes that keep the revenue of each day. */
 export const REVENUE_MODEL = ['--model', join(packageRoot(), 'bench', 'revenue-model.ts')];
 

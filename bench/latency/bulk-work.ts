@@ -4,7 +4,7 @@ export type BulkKind = (typeof BULK_KINDS)[number];
 
 /** The same work for every system. */
 export interface BulkPlan {
-  /** The stored customers. The index has the email address of each. */
+  /** The stored customers. The index has the name of each. */
   readonly customers: number;
   readonly eventCount: number;
   /** The customers whose states are read, batch by batch. */

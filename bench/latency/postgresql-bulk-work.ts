@@ -26,13 +26,11 @@ export function postgresqlBulkWorks(pool: pg.Pool, plan: BulkPlan): BulkWorks {
       // Like Ringfold's build, it lets writes go on.
       how: 'create index concurrently on the states',
       run: () =>
-        pool.query(
-          "create index concurrently state_emails on states (lower(state -> 'profile' ->> 'email'))",
-        ),
+        pool.query("create index concurrently state_names on states (lower(state -> 'profile' ->> 'name'))"),
       async check() {
         // A build records the exact number of its entries.
         const { rows } = await pool.query<{ reltuples: number }>(
-          "select reltuples from pg_class join pg_index on indexrelid = oid where relname = 'state_emails' and indisvalid",
+          "select reltuples from pg_class join pg_index on indexrelid = oid where relname = 'state_names' and indisvalid",
         );
         const found = rows[0]?.reltuples ?? 0;
         checkThat(found === customers, `PostgreSQL's index has ${found} of ${customers} customers`);
@@ -56,7 +54,7 @@ export function postgresqlBulkWorks(pool: pg.Pool, plan: BulkPlan): BulkWorks {
 
 /** Prepares the next round, and leaves no maintenance that would run during another system's turn. */
 export async function undoBulkWorks(pool: pg.Pool): Promise<void> {
-  await pool.query("drop index state_emails; delete from events where customer like 'writer-%'");
+  await pool.query("drop index state_names; delete from events where customer like 'writer-%'");
   await pool.query('vacuum analyze events');
   await pool.query('checkpoint');
 }

@@ -1,11 +1,11 @@
 import type { CustomerState } from '../../src/core/model/index.js';
 import { checkState, orderEvent } from '../customers.js';
 import { checkThat } from '../harness.js';
-import { countEvents, patiently, type RunningRingfold } from '../ringfold-nodes.js';
+import { buildNameIndex, countEvents, patiently, type RunningRingfold } from '../ringfold-nodes.js';
 import type { BulkPlan, BulkWorks } from './bulk-work.js';
 
 /** The work can run once on a store, because a built-in index cannot be dropped. */
-export function ringfoldBulkWorks({ client, find }: RunningRingfold, plan: BulkPlan): BulkWorks {
+export function ringfoldBulkWorks({ client }: RunningRingfold, plan: BulkPlan): BulkWorks {
   const { customers, eventCount, readBatches, writers, writeBatches } = plan;
   return {
     'a bulk read': {
@@ -21,10 +21,10 @@ export function ringfoldBulkWorks({ client, find }: RunningRingfold, plan: BulkP
       },
     },
     'an index build': {
-      how: 'the first find by email',
-      run: () => find.call(0),
+      how: 'the first find by name',
+      run: () => buildNameIndex(client),
       async check() {
-        const { length } = await client.find('email', { prefix: 'customer-' }, patiently).toArray();
+        const { length } = await client.find('name', { prefix: 'name of customer' }, patiently).toArray();
         checkThat(length === customers, `Ringfold's index has ${length} of ${customers} customers`);
       },
     },

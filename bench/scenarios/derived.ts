@@ -26,7 +26,7 @@ const INTERVALS: Record<Scale['name'], string[]> = { full: ['100ms', '1s', '10s'
 const CUSTOMERS: Record<Scale['name'], number> = { full: 2000, small: 50 };
 const APPENDS: Record<Scale['name'], number> = { full: 25_000, small: 100 };
 
-/** What a node keeps besides events. */
+/** What a node keeps besides events and the eager indexes. */
 interface Kept {
   readonly what: string;
   readonly nodeArguments?: readonly string[];
@@ -34,9 +34,9 @@ interface Kept {
   counted(client: Client): Promise<unknown>;
 }
 
-const EMAIL: Kept = {
-  what: 'index that orders do not change (email)',
-  counted: (client) => client.find('email', 'nobody@example.com', patiently).toArray(),
+const NAME: Kept = {
+  what: 'index that orders do not change (name)',
+  counted: (client) => client.find('name', 'nobody', patiently).toArray(),
 };
 const LAST_ORDER: Kept = {
   what: 'index that each order changes (last-order)',
@@ -56,7 +56,7 @@ const bothEvery = (interval: string): Kept => ({
   },
 });
 
-/** Each node is measured right after one that keeps events alone, until it has counted all of them. */
+/** Each node is measured right after one that keeps only the eager indexes, until it has counted all of them. */
 export const derivedScenario: Scenario = {
   name: 'derived',
   about: 'what indexes and projections take off the throughput of appends',
@@ -75,7 +75,7 @@ export const derivedScenario: Scenario = {
 
   async run(run) {
     const measurements: Measurement[] = [];
-    for (const kept of [EMAIL, LAST_ORDER, REVENUE, ...INTERVALS[run.scale.name].map(bothEvery)]) {
+    for (const kept of [NAME, LAST_ORDER, REVENUE, ...INTERVALS[run.scale.name].map(bothEvery)]) {
       run.note(kept.what);
       measurements.push(...(await withDirectory((directory) => measure(directory, kept, run))));
     }
@@ -103,7 +103,7 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
   try {
     const node = await start('with', kept.nodeArguments);
     try {
-      // A built-in index is kept from the first question on.
+      // These built-in indexes begin at their first query.
       await kept.counted(node.client);
       const alone = ordersOf(without, scale);
       const beside = ordersOf(node, scale, kept);

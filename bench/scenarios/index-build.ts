@@ -10,7 +10,7 @@ import {
   withDirectory,
 } from '../harness.js';
 import { Load } from '../open-loop.js';
-import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
+import { buildNameIndex, type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Scenario } from '../scenario.js';
 
 const CUSTOMERS: Record<Scale['name'], number> = { full: 1_000_000, small: 50 };
@@ -30,10 +30,10 @@ interface Build {
   readonly appendP99Ms: number;
 }
 
-/** The first search builds the email index. Each repetition starts a node on a copy of the same store. */
+/** The first search builds the name index. Each repetition starts a node on a copy of the same store. */
 export const indexBuildScenario: Scenario = {
   name: 'index-build',
-  about: 'building the email index of a million customers: time, memory, and latency meanwhile',
+  about: 'building the name index of a million customers: time, memory, and latency meanwhile',
   peers: [],
 
   conditions: ({ name, repetitions, comparison: { durationMs } }) => ({
@@ -69,7 +69,7 @@ export const indexBuildScenario: Scenario = {
         });
       }
     });
-    const what = `email index of ${customers.toLocaleString('en-US')} customers`;
+    const what = `name index of ${customers.toLocaleString('en-US')} customers`;
     const row = (figure: keyof Build, name: string, unit: string) =>
       measurement(
         `${what}: ${name}`,
@@ -87,7 +87,7 @@ export const indexBuildScenario: Scenario = {
   },
 };
 
-async function build({ cluster, lookup, append, find }: RunningRingfold, scale: Scale): Promise<Build> {
+async function build({ cluster, client, lookup, append }: RunningRingfold, scale: Scale): Promise<Build> {
   for (const { call } of [lookup, append]) await closedLoop(1, WARM_UP_CALLS, call);
   await pause(scale.comparison.durationMs);
   const { pid } = cluster.nodes[0]!.server;
@@ -98,7 +98,7 @@ async function build({ cluster, lookup, append, find }: RunningRingfold, scale: 
   }, SAMPLE_INTERVAL_MS);
   const lookups = new Load((at) => lookup.call(WARM_UP_CALLS + at), LOOKUPS_PER_SECOND);
   const appends = new Load(append.call, APPENDS_PER_SECOND);
-  const seconds = await secondsOf(() => find.call(0)).finally(() => {
+  const seconds = await secondsOf(() => buildNameIndex(client)).finally(() => {
     clearInterval(sampler);
     return Promise.all([lookups.stop(), appends.stop()]);
   });

@@ -37,6 +37,7 @@ export const LAWS: Files = {
     'core/model/explain-value',
     'core/model/ordered-key',
     'partition/retention-properties',
+    'scenarios/eager-indexes',
     'scenarios/index-builds',
   ],
   'No call waits for a pass over the store': ['scenarios/growth'],

@@ -25,7 +25,16 @@ describe('a key filter', () => {
   it.each([0, 100, 5000, 100_000])('passes all of its %i keys, and few others', (count) => {
     const filter = filterOf(count);
     expect(countPassed(filter, 0, count)).toBe(count);
-    expect(countPassed(filter, count, count + 10_000)).toBeLessThan(500);
+    expect(countPassed(filter, count, count + 10_000)).toBeLessThan(30);
+  });
+
+  it("is given up when the node's memory for filters is used, and then frees its own", () => {
+    const memory = new FilterMemory();
+    memory.freeBytes = 10_000;
+    const filter = new BloomFilter(memory);
+    for (let number = 0; number < 5000; number++) filter.add(keyOf(number));
+    expect(countPassed(filter, 0, 6000)).toBe(6000);
+    expect(memory.freeBytes).toBe(10_000);
   });
 
   it('passes every key once it is overfull', () => {
