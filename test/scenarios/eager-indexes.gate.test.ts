@@ -149,10 +149,10 @@ it('every replica has the same keys after a split and changes of leader amid a l
   const cluster = await TestCluster.start({ partitions: 1, deriveIntervalMs: 10 }, 3);
   const { client } = cluster;
   const leadBy = async (at: number) => {
-    for (const { number } of await cluster.partitions()) {
+    for (const { partition } of await cluster.partitions()) {
       const { exitCode, stderr } = await cluster.run([
         'transfer-leader',
-        String(number),
+        String(partition),
         cluster.nodes[at]!.nodeId,
       ]);
       expect(exitCode, stderr).toBe(0);

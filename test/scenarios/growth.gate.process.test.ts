@@ -144,7 +144,7 @@ const CALLS: Record<string, (shop: TrackedShop) => Promise<unknown>> = {
   'list the consumers': ({ client }) => client.consumers.list(),
   identify: ({ client }) => client.identify({ customerId: 'c8', email: emailOf(8) }),
   link: async ({ client }) => [await client.link('c8', 'c9'), await client.unlink('c8', 'c9')],
-  person: ({ client }) => client.person({ email: emailOf(8) }, { include: { orders: true, segments: true } }),
+  person: ({ client }) => client.person({ email: emailOf(8) }, { include: { orders: 10, segments: true } }),
   orders: ({ client }) => client.orders('c8'),
   'access report': ({ client }) => client.persons.accessReport('c8'),
   'block an address': ({ client }) => client.identifiers.block({ email: emailOf(8) }),

@@ -8,7 +8,6 @@ import type { Cursor } from '../../core/stream/cursor.js';
 import type { ViewName } from '../../core/view-builds.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { type Derived, idOf } from './derive-step.js';
-import type { Track } from './view-track.js';
 
 const RETRY_BEHIND_MS = 500;
 /** A build's speed is reported after this time. Its first steps say little. */
@@ -23,6 +22,14 @@ export interface PartitionBuild {
   readonly sharePerMs: number;
   /** The appends that a built view has not counted. Infinite if it must scan the store for them. */
   readonly appendsBehind: number;
+}
+
+/** What the meter reads of a track (`view-track.ts`). */
+interface Track {
+  readonly views: ReadonlyMap<Derived, unknown>;
+  readonly progress: number;
+  readonly readIndex: number;
+  readonly countedIndex: number;
 }
 
 /** Measures the builds of one deriver. */
