@@ -149,7 +149,7 @@ const CALLS: Record<string, (shop: TrackedShop) => Promise<unknown>> = {
   'access report': ({ client }) => client.persons.accessReport('c8'),
   'block an address': ({ client }) => client.identifiers.block({ email: emailOf(8) }),
   'list the segments': async ({ client }) => [await client.segments.list(), await client.segmentsOf('c8')],
-  redact: ({ client }) => client.redact('c10', 0, 'email'),
+  redact: ({ client }) => client.redact('c10', 0, 'name'),
   'remove a customer': ({ client }) => client.remove('c11'),
   'remove a person': async ({ client }) => client.persons.remove((await client.person('c4'))!),
   'await an erasure': ({ client }) => client.awaitErasure(['c11']),

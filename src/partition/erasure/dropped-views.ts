@@ -12,13 +12,12 @@ export async function clearDroppedViews(scope: PartitionScope): Promise<void> {
     if (await deleteDropped(scope, kind)) await scope.compact(scope.keys.all(kind));
 }
 
-/** Returns whether it deleted anything. A view that is still in use costs one page. */
+/** Returns whether it deleted anything. A view that is still in use costs one row. */
 async function deleteDropped(scope: PartitionScope, kind: DerivedRowKind): Promise<boolean> {
   let hasDeleted = false;
   let { start, end } = scope.keys.all(kind);
   for (;;) {
-    const rows = await scope.page({ start, end }, { limit: ROWS_PER_BATCH });
-    const [first] = rows;
+    const [first] = await scope.page({ start, end }, { limit: 1 });
     if (first === undefined) return hasDeleted;
     const { checkpoint } = parseDerivedKey(first.key);
     const { keepers: known, nextNumber } = scope.checkpoints();
@@ -27,12 +26,13 @@ async function deleteDropped(scope: PartitionScope, kind: DerivedRowKind): Promi
       start = scope.keys.ofCheckpoint(kind, checkpoint + 1);
       continue;
     }
-    const dropped = rows.filter(({ key }) => parseDerivedKey(key).checkpoint === checkpoint);
+    const range = { start, end: scope.keys.ofCheckpoint(kind, checkpoint + 1) };
+    const dropped = await scope.page(range, { limit: ROWS_PER_BATCH });
     await scope.write((batch) => {
       for (const { key } of dropped) batch.delete(key);
     });
     // A scan must read past every deleted row, so the next one does not start at the beginning.
-    start = dropped.at(-1)!.key;
+    start = (dropped.at(-1) ?? first).key;
     hasDeleted = true;
   }
 }
