@@ -1,6 +1,7 @@
 /** The indexes that writes search end with the keys of the stored events, whatever happens to the store. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../src/client/index.js';
 import { customer, defineAggregate, defineIndex } from '../../src/core/model/index.js';
@@ -166,4 +167,22 @@ it('every replica has the same keys after a split and changes of leader amid a l
     await leadBy(at);
     await expectKeysOf(client, numbers(30, 900));
   }
+});
+
+it('an idle partition writes nothing during a rollout that adds an index', async () => {
+  const added = defineIndex({ name: 'city', version: 1, of: customer, keys: () => ['Bonn'] });
+  const { client, node } = await startWithNode({
+    partitions: 1,
+    aggregates: [added],
+    previousModel: ['built-in'],
+  });
+  await load(client, [1]);
+  await expectKeysOf(client, [1]);
+  // Checkpoints are saved after a second without events.
+  await sleep(2000);
+  const scope = node.partitions[0]!.scope();
+  const { appliedIndex } = scope;
+  await sleep(500);
+  // A slow machine may save each model's checkpoints only now.
+  expect(scope.appliedIndex - appliedIndex).toBeLessThanOrEqual(2);
 });

@@ -298,7 +298,9 @@ export class Deriver {
     const isAhead = (one: Track, other: Track) =>
       (one.readIndex - other.readIndex || one.progress - other.progress) > 0;
     if (behind.length > 0) return behind.reduce((one, other) => (isAhead(other, one) ? other : one));
-    return tracks.find((track) => track.isUnsaved && (this.isSettling || track.isIdle));
+    // Saving one track leaves the others unsaved. In a rollout they cannot be joined, and would take turns for ever.
+    const isDue = (track: Track) => track.isIdle && (tracks.length === 1 || track.mayHaveUnsavedEvents);
+    return tracks.find((track) => track.isUnsaved && (this.isSettling || isDue(track)));
   }
 
   private joinTracks(context: DeriveContext): void {

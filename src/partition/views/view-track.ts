@@ -96,6 +96,10 @@ export class Track {
     return this.savedIndex < this.context.scope.appliedIndex;
   }
 
+  get mayHaveUnsavedEvents(): boolean {
+    return this.context.scope.tail.countAfter(this.savedIndex) !== 0;
+  }
+
   get isIdle(): boolean {
     return this.context.scope.clock.monotonicMs() - this.changedAtMs >= IDLE_MS;
   }
