@@ -129,6 +129,14 @@ describe('after a restore', () => {
       else await expect(keysIn(client, 'email')).rejects.toThrow("no index 'email'");
     },
   );
+
+  it("a model's own `email` is built although its version is a date", async () => {
+    const { backup } = await backupOf([1]);
+    const own = defineIndex({ name: 'email', version: 2_026_010_112, of: customer, keys: () => ['all'] });
+    const { cluster, storedIds } = await startWithNode({ partitions: 1, aggregates: [own] });
+    await cluster.restore(backup);
+    expect(storedIds()).toContain('index/email/2026010112');
+  });
 });
 
 it('a load that comes all at once does not outrun them', async () => {

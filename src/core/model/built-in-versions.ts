@@ -60,13 +60,21 @@ export function isInUse(
   return featureLevel >= fromLevel && (retiredAtLevel === undefined || featureLevel < retiredAtLevel);
 }
 
+/** A model file may use a date as a view's version, which is higher than any built-in version. */
+const BUILT_IN_VIEW_VERSIONS_MAX = 1000;
+
+export function isBuiltInViewVersion(version: number): boolean {
+  const own = version - BUILT_IN_STATE_VERSIONS_FROM;
+  return own >= 0 && own < BUILT_IN_VIEW_VERSIONS_MAX;
+}
+
 /** Whether a view is built even if nobody queries it. That holds for every view of a model file. */
 export function beginsUnasked(
   view: { readonly version: number; readonly isEager?: boolean },
   featureLevel: number,
 ): boolean {
   return (
-    view.version < BUILT_IN_STATE_VERSIONS_FROM ||
+    !isBuiltInViewVersion(view.version) ||
     (view.isEager === true && featureLevel >= FEATURE_LEVELS.eagerIndexes)
   );
 }

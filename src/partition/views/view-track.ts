@@ -1,7 +1,7 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import { isBuiltInViewVersion, isInUse } from '../../core/model/built-in-versions.js';
 import { canRead } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
@@ -21,8 +21,6 @@ import { countedShare } from './view-progress.js';
 const UNSAVED_STEPS_MAX = 8;
 /** The checkpoint is also saved after this time without an event, so that a restart need not read the events again. */
 const IDLE_MS = 1000;
-/** A model file may use a date as a version, which is higher than any built-in version. */
-const BUILT_IN_VERSIONS_MAX = 1000;
 
 /** Changes to the rows of one view that no event has caused. */
 export type Amendment = Partial<Pick<CheckpointChange, 'customers' | 'totals'>>;
@@ -262,8 +260,7 @@ export function isEarlierVersion(id: string, { kind, name, version }: Derived): 
 }
 
 function isBuiltInId(id: string): boolean {
-  const version = versionIn(id) - BUILT_IN_STATE_VERSIONS_FROM;
-  return isIndex({ id }) && version >= 0 && version < BUILT_IN_VERSIONS_MAX;
+  return isIndex({ id }) && isBuiltInViewVersion(versionIn(id));
 }
 
 function versionIn(id: string): number {
