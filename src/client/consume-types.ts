@@ -4,11 +4,18 @@ import type { ValueChange } from './value-types.js';
 
 /** The options of a consumer. Processes that use the same name share its events, and each event goes to one of them. */
 export interface ConsumeOptions {
-  /** Where a new consumer starts. Default `now`. An existing consumer ignores this and continues from its position. */
+  /**
+   * Where a new consumer starts. Default `now`. An existing consumer ignores this and continues from its position.
+   * `now` is the moment of the call, which can be off by up to 5 seconds if your clock and the node's differ.
+   */
   from?: 'now' | 'beginning' | Date | undefined;
   /** Default: only `customer`. */
   aggregates?: readonly string[] | undefined;
-  /** Default: all. */
+  /**
+   * Default: all. A type that none of the aggregates has is refused. A type that is added to an existing consumer
+   * counts from the start of the first new process or the stop of the last old one, whichever is earlier. Older events
+   * that the position has not passed yet may arrive too.
+   */
   eventTypes?: readonly string[] | undefined;
   /** False skips imported events. Default true. */
   imported?: boolean | undefined;
@@ -17,6 +24,12 @@ export interface ConsumeOptions {
   /**
    * What happens after a failed attempt. `wait` retries for ever while the customer's later events wait. `park` sets
    * the event aside after `attempts` and continues. `ringfold consumers` shows both. Default `wait`.
+   *
+   * - If a stream has 100 parked events, the next one that fails waits instead.
+   * - If three processes in a row exit while they hold an event, it fails with CANCELLED without another call, and
+   *   `park` parks it at once. Harmless events that they also held can fail too, at most one for each other node.
+   * - If a stage is unavailable for a returned event, the write waits until it passes or is skipped. The consumer's
+   *   position in that partition waits too.
    */
   onFailure?: 'wait' | 'park' | undefined;
   /** The attempts before an event is parked. Default 5. */
@@ -27,13 +40,30 @@ export interface ConsumeOptions {
   retryMsMax?: number | undefined;
   /** The time limit for an attempt. Then its `signal` is aborted and it counts as failed. Default 60,000. */
   timeoutMs?: number | undefined;
-  /** Handles the timers that handlers set with `later`. */
+  /**
+   * Handles the timers that handlers set with `later`. If the nodes' clocks differ, timers and retries are that much
+   * early or late after a change of leader. No event is skipped.
+   */
   onTimer?: TimerHandler | undefined;
-  /** Compensates for a result's write that was refused, for example with a refund. Without it, the write is parked. */
+  /**
+   * Compensates for a result's write that was refused, for example with a refund. Without it, the write is parked.
+   *
+   * If it fails, it is retried like a timer.
+   *
+   * - If only some processes have it, they get the refusals. While none of them runs, the stream's events continue. A
+   *   refused write then waits if such a process returned it, and is parked otherwise.
+   * - Writes that were parked before it was added reach it if a `retry` is refused again.
+   * - If an event is handled again, after `forget` or the import of an export, a compensated write is refused with
+   *   APPEND_ID_REUSED. The compensation is not stored twice.
+   * - After a restore, a pending write whose target was removed since the backup is refused with CUSTOMER_REMOVED,
+   *   unless the backup shows it as stored.
+   * - It is not called for an event of an unknown type, or an invalid event that has a `sanitize` stage. The whole
+   *   result is then not stored, and `onError` is called.
+   */
   onRefused?: EventHandler<WriteRefusal> | undefined;
   /**
    * Called when an attempt fails, when its result could not be saved before shutdown, or when a refused write is parked.
-   * Default: a warning on stderr.
+   * Default: a warning on stderr, at most every 10 seconds.
    */
   onError?: ((error: Error, failed: RecordedEvent | TimerCall) => void) | undefined;
   /** Ends the consumer, as `close` does. */
@@ -70,7 +100,11 @@ export interface WriteRefusal<Event = RecordedEvent, TimerData = unknown> {
   readonly event: Event | undefined;
   readonly timer: TimerCall<TimerData> | undefined;
   readonly write: RefusedWrite;
-  /** Why the write was refused. A rule's reason is in `details.reason`, if the account may see it. */
+  /**
+   * Why the write was refused. A rule's reason is in `details.reason`, if the account may read that aggregate without
+   * masks. The reason is not stored: the node runs the write's stages and the rule again, on the state at the time of
+   * the refusal. So it is missing if that state was removed or truncated, or if the rule now allows the write.
+   */
   readonly error: RingfoldError;
 }
 
@@ -94,20 +128,33 @@ export type TimerHandler<Data = unknown, State = unknown> = (
   attempt: Attempt<State>,
 ) => Handled | Promise<Handled>;
 
-/** The changes that a handler makes in Ringfold. They apply exactly once, however often the event is attempted. */
+/**
+ * The changes that a handler makes in Ringfold. They apply exactly once, however often the event is attempted.
+ *
+ * A result cannot be stored if it mixes these fields with others, misspells one, holds an unknown event, is too large,
+ * or holds an invalid event while there is no `onRefused`. The handler has done its work, so it is not called again
+ * before a `retry`. The event waits, or is parked at once under `park`. A plain object with none of these fields counts
+ * as done, and causes one warning.
+ */
 export interface Effects {
-  /** Stored for this stream, and passed to the handler with its next event. Null clears it, and undefined keeps it. */
+  /**
+   * Stored for this stream, and passed to the handler with its next event. Null clears it, and undefined keeps it. At
+   * most 64 KiB as JSON.
+   */
   state?: unknown;
-  /** Events to append, to any customers. */
+  /** Events to append, to any customers. To break loops, an append fails after a chain of 16 consumers. */
   append?: readonly Pick<AppendItem, 'customerId' | 'aggregate' | 'events'>[] | undefined;
   values?: readonly ({ customerId: string; expected?: never } & ValueChange)[] | undefined;
-  /** Timers that call `onTimer`. A timer replaces an earlier one of the same name. */
+  /**
+   * Timers that call `onTimer`. A timer replaces an earlier one of the same name. That includes a parked one. A stream
+   * can have 256 timers.
+   */
   later?: readonly { name: string; afterMs: number; data?: unknown }[] | undefined;
-  /** The names of timers to cancel. */
+  /** The names of timers to cancel, including parked ones. */
   cancel?: readonly string[] | undefined;
 }
 
-/** Takes events until it is closed. */
+/** Takes events until it is closed. While no node answers, it keeps trying, and prints one warning. */
 export interface Consumer {
   /** Resolves when the consumer has ended. Rejects if the cluster refuses it, for example for an unknown event type. */
   readonly closed: Promise<void>;
@@ -116,7 +163,12 @@ export interface Consumer {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Lets operators inspect and change the consumers of the whole cluster. */
+/**
+ * Lets operators inspect and change the consumers of the whole cluster.
+ *
+ * `list`, `retry` and `skip` miss the events of a partition that has no leader. `retry` and `skip` wait for a leader
+ * only if they would otherwise find no such consumer or no failed event. `inventory` and `forget` always wait.
+ */
 export interface Consumers {
   list(options?: CallOptions): Promise<ConsumerStatus[]>;
   /** Retries the consumer's waiting and parked events, or only one customer's. Resolves with their number. */
