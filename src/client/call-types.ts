@@ -58,7 +58,13 @@ export interface ConnectOptions {
   token?: string | undefined;
 }
 
-/** The limits of the near cache. Pass `{}` for the defaults. */
+/**
+ * The limits of the near cache. Pass `{}` for the defaults.
+ *
+ * While the cache is in use, the client polls each node for changes three times per `maxStalenessMs`, at intervals of 5
+ * to 500 ms. After a second or two without calls, it empties the cache. It holds at most 65,536 states. A `get` with
+ * `consistency`, `atRevision`, `atTime`, `sessionToken` or `notModifiedSince` bypasses it.
+ */
 export interface NearCacheOptions {
   /**
    * A cached state is returned only if it reflects every append that was acknowledged, to any client, this long ago. A
@@ -95,6 +101,7 @@ export interface NewEvent {
   occurredAt?: Date | string | undefined;
 }
 
+/** `no_stream`: the stream has no events. `stream_exists`: it has some. A number: this is its last revision. */
 export type Expected = 'any' | 'no_stream' | 'stream_exists' | RevisionInput;
 
 export interface AppendOptions extends CallOptions {
@@ -153,10 +160,14 @@ export interface GetOptions extends CallOptions {
   atTime?: Date | string | undefined;
   /**
    * Returns `not_modified` if this state is still current. Pass the earlier result, or these fields of it. Without the
-   * session token, a store that was since restored from an older copy goes unnoticed.
+   * session token, a store that was since restored from an older copy goes unnoticed. Without the token, the state is
+   * also sent if the stream has a redacted event, or has changed since the backup that the cluster was restored from.
    */
   notModifiedSince?: { revision: RevisionInput; stateVersion: number; sessionToken?: string } | undefined;
-  /** Default: `session` when a session token is given, else `linearizable`. */
+  /**
+   * Default: `session` when a session token is given, else `linearizable`. An `eventual` read can lag by a further 50
+   * ms under load, because followers apply appends in bulk. A `session` read makes its replica catch up at once.
+   */
   consistency?: 'linearizable' | 'session' | 'eventual' | undefined;
   sessionToken?: string | undefined;
   /**
@@ -276,7 +287,10 @@ export interface SubscribeWithRedactionsOptions extends SubscribeWithRemovalsOpt
   redactions: boolean;
 }
 
-/** The additional item that a subscription yields with `redactions`. Read the event again to replace your copy. */
+/**
+ * The additional item that a subscription yields with `redactions`. Read the event again to replace your copy. It can
+ * arrive before its event, which is then already redacted when it arrives.
+ */
 export type RedactionItem = {
   kind: 'redacted';
   redaction: {

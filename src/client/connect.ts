@@ -18,6 +18,12 @@ const CONTROL_PORT = 7401;
  * `ringfold://10.0.0.1:7400,10.0.0.2:7400?deadlineMs=2000`. Returns at once. Connections open on first use, and reopen
  * when they break.
  *
+ * A connection string can hold a token, as in `ringfold://TOKEN@host:7400`, and the parameters `deadlineMs`,
+ * `discover`, `nearCacheMaxStalenessMs`, `nearCacheSizeBytesMax` and `tls=true`.
+ *
+ * If the addresses lead to different clusters, the client uses the one with the most nodes among them, and a tie fails
+ * with INVALID_CONFIGURATION. The first call waits up to 1.5 seconds for addresses that could change that choice. Host
+ * names are resolved again, so a node can return with a new IP address.
  * @throws INVALID_ARGUMENT
  */
 export function connect(target: ConnectOptions | string): Client {

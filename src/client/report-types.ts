@@ -119,7 +119,9 @@ export interface GoneOrderReport extends ReportOrigin {
 
 export interface ReportCalls {
   /**
-   * Appends what the store lacks of an order, a payment, a refund or a profile. Reports can be repeated, and can arrive in any order.
+   * Appends what the store lacks of an order, a payment, a refund or a profile. Reports can be repeated, and can arrive
+   * in any order. A node queues a burst of reports, and stores as many as their deadlines allow, oldest first. The
+   * others fail with RESOURCE_EXHAUSTED or DEADLINE_EXCEEDED, and can be sent again.
    * @throws INVALID_ARGUMENT for a wrong field, or if retention has dropped events of the person
    * @throws UNKNOWN_EVENT if the model or the feature level lacks an event that the report needs
    */

@@ -72,15 +72,22 @@ export interface Session extends Pick<Client, 'append' | 'update'> {
 
 type IsUnion<Whole, Part = Whole> = Part extends Whole ? ([Whole] extends [Part] ? false : true) : never;
 
-/** A connection to Ringfold. Methods fail only with RingfoldError. */
+/**
+ * A connection to Ringfold. Methods fail only with RingfoldError.
+ *
+ * Calls that a node cannot take yet wait in the client. A waiting call takes about 2 KiB of memory, plus up to four
+ * times the size of its request.
+ */
 export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, SegmentCalls {
   append(
     customerId: string,
     events: NewEvent | readonly NewEvent[],
     options?: AppendOptions,
   ): Promise<AppendResult>;
+  /** Runs several appends. Each is atomic and has its own outcome, so check `ok` on each. */
   appendMany(items: readonly AppendItem[], options?: CallOptions): Promise<AppendOutcome[]>;
   get<State = unknown>(customerId: string, options?: GetOptions): Promise<Lookup<State>>;
+  /** Looks up several customers. A lookup that fails has the status `failed`, and does not fail the others. */
   getMany<State = unknown>(
     customerIds: readonly string[],
     options?: Pick<GetOptions, 'aggregate' | 'consistency' | 'sessionToken'> & CallOptions,
@@ -97,7 +104,8 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   ): Promise<AppendResult | undefined>;
   /**
    * Appends to several aggregates of a customer and changes its values, all or nothing: `write('ana', { appends: [{
-   * events: ordered }], values: [{ name: 'cart', delete: true }] })`.
+   * events: ordered }], values: [{ name: 'cart', delete: true }] })`. Each aggregate after the first gets its own
+   * append id, derived from the call's.
    * @throws REVISION_CONFLICT when an aggregate or a value is not as expected
    */
   write(customerId: string, changes: CustomerChanges, options?: WriteOptions): Promise<WriteResult>;
@@ -161,6 +169,21 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
    * copy against them.
    */
   readableModel(options?: CallOptions & ReadableModelRequest): Promise<ReadableModel>;
+  /**
+   * Follows the events of all customers. Each stream's events arrive in order.
+   *
+   * After a restore, the iteration fails with INVALID_CHECKPOINT if the subscriber may have seen events that the backup
+   * lacks. `details.reason` is one of:
+   * - `newerThanBackup`: the subscriber had read past the end of the backup.
+   * - `restoredUntil`: the restore used `--until`.
+   * - `otherHistory`, `tooOld`: the checkpoint comes from another copy of the store, or from many elections before the
+   *   backup.
+   * - `otherPartitions`: the numbers in `partitions` cover different customers in this cluster.
+   * - `otherCluster`: this cluster was not restored from the checkpoint's cluster.
+   *
+   * Except for the last two, `details.checkpoint` continues without a repeat. If it would have more than about 70
+   * distinct positions, it is the end of the backup instead, and `details.skipsEvents` is set.
+   */
   subscribe(
     options: SubscribeWithRedactionsOptions,
   ): Subscription<SubscriptionItem | RemovalItem | RedactionItem>;
@@ -203,7 +226,10 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   awaitErasure(customerIds: readonly string[], options?: AwaitErasureOptions): Promise<ErasureReceipt>;
   /** Undefined without a near cache. */
   readonly nearCacheStatistics?: NearCacheStatistics;
-  /** Closes the client. Calls in flight fail with CLOSED. Idempotent. */
+  /**
+   * Closes the client. Calls in flight fail with CLOSED. Idempotent. Without it, a program exits about a second after
+   * its last call.
+   */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

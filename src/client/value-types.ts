@@ -1,10 +1,14 @@
 import type { ReportWarning } from '../core/shop/reports.js';
 import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './call-types.js';
 
-/** State of customers that needs no history: a cart, when they were last seen, a flag. */
+/**
+ * State of customers that needs no history: a cart, when they were last seen, a flag. A customer can have 256 values,
+ * with names of up to 128 bytes. A removed customer's values are erased from disk within the same time as its events.
+ */
 export interface Values {
   /**
-   * Sets a value, replacing any earlier one. An automatic retry never overwrites a newer value.
+   * Sets a value, replacing any earlier one. An automatic retry never overwrites a newer value. A late retry changes
+   * nothing, even after a restore or an import.
    * @param value anything that JSON can hold
    * @throws REVISION_CONFLICT when the value is not as expected; `actualVersion` is in the details
    */
@@ -29,7 +33,10 @@ export type ExpectedVersion = 'absent' | RevisionInput;
 export interface PutValueOptions extends CallOptions {
   /** Default: no condition. */
   expected?: ExpectedVersion | undefined;
-  /** The value expires after this time, from 1 ms to ten years. Default: never. */
+  /**
+   * The value expires after this time, from 1 ms to ten years. Default: never. It disappears for all readers at once,
+   * within a second of its expiry. A `put` without `ttlMs` clears an earlier expiry.
+   */
   ttlMs?: number | undefined;
   /** As with `append`. */
   appendId?: string | undefined;
@@ -44,7 +51,10 @@ export interface ListValuesOptions extends GetValueOptions {
 }
 
 export interface PutValueResult {
-  /** Grows with every change, and is never used again for the customer. */
+  /**
+   * Grows with every change, and is never used again for the customer. Versions have gaps, and survive a backup or an
+   * export.
+   */
   version: bigint;
   /** Pass it to a read to see at least this change. */
   sessionToken: string;

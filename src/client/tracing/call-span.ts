@@ -17,6 +17,19 @@ interface EndedRequest {
 /**
  * The span of one call, by OpenTelemetry's conventions for databases. It records neither arguments nor error messages,
  * because both may name a customer.
+ *
+ * - `db.system.name` is `ringfold`. `db.operation.name` and the span's name are the gRPC method: `Get` for `get`,
+ *   `BatchGet` for `getMany`, `GetPerson` for `person` (`GetPersonOverview` with `include`).
+ * - `db.operation.batch.size` and `ringfold.request.count` count the items and requests, if there are several.
+ * - `server.address`, `server.port` and `ringfold.request.id` name the request that made the call fail, or else the
+ *   last one that succeeded.
+ * - `error.type` and `db.response.status_code` are the error's code. In a batch, the first sent item that failed
+ *   counts.
+ *
+ * Retries, hedges and the parts of a batch share one span, which lists them as `ringfold.request` events. `update` has
+ * a span for each lookup and append, and a call that fetches pages or waits in rounds has one for each. The span of a
+ * stream lasts as long as the caller iterates. The client uses the application's `@opentelemetry/api` 1.x, whether its
+ * SDK is registered before or after `connect`.
  */
 export class CallSpan {
   readonly #span: Span | undefined;
