@@ -57,6 +57,11 @@ describe('the examples of models', () => {
     expect(state).toEqual({ 'b-1': 3, 'b-2': 1, 'b-3': 0 });
   });
 
+  it('fold an event with the default of its schema', async () => {
+    const { state } = given(await load('cart.ts'), { type: 'item-added', data: { count: 2 } });
+    expect(state).toEqual({ items: 2, note: '' });
+  });
+
   it('retain events', async () => {
     expect(await load('meter.ts')).toMatchObject({ type: 'meter', retain: { maxCount: 1000 } });
   });

@@ -11,7 +11,10 @@ export interface AggregateDefinition<
   Schemas extends Record<string, unknown>,
   Hint = never,
 > {
-  /** 1 to 64 of `A-Z a-z 0-9 _ -`. It is part of every stored event's key: never change it. */
+  /**
+   * 1 to 64 of `A-Z a-z 0-9 _ -`. It is part of every stored event's key: never change it. Two types must differ in
+   * more than case.
+   */
   type: Type;
   /** Raise it whenever a fold or the state's shape changes: stored folded states of another version are ignored. */
   stateVersion: number;
@@ -40,6 +43,13 @@ export interface AggregateDefinition<
   /**
    * For streams that grow without end. Keeps the state and the latest events: the last `maxCount`, or the events of the
    * last `maxAgeMs`. Older events are deleted from disk some time later.
+   *
+   * - `maxAgeMs` is at least a minute. A daily scan finds the streams that are too old, and those over `maxCount` that
+   *   were missed, for example because of a restart.
+   * - A stream whose state exceeds 1 MiB keeps all its events, and the node's log names the aggregate.
+   * - Asking for a truncated event, or the state at its revision or time, fails with INVALID_ARGUMENT.
+   *   `details.firstRevision` is the first remaining revision.
+   * - A retry of a truncated append still gets its original answer.
    */
   retain?: Retain;
   /**
@@ -67,7 +77,10 @@ export interface EventDefinition<State, Name extends string, Schema extends ZodT
   version?: number;
   /** The version that an append without `version` means. Default: the newest. Set it while older programs append. */
   defaultVersion?: number;
-  /** Checks data before it is appended. Its output is stored as JSON. Use a strict object. */
+  /**
+   * Checks data before it is appended. Its output is stored as JSON. Use a strict object. Its refinements must have no
+   * side effects, because they may run twice for data that is refused.
+   */
   schema: Schema;
   /** Paths in the data that are hidden from masked accounts. `[]` hides nothing. */
   mask?: readonly string[];
@@ -85,6 +98,15 @@ export interface EventDefinition<State, Name extends string, Schema extends ZodT
 /**
  * A rule. It gets the state before the event, and returns `true` or the reason for a refusal. It must be pure and
  * synchronous, like a fold. Stored events are never checked again.
+ *
+ * - It may be called more than once for an event, and gets the event in its newest version.
+ * - A request with a rule waits for the customer's earlier writes, and later ones wait for it.
+ * - The retry of a stored append, and a wrong expected revision, take precedence over a refusal.
+ * - The `details` of RULE_REFUSED have `aggregate`, `eventType`, `eventIndex` and `reason`. `eventIndex` counts the
+ *   request's events for that stream, without any that a filter has dropped. The reason is shortened to 300 characters.
+ *   Lists of rejected messages, parked events and the node's log never have it.
+ * - A client that does not know RULE_REFUSED reports INTERNAL or INVALID_ARGUMENT with the same text, and does not
+ *   retry.
  */
 export type Allow<State, Event> = (state: State, event: Event) => true | string;
 

@@ -28,6 +28,8 @@ const SHOWN_LENGTH_MAX = 200;
  *
  *     expect(checkProjection(revenue, events)).toEqual([{ key: 'EUR', value: 2900 }]);
  *
+ * Events have the same fields as in `given`. They can also have a `customerId`, and `occurredAtMs` instead of
+ * `occurredAt`.
  * @returns the total of each key, in key order
  * @throws INVALID_MODEL naming the mistake and the fewest events that show it; FOLD_FAILED when a function throws or
  *   changes its arguments; any error that appending these events would throw

@@ -17,8 +17,8 @@ export type IndexDefinition<Of extends Aggregate> = IndexOptions<Of> & (KeysOfSt
 
 interface KeysOfState<Of extends Aggregate> {
   /**
-   * Returns the keys by which a customer is found: at most 256 texts, numbers or lists of them. Undefined keys are
-   * skipped. It must be pure and synchronous, and must not change the state.
+   * Returns the keys by which a customer is found: at most 256 texts, numbers or lists of them, of up to 512 bytes
+   * each. Undefined keys are skipped. It must be pure and synchronous, and must not change the state.
    */
   keys: (state: StateOf<Of>) => readonly (Key | undefined)[];
   eventKeys?: never;

@@ -27,7 +27,7 @@ const EXPIRES_AFTER_MS_MAX = 100 * 366 * 24 * 60 * 60 * 1000;
 
 /** What `defineProjection` takes. `Total` is inferred from `initial` alone. `Hint` only guides that: leave it out. */
 export type ProjectionDefinition<Of extends Aggregate, Type extends string, Total, Hint = never> = {
-  /** 1 to 64 of `A-Z a-z 0-9 _ -`. `ringfold projection` takes this name. */
+  /** 1 to 64 of `A-Z a-z 0-9 _ -`. `ringfold projection` takes this name. An index cannot have the same one. */
   name: string;
   /** Raise it when a function, or the content of events or states, changes. Nodes then rebuild the projection. */
   version: number;
@@ -40,7 +40,10 @@ export type ProjectionDefinition<Of extends Aggregate, Type extends string, Tota
    * from `initial` again. It must be pure and synchronous, and must not change its arguments.
    */
   add: (total: NoInfer<Total>, event: EventFrom<Of, Type>) => NoInfer<Total> | Hint | undefined;
-  /** Drops a key and its total this long after its last event. Default: never. */
+  /**
+   * Drops a key and its total this long after its last event, from any customer. The next event starts from `initial`.
+   * Default: never.
+   */
   expiresAfterMs?: number;
 } & (ByKey<NoInfer<Total>, EventFrom<Of, Type>, Hint> | ByCustomer);
 

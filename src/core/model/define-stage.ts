@@ -18,7 +18,10 @@ interface StageOptions<Of extends Aggregate, Type> {
   of: Of;
   /** The only events that go through the stage. Default: all events. */
   events?: readonly Type[];
-  /** The time limit for one event, 1 to 60,000. Default: 1,000. */
+  /**
+   * The time limit for one event, 1 to 60,000. Default: 1,000. The request's deadline applies too, which is 10 seconds
+   * for a consumer's append.
+   */
   timeoutMs?: number;
 }
 
@@ -30,17 +33,27 @@ export interface FilterDefinition<Of extends Aggregate, Type> extends StageOptio
 export interface SanitizeDefinition<Of extends Aggregate, Type> extends StageOptions<Of, Type> {
   /** Fields to delete, such as `data.card.cvv` or `metadata.ip`. The schema need not know them. */
   remove?: readonly `${'data' | 'metadata'}.${string}`[];
-  /** By field: a function that returns the value to store instead. It must be pure and synchronous. */
+  /**
+   * By field: a function that returns the value to store instead. It must be pure and synchronous. The field `data`
+   * means all the data. After a mask is changed or a stage is deleted, the retry of an earlier append can fail with
+   * APPEND_ID_REUSED. It is never stored twice.
+   */
   mask?: NoInfer<Masks<Fields<DataOf<Of, Type>, 'data'> | Fields<unknown, 'metadata'>>>;
 }
 
 export interface EnrichDefinition<Of extends Aggregate, Type> extends StageOptions<Of, Type> {
-  /** Returns fields to add to the event's data and metadata, or nothing. `signal` is aborted after `timeoutMs`. */
+  /**
+   * Returns fields to add to the event's data and metadata or to replace there, at most 16 KiB, or nothing. `signal` is
+   * aborted after `timeoutMs`.
+   */
   add: (
     event: IncomingEvent & Chosen<EventOf<Of>, NoInfer<Type>>,
     call: { signal: AbortSignal },
   ) => NoInfer<Added<DataOf<Of, Type>> | Promise<Added<DataOf<Of, Type>>>>;
-  /** The most calls that a node makes at once, 1 to 10,000. Default: 64. */
+  /**
+   * The most calls that a node makes at once, 1 to 10,000. Default: 64. After this many timeouts in a row, the node
+   * makes one call at a time and refuses other events at once, until a call succeeds.
+   */
   concurrency?: number;
 }
 

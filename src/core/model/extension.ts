@@ -54,13 +54,27 @@ export interface ExtensibleAggregate<Type extends string, State, Event, Stored e
 
 /** What `extend` takes. `State` and `Stored` are the built-in state and events. `Fields` is inferred from `initial`. */
 export interface ExtensionDefinition<State, Stored extends TypedData, Fields, Schemas> {
-  /** Raise it whenever one of your folds or fields changes. */
+  /**
+   * 1 to 99,999. Raise it whenever one of your folds or fields changes. A lookup's `stateVersion` holds both versions:
+   * 1000007002 is your version 7 on built-in version 2.
+   */
   stateVersion: number;
-  /** All of your fields before the first event, as JSON. None may be optional or have a built-in name. */
+  /**
+   * All of your fields before the first event, as JSON. None may be optional or have a built-in name. That includes
+   * `name`, `email` and `phone`. Use `null` for a value that is not known yet. In SQL, the fields are in the table
+   * `states`.
+   */
   initial?: Fields & NoInfer<Required<Fields>> & { readonly [Name in keyof State]?: never };
   /** Paths in your fields that are hidden from masked accounts. The built-in masks always apply. */
   mask?: readonly string[];
-  /** Your own events, and your rules and folds for built-in events. */
+  /**
+   * Your own events, without `*`, and your rules and folds for built-in events.
+   *
+   * A fold fails if it changes a built-in field, or returns a field that `initial` lacks. While it fails for a
+   * customer, that customer's lookups, rules and imports fail. Reports, tracking, identifiers and the built-in indexes
+   * keep working with the built-in fields. `ringfold remove --person` works too, and then needs the right to read
+   * `$identity`.
+   */
   events: NoInfer<BuiltInEventExtensions<State & Fields, Fields, Stored>> & {
     [Name in keyof Schemas]: Name extends Stored['type']
       ? unknown

@@ -50,6 +50,9 @@ export interface Outcome<State> {
  *       .when({ type: 'item-added', data: { sku: 'cup', count: 1 } })
  *       .then({ items: 3 });
  *
+ * Each event is folded twice, from the state in memory and from its JSON, and the results must be equal. A failing fold,
+ * rule or stage fails the test, and so does an invalid `history`. None of these counts as a refusal.
+ *
  * @param history the events that are stored already. The upcasters convert an event of an older `version`, but the
  *   schema does not check it, as on a node. They pass no stages and no rules.
  * @param options.intake the stages that the events of `when` pass, as the model file exports them

@@ -1,6 +1,9 @@
 import type { FoldedEvent } from './aggregate.js';
 
-/** A key of an index or projection. Results are sorted by it. */
+/**
+ * A key of an index or projection. Results are sorted by it. Numbers come before texts, and texts before lists. Texts
+ * sort by their UTF-8 bytes, and lists item by item.
+ */
 export type Key = string | number | readonly (string | number)[];
 
 /** Selects keys. Each given field narrows the selection, and an empty selection matches all keys. */
