@@ -141,9 +141,17 @@ function followEvents(environment: HttpEnvironment): Operation {
     summary: 'Follow the events of all customers',
     rights: '`--read`. Without `aggregate`, the feed covers what the account may read',
     description:
-      'Server-Sent Events. A message without a name holds a `RecordedEvent`. The others are `caught-up`, ' +
-      '`checkpoint`, `removed`, `redacted`, and `problem`, which ends the feed. An `EventSource` that reconnects after the end of a feed with `limit` or ' +
-      '`untilCaughtUp` gets 204.',
+      'Server-Sent Events. A message without a name holds a `RecordedEvent`. The others are:\n\n' +
+      '- `caught-up`: the stored events have been sent.\n' +
+      '- `checkpoint`: the feed has advanced without a matching event.\n' +
+      '- `removed`: has `customerDigest`, `aggregate`, `lastRevision`, `audit`, and `customerId` while it is known.\n' +
+      '- `redacted`: has `customerId`, `aggregate`, `revision`, `redactedAt` and `actor`.\n' +
+      '- `problem`: says why the feed ends. Reconnect if it is `retryable`.\n\n' +
+      'The id of a message is shorter than 7 KiB, so that proxies accept it. From about 200 partitions on it is ' +
+      'compressed, and only this route accepts it.\n\n' +
+      'An `EventSource` that reconnects after the end of a feed with `limit` or `untilCaughtUp` gets 204. The node ' +
+      'recognises it by `Last-Event-ID` together with `Accept: text/event-stream`. To read further, pass the id as ' +
+      '`checkpoint`.',
     parameters: PARAMETERS,
     headers: {
       'Last-Event-ID': 'Continue after the message with this id. Overrides `checkpoint` and `from`.',
