@@ -15,7 +15,10 @@ export interface Permit {
   readonly round: number;
 }
 
-/** Decides when requests may start. After a failure all wait, and then one at a time probes the receiver. */
+/**
+ * Decides when requests may start. After a failure all wait, and then one at a time probes the receiver. The pause
+ * doubles from 0.1 s to a minute. A failed message also has its own delay, which doubles from a second to a minute.
+ */
 export class BackOff {
   readonly #stopped: AbortSignal;
   readonly #waiting: ((permit: Permit | undefined) => void)[] = [];

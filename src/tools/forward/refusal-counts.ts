@@ -4,7 +4,7 @@ import type { Answer } from './receiver.js';
 /** Failing messages whose refusals `ringfold forward` counts. Past this limit, the oldest count starts again. */
 const COUNTED_MESSAGES_MAX = 100_000;
 
-/** Counts the failures for which a message is to blame, so that an outage parks nothing. */
+/** Counts the failures for which a message is to blame, so that an outage parks nothing. Each process keeps its own counts. */
 export class RefusalCounts {
   readonly #counts = new LRUCache<string, { refusals: number; acceptedCount: number }>({
     max: COUNTED_MESSAGES_MAX,

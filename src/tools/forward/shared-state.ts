@@ -39,7 +39,7 @@ export class SharedState {
 
   /**
    * Stores a pause for all processes, unless a longer one is stored. Like all writes of this class, it ignores the
-   * signal that stops the process.
+   * signal that stops the process. If the cluster cannot store the pause, only this process pauses.
    */
   async pauseUntil(untilMs: number): Promise<void> {
     for (;;) {
