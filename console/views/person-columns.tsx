@@ -117,6 +117,14 @@ export interface ListFields {
 
 /**
  * Returns the columns in their order. The survey decides which are shown by default, but it never hides a row's money.
+ *
+ * These are shown by default:
+ * - Email, if anybody has an address. Otherwise Phone, if there are phone numbers.
+ * - Up to four traits, or two beside sales. Masked accounts see none.
+ * - Last seen, if anybody has events in the built-in `activity`.
+ * - Net sales, Orders and Last order, if the list has sales.
+ * - Paid, if somebody on the page has paid more than they have ordered. Without orders, it replaces those three.
+ * - Ordered, only while the list is sorted by it.
  * @param persons the current page, which may have further fields to offer
  * @param chosenKeys columns that the user has chosen, which are offered even if they are empty
  */

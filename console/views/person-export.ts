@@ -20,6 +20,9 @@ type Placed = { [PLACE]: Place };
 /**
  * All persons of a list, as rows for a spreadsheet. They are loaded by id and sorted afterwards: in any other order, a
  * person whose figures change meanwhile could be missed.
+ *
+ * The last columns are the traits, such as `traits.plan`, and then `lastSeenAt` if anybody has activity. With more than
+ * 200 trait names, one column holds all traits as JSON. A segment's members are checked against its condition again.
  */
 export function personExport(order: Order, segment: string | undefined): AllRows {
   async function* pages() {
