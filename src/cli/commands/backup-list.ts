@@ -24,7 +24,13 @@ Examples:
   $ ringfold backup list s3://backups/shop --json
 
 A backup is whole if its files, and those of the backups that it continues, are
-present and have the right sizes. \`ringfold backup verify\` also reads them.`;
+present and have the right sizes. \`ringfold backup verify\` also reads them.
+
+The exit code is 0 for the other states too:
+  broken      a backup that it continues is missing or damaged
+  damaged     its manifest is damaged, or a file is missing or has a wrong size
+  unreadable  its manifest has an unsupported format, or you may not read it
+  unfinished  it is still running, or was interrupted`;
 
 const COLUMNS: readonly Column[] = [
   { head: 'backup' },

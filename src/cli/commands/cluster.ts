@@ -55,7 +55,14 @@ it, d to drain it, and a to add a node. Run the command again with the same
 directory to continue: added nodes come back, and drained ones do not. With
 RINGFOLD_POSTGRES, the nodes join the cluster in that database.
 Press Ctrl-C twice to stop without waiting for the nodes. Without a terminal,
-and with --json, the command prints one line for each change.`;
+and with --json, the command prints one line for each change. In JSON, a change
+is node_started, node_ended or status.
+
+Each node's log is beside its subdirectory. If the cluster has accounts, the
+status and d need an operator's RINGFOLD_TOKEN. On PostgreSQL, a restarted node
+gets a new id.
+Exit code 5: one of the first nodes cannot start, or the command reads no keys
+and all nodes have exited.`;
 
 function parseNodeCount(text: string): number {
   const count = parseCount(text);

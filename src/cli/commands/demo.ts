@@ -37,6 +37,7 @@ Examples:
   $ ringfold demo
 
 The shop has ${PERSON_COUNT.toLocaleString('en')} persons, and gets new visits and orders while it runs.
+The visits end after eight hours, or earlier if the node refuses one.
 It uses the ports of \`ringfold start\` if they are free, and others if not.
 It ignores the node's environment variables, and writes no file.
 Running clients and forwarders that have used another cluster refuse it.`;

@@ -65,6 +65,7 @@ versions of values.
 Removed customers stay removed: the file contains only a digest of their ids.
 A formerly linked customer still names them, except after remove --person.
 An export has no consumer states, totals or accounts; a backup has them.
+The file of --output appears once it is complete. Only its owner can read it.
 To answer an access request, see docs/guides/privacy-requests.md.`;
 
 /** Ends an export without leaving a file. */

@@ -57,7 +57,8 @@ Examples:
 The backup goes to the cluster at --address, which may have any number of nodes
 and partitions. That cluster refuses requests until the restore is complete. It
 gets the accounts of the backup, unless it has its own. If a restore is
-interrupted, run the same command again.
+interrupted, run the same command again. In --json, accounts is restored, kept
+or none, and wasComplete means that an earlier run had finished the restore.
 
 Customers that were removed after the backup stay removed, if a later backup in
 the same directory has recorded the removal. --customer brings one back anyway.

@@ -57,8 +57,19 @@ The command asks each node at its control port. If it cannot reach a node, it
 asks through the node at --control. --deadline applies to each answer
 (default: 2s).
 
+The columns leads, replicas and moves count partitions. lag is the number of
+log entries that the slowest replica still needs. In --json, a partition's
+placement names the nodes that should hold it.
+
+Examples of problems:
+  - A node is down, or a larger cluster has shrunk to two nodes.
+  - A partition lacks a leader or a majority, or a replica does not work.
+  - A consumer is blocked.
+On PostgreSQL, a node that is down is a problem only until the others take over,
+and a cluster of two nodes is healthy.
+
 Exit code 7: the cluster has a problem. Warnings do not change the exit code.
-Exit code 5: the node at --control does not answer.`;
+Exit code 5: the node at --control does not answer, or is still joining.`;
 
 async function showStatus(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ExitCode> {
   const status = await askStatus(session, parts, admin);

@@ -101,9 +101,15 @@ Examples:
 The checkpoint moves past an event once the --exec command has succeeded, or
 --ack has received the acknowledgement. Without these options it moves once the
 output has been read. After a crash some events are repeated; none is missed.
+Output to a file counts as read once it is on disk. Output to a pipe counts as
+read once it is written, except on Linux with a reader other than Node.js.
+
+A failed command is retried after 1s, 2s, 4s and so on, at most 1m apart.
+Ctrl-C lets a running command finish.
 
 With --consumer the cluster keeps the position. $EVENT_ID is the same at every
-attempt, and an event is parked after --retries: see \`ringfold consumers\`.`;
+attempt, and an event is parked after --retries: see \`ringfold consumers\`.
+$EVENT_ATTEMPT counts from 1. --aggregate then defaults to customer.`;
 
 async function tail(session: Session, options: TailCommandOptions): Promise<ExitCode> {
   checkCombination(options);
