@@ -8,7 +8,13 @@ import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js'
 import { collect } from '../support/collect.js';
 import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
 import { Release, type ReleaseName } from '../support/releases.js';
-import { finished, type NodeProcess, spawnRingfold, startRingfold } from '../support/ringfold-process.js';
+import {
+  finished,
+  type NodeProcess,
+  spawnRingfold,
+  startRingfold,
+  succeed,
+} from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { patiently } from '../support/wait-until.js';
 
@@ -131,12 +137,6 @@ async function expectAnswers(
   expect(await patiently(() => answersOf(client))).toEqual(expected);
   const retry = await client.append('ana', order('A-1', 1000), { appendId: FIRST_APPEND_ID });
   expect(retry).toMatchObject({ repeated: true });
-}
-
-async function succeed(words: string[], wrapper?: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await finished(spawnRingfold(words, wrapper));
-  expect(exitCode, stdout + stderr).toBe(0);
-  return stdout;
 }
 
 /** Starts a node of the release, and fills it through the release's client. */

@@ -103,6 +103,7 @@ export const OTHER_PROMISES: Guards = {
     ['compat/fourth-release', "testReleasedShop('fourth')"],
     ['compat/fifth-release', "testReleasedShop('fifth')"],
     ['compat/sixth-release', "testReleasedShop('sixth')"],
+    ['compat/sixth-release', "testReleasedIndexes('sixth')"],
     ['compat/typed-programs', 'compile against the published declarations'],
     ['compat/typed-programs', 'stores its results where that release did'],
   ],

@@ -49,7 +49,7 @@ function waitingIn(image: StoreImage): string | undefined {
 }
 
 /** A node's rows and log as they are on its disk at one moment: its process stands still while they are copied. */
-async function imageOf(node: LocalNode): Promise<DiskImage> {
+export async function imageOf(node: Pick<LocalNode, 'process' | 'directory'>): Promise<DiskImage> {
   const directory = await whileStopped(node.process.pid, () =>
     copyOfDirectory(join(node.directory, 'store')),
   );

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { onTestFailed, onTestFinished } from 'vitest';
+import { expect, onTestFailed, onTestFinished } from 'vitest';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const SHOWN_LOG_LENGTH_MAX = 8000;
@@ -51,6 +51,13 @@ export function spawnRingfold(
 
 export async function runRingfold(...args: readonly string[]): Promise<FinishedCommand> {
   return await finished(spawnRingfold(args));
+}
+
+/** Runs a command and returns what it prints. Fails when the command does. */
+export async function succeed(words: string[], wrapper?: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await finished(spawnRingfold(words, wrapper));
+  expect(exitCode, stdout + stderr).toBe(0);
+  return stdout;
 }
 
 /** Runs a command with `--json` and parses what it prints, a value per line. Fails when the command does. */
