@@ -33,13 +33,15 @@ it('the ids of a feed name no customer of an aggregate that the account may not 
     for await (const message of messagesIn(response)) if (message.name === 'message') messages.push(message);
     return messages;
   };
+  const textOf = (some: readonly { id: string }[]) =>
+    some.map(({ id }) => Buffer.from(id, 'base64url').toString('latin1')).join();
+  // Only a scan of the store names customers at all. The tail keeps the events until the indexes have passed them.
+  await expect.poll(async () => textOf(await follow('')), { interval: 200 }).toContain('visitor');
   const messages = await follow('');
   const customersOf = (some: typeof messages) => some.map(({ json }) => json.customerId).sort();
   expect(customersOf(messages)).toEqual(visitors);
-  const texts = messages.map(({ id }) => Buffer.from(id, 'base64url').toString('latin1'));
-  // Only a scan of the store names customers at all.
-  expect(texts.join()).toContain('visitor');
-  expect(texts.join()).not.toContain('patient');
+  expect(textOf(messages)).toContain('visitor');
+  expect(textOf(messages)).not.toContain('patient');
   for (const [at, { id }] of messages.entries())
     expect(customersOf(await follow(id))).toEqual(customersOf(messages.slice(at + 1)));
 });
