@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { WakeUp } from '../../../src/lib/async/wake-up.js';
 import { JOBS, type JobObserver } from '../../../src/partition/jobs.js';
 import { Cluster } from '../../scenarios/support/cluster.js';
 import { MODEL_WITH_EMAIL_INDEX, register } from '../../scenarios/support/customers.js';
@@ -25,9 +26,13 @@ it('a failure that keeps happening is a warning once in ten minutes', async () =
 it('views that are half built release the tail when their node steps down', async () => {
   // The job stays between two rounds of its scan, where no step is under way that could fail and clean up.
   let [hasScanned, isPaused] = [false, false];
+  // The job's first round waits for the early events, so that it has to scan them.
+  const early = new WakeUp();
+  let untilEarly: Promise<void> | undefined = early.rung();
   const jobObserver: JobObserver = {
     observe(job, _partition, operation) {
       if (job !== 'views' || isPaused) return undefined;
+      if (untilEarly !== undefined) return untilEarly;
       hasScanned ||= operation === 'scan';
       isPaused = hasScanned && operation === 'sleep';
       return isPaused ? new Promise(() => undefined) : undefined;
@@ -44,6 +49,8 @@ it('views that are half built release the tail when their node steps down', asyn
       ),
     );
   await registerMany('early', 40);
+  untilEarly = undefined;
+  early.ring();
   await cluster.until('the job pauses in its scan', () => isPaused);
 
   const { tail, appliedIndex } = leader.node.partitions[0]!.scope();
