@@ -146,8 +146,8 @@ async function expectIndexesAppear(store: Store): Promise<void> {
     .toEqual(EAGER_INDEXES.map((name) => ({ name, partitions: PARTITIONS, customers: CUSTOMERS })));
 }
 
-/** A report that needed another index would add it to the store. */
-async function expectOrderNeedsNoBuild(store: Store, { address }: NodeProcess): Promise<void> {
+/** A report or a removal that needed another index would add it to the store. */
+async function expectWritesNeedNoBuild(store: Store, { address }: NodeProcess): Promise<void> {
   await expect.poll(async () => (await store.indexes()).every(isBuilt), POLL).toBe(true);
   const before = identitiesOf(await store.indexes());
   await using client = connect({ address });
@@ -159,6 +159,7 @@ async function expectOrderNeedsNoBuild(store: Store, { address }: NodeProcess): 
   const payment = { id: 'pay-1', orderId: 'A-5', currency: 'EUR', amountMinor: 100 };
   const paid = await client.report({ ...origin, source: 'bank', customerId: 'customer-5', payment });
   expect(paid).toMatchObject({ status: 'stored' });
+  await client.persons.remove((await client.person('customer-7'))!);
   expect(identitiesOf(await store.indexes())).toEqual(before);
 }
 
@@ -184,7 +185,7 @@ async function expectUpgradeBuilds(
   await expectIndexesAppear(store);
   const kept = (await store.indexes()).filter(({ name }) => queried.includes(name));
   expect(identitiesOf(kept), 'the indexes that the release has built').toEqual(identitiesOf(built));
-  await expectOrderNeedsNoBuild(store, node);
+  await expectWritesNeedNoBuild(store, node);
 }
 
 async function expectRestoreBuilds(
@@ -205,7 +206,7 @@ async function expectRestoreBuilds(
     command === 'released' ? release.wrapper : [],
   );
   await expectIndexesAppear(target);
-  await expectOrderNeedsNoBuild(target, node);
+  await expectWritesNeedNoBuild(target, node);
 }
 
 export async function testReleasedIndexes(name: ReleaseName): Promise<void> {
@@ -226,8 +227,9 @@ function registerTests(release: Release): void {
   describe('on the embedded engine', () => testEngine(Store.embedded));
   describe.runIf(postgres)('on PostgreSQL', () => testEngine(Store.onPostgres));
 
+  // With `order` or `payment`, both versions would also begin the index of unfinished sales, a second after a start.
   it('are not built again by the upgrade', async () =>
-    expectUpgradeBuilds(release, await Store.embedded(), ['email', 'order']));
+    expectUpgradeBuilds(release, await Store.embedded(), ['email', 'phone']));
 
   it("are built after a restore by the release's command", async () =>
     expectRestoreBuilds(release, await Store.embedded(), 'released'));
