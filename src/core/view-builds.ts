@@ -5,7 +5,7 @@
 import { groupBy } from '../lib/collections/group-by.js';
 import { HASH_SPACE_SIZE } from './hash.js';
 import type { KeyRange } from './key-range.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from './model/built-in-versions.js';
+import { isBuiltInViewVersion } from './model/built-in-versions.js';
 import { isReserved } from './reserved-names.js';
 
 export interface ViewName {
@@ -133,7 +133,7 @@ export function viewsText(views: readonly ViewName[]): { text: string; isPlural:
     return { text: views.length > 1 ? 'internal indexes' : 'an internal index', isPlural: views.length > 1 };
   const kinds = [...groupBy(named, ({ kind }) => kind)].map(([kind, own]) => {
     const names = own.map(({ name, version }) =>
-      version >= BUILT_IN_STATE_VERSIONS_FROM ? `'${name}'` : `'${name}' version ${version}`,
+      isBuiltInViewVersion(version) ? `'${name}'` : `'${name}' version ${version}`,
     );
     const last = names.pop();
     return names.length === 0 ? `${kind} ${last}` : `${PLURALS[kind]} ${names.join(', ')} and ${last}`;

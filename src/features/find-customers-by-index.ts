@@ -1,7 +1,7 @@
 import type { Coverage, FindPage, FindRequest } from '../core/customer-queries.js';
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../core/model/built-in-versions.js';
+import { isBuiltInViewVersion, isInUse } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
 import { isModelFault } from '../core/model/model-fault.js';
 import type { Identifier } from '../core/shop/people.js';
@@ -124,8 +124,6 @@ export function isUnreachable(thrown: unknown): thrown is RingfoldError {
 function hasBuiltInIndex({ model, catalog }: SearchParts, name: string): boolean {
   return model.indexes.some(
     (index) =>
-      index.name === name &&
-      index.version >= BUILT_IN_STATE_VERSIONS_FROM &&
-      isInUse(index, catalog.featureLevel),
+      index.name === name && isBuiltInViewVersion(index.version) && isInUse(index, catalog.featureLevel),
   );
 }

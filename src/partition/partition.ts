@@ -127,8 +127,8 @@ export class Partition {
     const lookups = new Lookups(copy, foldCache, foldedStates);
     const positions = new Positions(copy, environment.sessionToken);
     this.reads = new CustomerReads(copy, model, positions, lookups);
-    this.writes = new CustomerWrites(environment, copy, positions, this.reads, (writes) =>
-      this.views.pace(writes),
+    this.writes = new CustomerWrites(environment, copy, positions, this.reads, (entries, writes) =>
+      this.views.pace(entries, writes),
     );
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);

@@ -91,8 +91,8 @@ describe('after a restore', () => {
   it('one pass builds them all, and it reads few rows by key', async () => {
     const count = 3000;
     const { backup } = await backupOf(numbers(0, count));
-    const target = await TestCluster.start({ partitions: 1 });
     const read = countRowsRead();
+    const target = await TestCluster.start({ partitions: 1 });
     await target.restore(backup);
     // A customer has eight index rows. The first entries are applied before the filters are there.
     expect(read.got).toBeLessThan(2 * count);

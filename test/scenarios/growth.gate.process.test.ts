@@ -4,12 +4,13 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { connectAdmin } from '../../src/client/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
-import { RowFilters } from '../../src/partition/rows/row-filters.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { ROOT } from '../docs/markdown.js';
 import { collect } from '../support/collect.js';
+import { onNodeOpened } from '../support/opened-nodes.js';
 import { newSchemaName } from '../support/postgres-node.js';
 import { hasTestDatabase, testDatabase } from '../support/postgres-server.js';
 import { runAt } from '../support/real-node.js';
@@ -17,6 +18,7 @@ import { countRowsRead, type RowsRead } from '../support/rows-read.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { TrackedShop } from '../support/tracked-shop.js';
 import { signed, stripeEvent } from '../support/vendor-deliveries.js';
+import { waitUntil } from '../support/wait-until.js';
 
 const SMALL = 250;
 const LARGE = 10 * SMALL;
@@ -158,8 +160,21 @@ const CALLS: Record<string, (shop: TrackedShop) => Promise<unknown>> = {
 };
 
 async function startShop(options: StartNodeOptions): Promise<TrackedShop> {
+  let node: RingfoldNode | undefined;
+  onNodeOpened((opened) => {
+    node ??= opened;
+  });
   const shop = await TrackedShop.startWithoutKeys({ deriveIntervalMs: 10, ...options });
   onTestFinished(() => shop.close());
+  await waitUntil(() => node!.partitions.length === 2, 'both partitions');
+  // A search that finds nothing lets its filter read a page. That is bounded, but the small store has fewer pages.
+  for (const { copy } of node!.partitions) {
+    const { filters } = copy.checkpoints;
+    const recordMiss = filters.recordMiss.bind(filters);
+    filters.recordMiss = (kind, checkpoint, reader) => {
+      if (reader === 'write') recordMiss(kind, checkpoint, reader);
+    };
+  }
   return shop;
 }
 
@@ -208,13 +223,6 @@ async function rowsAt(size: number, newStore: () => StartNodeOptions, read: Rows
 }
 
 async function expectNoGrowth(newStore: () => StartNodeOptions): Promise<void> {
-  // A search that finds nothing lets its filter read a page. That is bounded, but the small store has fewer pages.
-  const { recordMiss } = RowFilters.prototype;
-  const misses = vi.spyOn(RowFilters.prototype, 'recordMiss');
-  misses.mockImplementation(function (this: RowFilters, kind, checkpoint, reader) {
-    if (reader === 'write') recordMiss.call(this, kind, checkpoint, reader);
-  });
-  onTestFinished(() => misses.mockRestore());
   const read = countRowsRead();
   const small = await rowsAt(SMALL, newStore, read);
   const large = await rowsAt(LARGE, newStore, read);

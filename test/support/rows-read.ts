@@ -1,7 +1,4 @@
-import { onTestFinished } from 'vitest';
-import { LoggedStorage } from '../../src/adapters/logged-storage.js';
-import { PostgresStorage } from '../../src/engines/postgres/postgres-storage.js';
-import type { PartitionStorage } from '../../src/ports/storage.js';
+import { onNodeOpened } from './opened-nodes.js';
 
 export interface RowsRead {
   /** Rows that were read by key, whether they exist or not. */
@@ -9,21 +6,17 @@ export interface RowsRead {
   scanned: number;
 }
 
-/** Counts the rows that all nodes in this process read, on either engine, until the test ends. */
+/** Counts the rows that are read by all nodes that open from now on, on either engine. */
 export function countRowsRead(): RowsRead {
   const read: RowsRead = { got: 0, scanned: 0 };
-  const prototypes: Pick<PartitionStorage, 'getSync' | 'scan'>[] = [
-    LoggedStorage.prototype,
-    PostgresStorage.prototype,
-  ];
-  for (const prototype of prototypes) {
-    const { getSync, scan } = prototype;
-    prototype.getSync = function (key) {
+  onNodeOpened(({ engine: { storage } }) => {
+    const { getSync, scan } = storage;
+    storage.getSync = (key) => {
       read.got++;
-      return getSync.call(this, key);
+      return getSync.call(storage, key);
     };
-    prototype.scan = function (range, options) {
-      const opened = scan.call(this, range, options);
+    storage.scan = (range, options) => {
+      const opened = scan.call(storage, range, options);
       const next = async (rowsMax: number) => {
         const rows = await opened.next(rowsMax);
         read.scanned += rows.length;
@@ -31,7 +24,6 @@ export function countRowsRead(): RowsRead {
       };
       return { next, close: () => opened.close() };
     };
-    onTestFinished(() => void Object.assign(prototype, { getSync, scan }));
-  }
+  });
   return read;
 }

@@ -1,3 +1,4 @@
+import { firstTextField } from '../../lib/json/first-text-field.js';
 import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
 import { FEATURE_LEVELS } from '../feature-levels.js';
@@ -46,9 +47,17 @@ const orderIndex: Versions = (version, normalize) =>
     version,
     of: customer,
     normalize,
-    eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
+    eventKeys: (event) => (event.type === 'order-placed' ? [orderIdOf(event)] : []),
     events: ['order-placed'],
   });
+
+/** Parsing an order with its items would be a fifth of the work of all eager indexes. */
+function orderIdOf(event: {
+  readonly storedData?: Uint8Array;
+  readonly data: { readonly orderId: string };
+}): string {
+  return (event.storedData && firstTextField(event.storedData, 'orderId')) ?? event.data.orderId;
+}
 
 const paymentIndex = defineBuiltInIndex({
   name: 'payment',

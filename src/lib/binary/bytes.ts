@@ -83,4 +83,11 @@ export function compareBytes(one: Uint8Array, other: Uint8Array): number {
   return Buffer.compare(one, other);
 }
 
+/** For short arrays. `Buffer.compare` would first move them out of the JavaScript heap, which costs far more. */
+export function areShortBytesEqual(one: Uint8Array, other: Uint8Array): boolean {
+  if (one.length !== other.length) return false;
+  for (let at = one.length - 1; at >= 0; at--) if (one[at] !== other[at]) return false;
+  return true;
+}
+
 export const NO_BYTES: Uint8Array = new Uint8Array(0);

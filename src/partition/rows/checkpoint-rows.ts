@@ -84,10 +84,10 @@ export class CheckpointRows {
   }
 
   /** Puts a row, or deletes it (null). */
-  put(batch: RowBatch, key: Uint8Array, value: Uint8Array | null): void {
+  put(batch: RowBatch, key: Uint8Array, value: Uint8Array | null, keyText = latin1Text(key)): void {
     if (value === null) batch.delete(key);
     else batch.put(key, value);
-    this.staged.rows.set(latin1Text(key), value);
+    this.staged.rows.set(keyText, value);
     if (value !== null) this.filters.add(key);
   }
 

@@ -513,7 +513,7 @@ export function parseCustomerKey(bytes: Uint8Array): { space: string; customerId
 
 /** Parses the key of a row of a view or consumer into its number and the rest. */
 export function parseDerivedKey(bytes: Uint8Array): { checkpoint: number; rest: Uint8Array } {
-  const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const key = asBuffer(bytes);
   return {
     checkpoint: key.readUInt32BE(PREFIX_BYTES),
     rest: key.subarray(PREFIX_BYTES + CHECKPOINT_NUMBER_BYTES),

@@ -31,7 +31,8 @@ export function stateOfListedEvents(
     const { events } = placed.commit;
     const followsGap = placed.firstRevision !== nextRevision;
     if (!followsGap) nextRevision += events.length;
-    for (const [at, { type }] of events.entries()) {
+    for (let at = 0; at < events.length; at++) {
+      const { type } = events[at]!;
       if (!indexes.some(({ eventTypes }) => eventTypes.has(type))) continue;
       if (followsGap) return undefined;
       state = builtIn.fold(state, parsedEvent(recordedEvent(placed, at)));
@@ -53,7 +54,8 @@ export class UnparsedEvent implements ProjectedEvent {
   readonly recordedAtMs: number;
   /** No built-in index takes its keys from both an event and the state. */
   readonly state = undefined;
-  readonly #bytes: Uint8Array;
+  /** The JSON of `data`. */
+  readonly storedData: Uint8Array;
   #data: unknown;
 
   /** @param event in the newest version of its type */
@@ -67,11 +69,11 @@ export class UnparsedEvent implements ProjectedEvent {
     this.occurredAtMs = event.occurredAtMs;
     this.isTimeGiven = event.isTimeGiven;
     this.recordedAtMs = event.recordedAtMs;
-    this.#bytes = event.data;
+    this.storedData = event.data;
   }
 
   get data(): unknown {
-    this.#data ??= parseJsonBytes(this.#bytes);
+    this.#data ??= parseJsonBytes(this.storedData);
     return this.#data;
   }
 }

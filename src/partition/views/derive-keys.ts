@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/limits.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
 import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
-import { compareBytes, latin1Text } from '../../lib/binary/bytes.js';
+import { areShortBytesEqual, latin1Text } from '../../lib/binary/bytes.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
 
 /** After this many changed customers in a row, the next ones are taken to have changed too. */
@@ -18,7 +18,8 @@ export class StateKeys {
   readonly changes: CustomerKeysChange[] = [];
   sizeBytes = 0;
   keyCount = 0;
-  private readonly seen = new Set<string>();
+  /** The customers of this step, each with whether its stream begins here. */
+  private readonly seen = new Map<string, boolean>();
   private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
   private streak = 0;
 
@@ -27,10 +28,10 @@ export class StateKeys {
     this.keysRowOf = keysRowOf;
   }
 
-  /** Returns false if this step has indexed the customer already. */
-  begin(customerId: string): boolean {
+  /** Returns false if this step has indexed the event's customer already. */
+  begin({ customerId, revision }: { readonly customerId: string; readonly revision: number }): boolean {
     if (this.seen.has(customerId)) return false;
-    this.seen.add(customerId);
+    this.seen.set(customerId, revision === 0);
     return true;
   }
 
@@ -54,7 +55,9 @@ export class StateKeys {
    * while all customers change: in a build, or in an index by the last order.
    */
   private set(customerId: string, keys: readonly Uint8Array[]): void {
-    const isCompared = this.streak < STREAK_MIN || this.streak % STREAK_SAMPLE === 0;
+    const isNew = this.seen.get(customerId);
+    if (isNew && keys.length === 0) return;
+    const isCompared = !isNew && (this.streak < STREAK_MIN || this.streak % STREAK_SAMPLE === 0);
     if (isCompared && this.areStored(customerId, keys)) {
       this.streak = 0;
       return;
@@ -68,7 +71,7 @@ export class StateKeys {
   private areStored(customerId: string, keys: readonly Uint8Array[]): boolean {
     const row = this.keysRowOf(customerPart(customerId));
     const stored = row === undefined ? [] : decodeCustomerKeys(row);
-    return keys.length === stored.length && keys.every((key, at) => compareBytes(key, stored[at]!) === 0);
+    return keys.length === stored.length && keys.every((key, at) => areShortBytesEqual(key, stored[at]!));
   }
 }
 
@@ -78,6 +81,7 @@ export class EventKeys {
   private readonly added = new Map<string, Uint8Array[]>();
   /** By customer: the stored keys and the added ones, as texts. */
   private readonly held = new Map<string, Set<string>>();
+  private readonly stored = new Map<string, readonly Uint8Array[]>();
   private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
   private readonly onFull: () => void;
   sizeBytes = 0;
@@ -95,20 +99,22 @@ export class EventKeys {
     if (keys.length === 0) return;
     if (mayFillIndex(event)) this.checkRoom(event.customerId, keys);
     const known = this.added.get(event.customerId) ?? [];
-    const isNew = (key: Uint8Array) => !known.some((one) => compareBytes(one, key) === 0);
+    const isNew = (key: Uint8Array) => !known.some((one) => areShortBytesEqual(one, key));
     this.added.set(event.customerId, [...known, ...keys.filter(isNew)]);
     this.sizeBytes += sizeOf(event.customerId, keys);
     this.keyCount += keys.length;
   }
 
   private checkRoom(customerId: string, keys: readonly Uint8Array[]): void {
-    let held = this.held.get(customerId);
-    if (held === undefined) {
+    if (!this.stored.has(customerId)) {
       const row = this.keysRowOf(customerPart(customerId));
-      const stored = row === undefined ? [] : decodeCustomerKeys(row);
-      held = new Set([...stored, ...(this.added.get(customerId) ?? [])].map(latin1Text));
-      this.held.set(customerId, held);
+      this.stored.set(customerId, row === undefined ? [] : decodeCustomerKeys(row));
     }
+    const [stored, added] = [this.stored.get(customerId)!, this.added.get(customerId) ?? []];
+    const mayOverfill = stored.length + added.length + keys.length > LIMITS.eventKeysPerCustomerMax;
+    if (!mayOverfill && !this.held.has(customerId)) return;
+    const held = this.held.get(customerId) ?? new Set([...stored, ...added].map(latin1Text));
+    this.held.set(customerId, held);
     const countBefore = held.size;
     for (const key of keys) held.add(latin1Text(key));
     if (held.size > Math.max(countBefore, LIMITS.eventKeysPerCustomerMax)) this.onFull();

@@ -175,12 +175,12 @@ export class DeriveStep {
    * @throws MODEL_OUTDATED if the model does not know the event
    */
   add(event: RecordedEvent, commits: readonly PlacedCommit[]): Promise<void> | undefined {
-    const { aggregateType, type, customerId } = event;
+    const { aggregateType, type } = event;
     const counters = this.counters.filter(({ definition }) => takes(definition, aggregateType, type));
     const counted = counters.length > 0 ? this.count(event, counters) : undefined;
     // A customer is indexed once per step, with the state after all of its commits.
     const indexes = this.indexes.filter(
-      (index) => takes(index.definition, aggregateType, type) && index.begin(customerId),
+      (index) => takes(index.definition, aggregateType, type) && index.begin(event),
     );
     const waited = indexes.length > 0 ? this.index(event, commits, indexes) : undefined;
     return waited === undefined ? counted : Promise.all([counted, waited]).then(() => undefined);
@@ -435,7 +435,7 @@ function stateIn(found: Found | Promise<Found>): unknown {
   return found.status === 'found' ? parseJsonBytes(found.folded.state) : undefined;
 }
 
-function takes(definition: Derived, aggregateType: string, eventType: string): boolean {
+export function takes(definition: Derived, aggregateType: string, eventType: string): boolean {
   const { eventTypes } = definition;
   return definition.aggregateType === aggregateType && (eventTypes.size === 0 || eventTypes.has(eventType));
 }

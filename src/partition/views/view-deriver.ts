@@ -1,18 +1,20 @@
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
+import { beginsUnasked, isBuiltInViewVersion, isInUse } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
+import type { LogEntry } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import { type DeriveContext, type Derived, idOf, type ViewEnvironment } from './derive-step.js';
+import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
 import { isEarlierVersion, Track } from './view-track.js';
+import type { EagerViews } from './write-pacer.js';
 
 /** Steps in one round. Then the node's other work gets its turn. */
 const STEPS_MAX = 16;
@@ -27,7 +29,7 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
  * partition's log, so all replicas hold the same rows and the next leader goes on from there. The job and waiting
  * queries share its steps.
  */
-export class Deriver {
+export class Deriver implements EagerViews {
   /** Some view was loaded, so there may be progress to save. */
   hasBegun = false;
   private readonly environment: ViewEnvironment;
@@ -71,6 +73,16 @@ export class Deriver {
       if (track.hasCaughtUp && track.hasEagerView)
         lag = Math.max(lag, this.scope.appliedIndex - track.countedIndex);
     return lag;
+  }
+
+  changesEagerView(entry: LogEntry): boolean {
+    if (entry.kind !== 'append') return false;
+    const eager = this.environment.model.indexes.filter(
+      (view) => view.isEager && beginsUnasked(view, this.loadedAtLevel),
+    );
+    return entry.streams.some(({ aggregateType, events }) =>
+      events.some(({ type }) => eager.some((view) => takes(view, aggregateType, type))),
+    );
   }
 
   /** Counts until `eagerLag` is at most `lagMax`, or until `untilMs` on the monotonic clock. */
@@ -248,7 +260,7 @@ export class Deriver {
     for (const view of viewsOf(model)) {
       if (this.sources.failureOf(view) !== undefined || !this.isInUse(view)) continue;
       const record = records.get(idOf(view));
-      const isBuiltIn = view.version >= BUILT_IN_STATE_VERSIONS_FROM;
+      const isBuiltIn = isBuiltInViewVersion(view.version);
       if (record === undefined && !this.isWanted(view, records.keys())) continue;
       if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
         viewProblems.recordChanged(view);

@@ -12,9 +12,10 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
-import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import type { Index, Key, Projection } from '../../core/model/view-types.js';
+import type { LogEntry } from '../../core/stream/log-entry.js';
 import { andThen } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
@@ -149,8 +150,8 @@ export class ViewsJob implements Job {
   }
 
   /** Resolves when these applied writes may be answered. Undefined if they may be now. See `WritePacer`. */
-  pace(writes: readonly CallContext[]): Promise<unknown> | undefined {
-    return this.latest && this.environment.writePacer.delay(this.latest, writes);
+  pace(entries: readonly LogEntry[], writes: readonly CallContext[]): Promise<unknown> | undefined {
+    return this.latest && this.environment.writePacer.delay(this.latest, entries, writes);
   }
 
   /** The number of customers with each key. @throws as `read` */
@@ -171,7 +172,7 @@ export class ViewsJob implements Job {
     for (const projection of this.environment.model.projections) {
       if (projection.aggregateType !== aggregateType) continue;
       const isStored = scope.checkpoints().keepers.some(({ id }) => id === idOf(projection));
-      if (!isStored && projection.version >= BUILT_IN_STATE_VERSIONS_FROM) continue;
+      if (!isStored && isBuiltInViewVersion(projection.version)) continue;
       await scope
         .read(() => this.deriver.reach(projection, index, untilMs))
         .catch((thrown: unknown) => {

@@ -1,13 +1,19 @@
+import type { LogEntry } from '../../core/stream/log-entry.js';
 import { type Clock, within } from '../../ports/clock.js';
-import type { Deriver } from './view-deriver.js';
 
 /**
- * @limit node Writes by which a partition's built-in indexes may lag. Past this limit, the answers to writes are delayed
- * until the indexes have caught up.
+ * @limit node Writes by which a partition's built-in indexes may lag. Past this limit, the answers to writes that change those indexes are delayed.
  */
 const INDEX_LAG_MAX = 512;
 /** Each waiting write allows this much delay, which is many times the work that it causes for the indexes. */
 const DELAY_MS_PER_WRITE = 4;
+
+/** The views of a partition that writes search. */
+export interface EagerViews {
+  readonly eagerLag: number;
+  changesEagerView(entry: LogEntry): boolean;
+  reduceEagerLag(lagMax: number, untilMs: number): Promise<void>;
+}
 
 /**
  * Keeps a bulk load from outrunning the indexes that writes search. Without it, the first order after the load would
@@ -25,13 +31,18 @@ export class WritePacer {
   }
 
   /** Returns undefined if the writes may be answered now. Never rejects. */
-  delay(deriver: Deriver, writes: readonly { readonly deadlineMs: number }[]): Promise<unknown> | undefined {
-    if (deriver.eagerLag <= INDEX_LAG_MAX) return undefined;
+  delay(
+    views: EagerViews,
+    entries: readonly LogEntry[],
+    writes: readonly { readonly deadlineMs: number }[],
+  ): Promise<unknown> | undefined {
+    if (views.eagerLag <= INDEX_LAG_MAX || !entries.some((entry) => views.changesEagerView(entry)))
+      return undefined;
     const nowMs = this.#clock.monotonicMs();
     this.#waitingCount += writes.length;
     let delayMs = this.#waitingCount * DELAY_MS_PER_WRITE;
     for (const { deadlineMs } of writes) delayMs = Math.min(delayMs, (deadlineMs - nowMs) / 2);
-    return within(this.#clock, Math.max(delayMs, 0), deriver.reduceEagerLag(INDEX_LAG_MAX, nowMs + delayMs))
+    return within(this.#clock, Math.max(delayMs, 0), views.reduceEagerLag(INDEX_LAG_MAX, nowMs + delayMs))
       .catch(() => undefined)
       .finally(() => {
         this.#waitingCount -= writes.length;

@@ -17,7 +17,7 @@ import type {
   SetEntry,
 } from '../../core/stream/log-entry.js';
 import { headOf, redactedAtIndex } from '../../core/stream/records.js';
-import { compareBytes, latin1Text, NO_BYTES } from '../../lib/binary/bytes.js';
+import { areShortBytesEqual, latin1Text, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
@@ -249,10 +249,10 @@ class CheckpointChanges {
   }
 
   writeTo(batch: RowBatch): void {
-    for (const { key, value } of this.changed.values()) this.rows.put(batch, key, value);
-    for (const posting of this.postings.values()) {
+    for (const [text, { key, value }] of this.changed) this.rows.put(batch, key, value, text);
+    for (const [text, posting] of this.postings) {
       const isEmpty = posting.customerId === '' && posting.more === 0;
-      this.rows.put(batch, posting.rowKey, isEmpty ? null : encodePosting(posting));
+      this.rows.put(batch, posting.rowKey, isEmpty ? null : encodePosting(posting), text);
     }
   }
 
@@ -271,7 +271,8 @@ class CheckpointChanges {
   setKeys(checkpoint: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
     const who = customerPart(customerId);
     const rowKey = this.keys.ofCheckpoint('customerKeys', checkpoint, who);
-    const changed = this.changed.get(latin1Text(rowKey));
+    const text = latin1Text(rowKey);
+    const changed = this.changed.get(text);
     const row = changed
       ? (changed.value ?? undefined)
       : this.rows.indexRow('latest', 'customerKeys', checkpoint, who);
@@ -284,7 +285,7 @@ class CheckpointChanges {
     const isKept = isAmong(after);
     for (const key of before) if (!isKept(key)) this.removePosting(checkpoint, key, customerId, who);
     for (const key of added) if (isKept(key)) this.addPosting(checkpoint, key, customerId, who);
-    this.put(rowKey, after.length === 0 ? null : encodeCustomerKeys(after));
+    this.changed.set(text, { key: rowKey, value: after.length === 0 ? null : encodeCustomerKeys(after) });
   }
 
   private addPosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
@@ -332,8 +333,7 @@ const NOBODY: Posting = { customerId: '', more: 0 };
 const COMPARED_KEYS_MAX = 4;
 
 function isAmong(keys: readonly Uint8Array[]): (key: Uint8Array) => boolean {
-  if (keys.length <= COMPARED_KEYS_MAX)
-    return (key) => keys.some((one) => one === key || compareBytes(one, key) === 0);
+  if (keys.length <= COMPARED_KEYS_MAX) return (key) => keys.some((one) => areShortBytesEqual(one, key));
   const texts = new Set(keys.map(latin1Text));
   return (key) => texts.has(latin1Text(key));
 }

@@ -21,7 +21,10 @@ export type Answerer<Request, Result> = (
 ) => Result | Promise<Result>;
 
 /** Returns a promise, which never rejects, if the answers to these applied writes must wait. */
-export type Pace = (writes: readonly CallContext[]) => Promise<unknown> | undefined;
+export type Pace = (
+  entries: readonly LogEntry[],
+  writes: readonly CallContext[],
+) => Promise<unknown> | undefined;
 
 interface Proposal<Request = unknown, Result = unknown> {
   readonly entry: LogEntry;
@@ -132,11 +135,11 @@ export class EntryRuns {
     const proposedAtMs = clock.monotonicMs();
     this.copy.countWrites(run.length);
     for (const { call } of run) call.context.trace?.beginWrite(this.copy.number, proposedAtMs);
-    const contexts = run.map(contextOf);
-    void this.copy.log.proposeAll(run.map(entryOf), contexts).then((outcomes) => {
+    const [entries, contexts] = [run.map(entryOf), run.map(contextOf)];
+    void this.copy.log.proposeAll(entries, contexts).then((outcomes) => {
       const appliedAtMs = clock.monotonicMs();
       for (const { call } of run) call.context.trace?.end('replicating', appliedAtMs);
-      return andThen(this.#pace(contexts), () => {
+      return andThen(this.#pace(entries, contexts), () => {
         for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
       });
     });
