@@ -8,6 +8,7 @@ import { limitRegions } from './limits.js';
 import { fillRegions, type Regions } from './markdown.js';
 import { metricRegions } from './metrics.js';
 import { sqlRegions } from './sql.js';
+import { warningRegions } from './warnings.js';
 
 const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/commands.md': commandRegions,
@@ -18,6 +19,7 @@ const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/limits.md': limitRegions,
   'docs/reference/metrics.md': metricRegions,
   'docs/reference/sql.md': sqlRegions,
+  'docs/reference/warnings.md': warningRegions,
 };
 
 /** Returns false if `isCheck` is set and a page is stale. */

@@ -15,14 +15,15 @@ const PATH_LENGTH_MAX = 60;
 
 const CAUSES = {
   'left-out': 'These fields are left out, because their name or value is unusable',
-  'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes`,
+  'too-many-traits': `These traits are left out, because a profile holds ${TRAITS_MAX} traits and ${TRAITS_BYTES_MAX} bytes. Delete others, and send these again`,
   'too-many-tags': `Some new tags do not count, because a person holds ${CUSTOMER_STATE_LIMITS.tagsMax} tags, and one record can state ${STATED_TAGS_MAX}. Remove some, and send this field again`,
   'too-many-consents': `These consents count as not given, because a profile holds ${CUSTOMER_STATE_LIMITS.purposesMax} purposes`,
   'maybe-removed':
     'The event is older than all removals that the state remembers, so it may have restored a removed value. Check these fields',
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
-  outdated: 'These fields keep their values, because a later statement has set them',
+  outdated:
+    'These fields keep their values, because a later statement has set them. To change them, send a later time',
   'before-redaction':
     'These fields are left out, because they were redacted after the time of this record. If a value is new, send it with a later time',
   'after-redaction':

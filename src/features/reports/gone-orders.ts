@@ -4,7 +4,8 @@ import type { Screening } from '../../core/shop/sales/screen-sale.js';
 
 const ORDER_GONE: ReportWarning = {
   code: 'order-gone',
-  message: 'The shop has since listed this order as failed, trashed or deleted, so it was not stored.',
+  message:
+    'The shop has since listed this order as failed, trashed or deleted, so it was not stored. If the order is back, send it with a later date.',
 };
 
 const DELETION_UNDATED: ReportWarning = {

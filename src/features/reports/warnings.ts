@@ -11,7 +11,8 @@ export const SALE_WARNINGS = {
     'A part of this sale is stored for another customer, and cannot move because of retention, a stage, the model or the feature level. It may count twice. If the customers are one person, link them.',
   unfinished:
     'The sale is stored, but a partition did not answer, so it may also count for another customer for now. The cluster finishes it when the partition is back. You need not repeat the report.',
-  filtered: 'A stage of the model has dropped events of this report, so the state may differ from it.',
+  filtered:
+    'A stage of the model has dropped events of this report, so the state may differ from it. If that is not intended, check the filters of the model.',
   'identifier-refused':
     'The email address, phone number or customer id was not used as an identifier, because it is a placeholder, is blocked, or belongs to another person. `identify` gives the reason.',
   'address-passed-on':

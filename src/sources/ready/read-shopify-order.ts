@@ -13,7 +13,8 @@ import { remarksOn } from './shopify-remarks.js';
 
 const NO_ITEMS: Remark = {
   code: 'no-items',
-  text: (orders) => `${counted(orders, 'order')} came without line items, and counted as one item each.`,
+  text: (orders) =>
+    `${counted(orders, 'order')} came without line items, and counted as one item each. To add the items, import an export that has them.`,
 };
 
 /** @throws BadLine */

@@ -63,7 +63,7 @@ export interface ShopOrder {
 const UNREADABLE_ITEM: Remark = {
   code: 'unreadable-item',
   text: (orders) =>
-    `${counted(orders, 'order')} had items whose price could not be read. These prices were left out; totals are not affected.`,
+    `${counted(orders, 'order')} had items whose price could not be read. These prices were left out; totals are not affected. Check the prices of these orders in the file.`,
 };
 
 export function internalIdOf(record: MappedRecord): string | undefined {

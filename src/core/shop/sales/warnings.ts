@@ -1,6 +1,7 @@
 /** The warnings that tell a sender why the sums may differ from what it expects. The codes are public. */
 export const WARNINGS = {
-  older: 'This source has already reported a later state, which stays.',
+  older:
+    'This source has already reported a later state, which stays. To change it, send a report with a later date.',
   'total-stays':
     'The order is stored with another total, which stays. To change it, send a report with a later date.',
   'undated-stays':
@@ -20,7 +21,7 @@ export const WARNINGS = {
   'ambiguous-order':
     "Several orders have this number, and the record lacks the shop's id that tells them apart. None was changed. Import a file with the column Id or order_id, or let the shop's webhook report the change.",
   'two-currencies':
-    'The sources name different currencies. Only one of them counts, because Ringfold converts nothing.',
+    'The sources name different currencies. Only one of them counts, because Ringfold converts nothing. Send the sale in one currency from all sources.',
   'several-providers':
     "Several sources list single payments or refunds of this order, and only the highest sum counts. If they are parts of one total, report the order's own sums.",
   'may-count-twice':
@@ -31,7 +32,8 @@ export const WARNINGS = {
     'The customer has no such order or payment yet. The report is kept, and joins it when it arrives.',
   'price-unknown':
     "A refund lists a product whose price the order lacks, so it does not count. Report the refund's amount.",
-  'other-customer': 'The order or payment belongs to another customer, and counts there.',
+  'other-customer':
+    'The order or payment belongs to another customer, and counts there. If the two are one person, link them.',
   moved:
     'This sale, or a part of it, was stored for another customer. It has moved to the buyer whom the source has named last.',
   'correction-stays':

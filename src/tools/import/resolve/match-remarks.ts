@@ -19,7 +19,8 @@ export const PERHAPS_ONE: Remark = {
   code: 'perhaps-one-person',
   text: (count) =>
     `${counted(count, 'record')} kept apart from a customer with the same phone number or customer number, because ` +
-    'the file does not prove that they are one person. An opt-out in such a record does not reach that customer.',
+    'the file does not prove that they are one person. An opt-out in such a record does not reach that customer. ' +
+    'If they are one person, join them with `ringfold link`.',
 };
 
 export const STORED_TWICE: Remark = {

@@ -44,7 +44,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `${counted(count, 'tag')} left out, because a customer holds at most ${CUSTOMER_STATE_LIMITS.tagsMax}. The stored tags stay. ` +
     'Remove some, and import the file again.',
   'traits-masked': (count) =>
-    `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them.`,
+    `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them. Import the file again with an account that is not masked.`,
   'traits-not-stored': (count) =>
     `The traits of ${counted(count, 'row')} were left out, because the cluster cannot store traits-changed. ` +
     'Run `ringfold upgrade`, or add that event to your model, and import the file again.',

@@ -64,22 +64,23 @@ export class TraitColumns {
   /** Caches the chosen columns, which are the same for all rows of a table. */
   #last: { columns: Columns; chosen: TraitColumn[] } | undefined;
 
-  readonly #unusable = new ColumnsRemark(
-    'unusable-trait',
-    (count, names) =>
+  readonly #unusable = new ColumnsRemark({
+    code: 'unusable-trait',
+    text: (count, names) =>
       `${counted(count, 'trait')} left out: ${names}. A value is a number, a boolean, text of at most ` +
       `${TRAIT_TEXT_LENGTH_MAX} characters, or a list of at most ${TRAIT_ITEMS_MAX} of those. A name has ${NAME_RULE}.`,
-  );
-  readonly #withheld = new ColumnsRemark(
-    'trait-not-taken',
-    (count, names) =>
+  });
+  readonly #withheld = new ColumnsRemark({
+    code: 'trait-not-taken',
+    text: (count, names) =>
       `${counted(count, 'cell')} left out, because --traits '*' takes no column about consent or secrets: ${names}. ` +
       `Read a consent with --mapping. To store a column as a trait, name it: --traits '*,NAME'.`,
-  );
-  readonly #noConsent = new ColumnsRemark(
-    'trait-is-no-consent',
-    (_, names) => `A trait neither gives nor withdraws a consent: ${names}. Read a consent with --mapping.`,
-  );
+  });
+  readonly #noConsent = new ColumnsRemark({
+    code: 'trait-is-no-consent',
+    text: (_, names) =>
+      `A trait neither gives nor withdraws a consent: ${names}. Read a consent with --mapping.`,
+  });
 
   /**
    * @param columns the columns of a table, or the fields of the first records
@@ -277,7 +278,7 @@ class ColumnsRemark {
   readonly #names = new Set<string>();
   readonly #remark: Remark;
 
-  constructor(code: string, text: (count: number, names: string) => string) {
+  constructor({ code, text }: { code: string; text: (count: number, names: string) => string }) {
     this.#remark = { code, text: (count) => text(count, this.#listed()) };
   }
 

@@ -57,7 +57,7 @@ export class TraitReader {
       remarks.push({
         code: `mixed-trait:${this.#name}`,
         text: () =>
-          `The trait "${this.#name}" mixes ${mix}. A comparison with a number or a date skips the other values.`,
+          `The trait "${this.#name}" mixes ${mix}. A comparison with a number or a date skips the other values. If you compare this trait, give its column one type.`,
       });
     }
     this.#currency ??= currency;
@@ -65,7 +65,7 @@ export class TraitReader {
       remarks.push({
         code: `trait-currencies:${this.#name}`,
         text: () =>
-          `The trait "${this.#name}" has amounts in ${this.#currency} and in ${currency}. It keeps only the numbers, unconverted.`,
+          `The trait "${this.#name}" has amounts in ${this.#currency} and in ${currency}. It keeps only the numbers, unconverted. To compare them, convert the column to one currency.`,
       });
     return value;
   }
