@@ -58,6 +58,10 @@ export function reconciliationLines({ notes, tally }: Reconciliation): string[] 
   ];
 }
 
+/**
+ * The figures cover the used rows, including those that were already stored. `persons` and `buyers` count different
+ * customers, `orders` includes cancelled ones, and `consents` does not count empty cells. The field names are public.
+ */
 export function reconciliationJson({ notes, tally, remarks }: Reconciliation): object {
   return {
     mapping: notes.mapping ?? null,

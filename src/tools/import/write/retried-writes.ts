@@ -5,6 +5,12 @@
  *
  * The rule: learn each stream's head, its last revision, before a write. If the write was retried, its events above that
  * head count as written by it. Without a retry the node's answer stands, so concurrent imports count an event once.
+ *
+ * The lookups appear in the read log, and in `ringfold_lookups_total` as `REVISION_NOT_REACHED`. The counts can still be
+ * wrong in three cases:
+ * - Two imports store the same event at once, and one of them retries. Both may count it as imported.
+ * - A node's disk fails, and that node repeats the write on another. The import does not see that retry.
+ * - The account restores the lines of an export, but may not read their streams.
  */
 import { type HeadLookupOptions, PAST_THE_END } from '../../../client/calls/head-lookup.js';
 import type { ImportedProfileReport, Report, ReportResult } from '../../../client/report-types.js';
