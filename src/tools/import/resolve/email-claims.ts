@@ -28,6 +28,9 @@ const REMEMBERED_MAX = 200_000;
  * Claims email addresses as identifiers in an import without `--identify`, so that tracking and reports find the same
  * customers. A customer whose id is an email address holds that address without a claim. So a call is needed only for a
  * customer with another id, and for the rows of a list with `--as-of`.
+ *
+ * A list's row may have the number of one customer and the address of another. With `--as-of`, or if the first has no
+ * other address, the two are linked. Otherwise the line is bad.
  */
 export class AddressClaims {
   readonly #identities: Identities;

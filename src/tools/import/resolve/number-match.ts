@@ -1,4 +1,8 @@
-/** Decides whether a common customer number shows that a record belongs to a customer. */
+/**
+ * Decides whether a common customer number shows that a record belongs to a customer. A number of Shopify or Stripe is
+ * enough. For WooCommerce and HubSpot, the name must match too if both sides have an email address. A local number needs
+ * the full name, a phone number or an email address.
+ */
 import { normalPhone } from '../../../core/model/normal-forms.js';
 import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
 import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';

@@ -3,7 +3,7 @@
  * whether the row is newer than the store. So it is compared with what the same list said at its last import, and only
  * a difference from that counts as a change. The row of a dated list becomes a statement instead (`dated-row.ts`).
  *
- * Invariants for undated lists (docs/reference/import-customers.md has all rules):
+ * Invariants for undated lists (docs/reference/import-customers.md has the rules for users):
  * - An unchanged cell does not undo a change that another source has made to the profile.
  * - A changed cell replaces a value from a program or a dated list only with `--on-change correct`.
  * - A consent without a date never overrides a withdrawal.
