@@ -101,6 +101,7 @@ function contradict(
   return !shares(one, other) && shares(formsOf(one), formsOf(other));
 }
 
+/** Whether the shop was paid in a way that the provider does not handle, such as cash, bank transfer or PayPal. */
 function bypassesStripe({ scope, line }: LedgerEntry, other: LedgerEntry): boolean {
   const { method } = parseSaleData(line.data);
   const isOtherMethod =
