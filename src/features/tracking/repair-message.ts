@@ -1,4 +1,10 @@
-/** Repairs or leaves out the parts of a message for which the store would refuse its whole event. */
+/**
+ * Repairs or leaves out the parts of a message for which the store would refuse its whole event:
+ * - Half an emoji, or bytes that are not UTF-8, become U+FFFD. Such an `email`, `phone` or `order_id` is left out.
+ * - A trait with `NaN` or `Infinity` is left out, and any other such value is stored as null.
+ * - A field named `__proto__`, or one that is nested too deeply, is left out.
+ * - A `context` that makes its message too large is left out, except for its `traits`.
+ */
 import { JSON_DEPTH_MAX } from '../../core/model/json.js';
 import { utf8SizeBytes } from '../../lib/binary/bytes.js';
 import { isNestedDeeper } from '../../lib/json/exact-json.js';
