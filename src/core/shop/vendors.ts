@@ -45,7 +45,10 @@ export interface VendorWebhooks {
   readonly signsTime: boolean;
   /** Whether the vendor tests a new webhook URL by posting an unsigned form. */
   readonly pings: boolean;
-  /** Whether it sends a webhook again after a failure. */
+  /**
+   * Whether it sends a webhook again after a failure. Shopify waits 5 seconds for an answer, and retries 8 times in
+   * 4 hours. Stripe retries for 3 days. WooCommerce waits 60 seconds, and never retries.
+   */
   readonly repeats: boolean;
   /** Whether a deleted order goes to a trash, from which it can come back. */
   readonly restoresOrders: boolean;

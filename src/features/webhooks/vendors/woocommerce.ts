@@ -9,6 +9,7 @@ export function wooCommerceEnvelope(payload: Payload, delivery: Delivery): Envel
   const topic = headerOf(delivery, 'x-wc-webhook-topic');
   return {
     topic,
+    // The delivery's own id is no use, because it repeats within a second.
     id: payload.id,
     isTest: false,
     version: '',
