@@ -195,7 +195,8 @@ async function rowsOfCalls(shop: TrackedShop, read: RowsRead): Promise<Map<strin
     await shop.connect('shopify', { vendor: 'shopify' }, SECRET);
     await shop.connect('stripe', { vendor: 'stripe' }, SECRET);
   };
-  for (const [name, call] of Object.entries({ 'create write keys': createKeys, ...CALLS })) {
+  const calls: typeof CALLS = { 'create write keys': createKeys, ...CALLS };
+  for (const [name, call] of Object.entries(calls)) {
     const before = read.got + read.scanned;
     await call(shop);
     rows.set(name, read.got + read.scanned - before);

@@ -23,6 +23,7 @@ export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Fe
     partition,
     keys,
     scan,
+    page: async () => [],
     tail,
     feedStepEventsMax: Number.POSITIVE_INFINITY,
     remote: undefined,

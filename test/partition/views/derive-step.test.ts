@@ -1,10 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../../src/core/model/index.js';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../../src/partition/views/derive-step.js';
 import { ViewProblems } from '../../../src/partition/views/view-problems.js';
+import { WritePacer } from '../../../src/partition/views/write-pacer.js';
 import { openTestNode, silentLogger } from '../../support/open-node.js';
 
 it('an event that fails at once for an index and later for a projection leaves no failure to nobody', async () => {
@@ -35,6 +37,7 @@ it('an event that fails at once for an index and later for a projection leaves n
     deriveIntervalMs: 100,
     scanSteps: new Semaphore(1),
     viewProblems: new ViewProblems(silentLogger),
+    writePacer: new WritePacer(systemClock),
   };
   const step = new DeriveStep(
     { scope: node.partitions[0]!.scope(), model: environment.model, lookupsOf: () => lookups, environment },

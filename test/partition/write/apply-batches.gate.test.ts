@@ -19,6 +19,7 @@ import { SplitLeftovers } from '../../../src/partition/erasure/split-leftovers.j
 import { PartitionCopy } from '../../../src/partition/partition-copy.js';
 import { CopyFoldCache, FoldCache } from '../../../src/partition/read/fold-cache.js';
 import { StateWatchers } from '../../../src/partition/read/state-watchers.js';
+import { FilterMemory } from '../../../src/partition/rows/bloom-filter.js';
 import {
   customerDigest,
   kindAndSlotOf,
@@ -325,6 +326,7 @@ async function replicaOf(
     tailSizeBytesMax: 1000,
     featureLevel: () => FEATURE_LEVEL,
     customerCache: new ChunkPool(SMALL_CACHE_BYTES, 1),
+    filterMemory: new FilterMemory(),
     served: { reads: 0, writes: 0 },
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
