@@ -31,7 +31,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   deletedEmails: 1,
   deletionCauses: 1,
   directWrites: 1,
-  eagerIndexes: 1,
+  eagerIndexes: 2,
   foldFingerprints: 2,
   historyMarks: 1,
   importedEvents: 4,

@@ -26,13 +26,16 @@ async function deleteDropped(scope: PartitionScope, kind: DerivedRowKind): Promi
       start = scope.keys.ofCheckpoint(kind, checkpoint + 1);
       continue;
     }
-    const range = { start, end: scope.keys.ofCheckpoint(kind, checkpoint + 1) };
-    const dropped = await scope.page(range, { limit: ROWS_PER_BATCH });
+    const further = {
+      start: Buffer.concat([first.key, Buffer.of(0)]),
+      end: scope.keys.ofCheckpoint(kind, checkpoint + 1),
+    };
+    const dropped = [first, ...(await scope.page(further, { limit: ROWS_PER_BATCH - 1 }))];
     await scope.write((batch) => {
       for (const { key } of dropped) batch.delete(key);
     });
     // A scan must read past every deleted row, so the next one does not start at the beginning.
-    start = (dropped.at(-1) ?? first).key;
+    start = dropped.at(-1)!.key;
     hasDeleted = true;
   }
 }
