@@ -273,7 +273,10 @@ function derived({ members }: ClusterStatus): Finding[] {
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const { lastFailure = '' } = parts.find((part) => part.lastFailure !== '') ?? {};
     if (failures > 0)
-      add('derived_failing', `left out ${failures} events or customers. The last failure: ${lastFailure}`);
+      add(
+        'derived_failing',
+        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}. The last failure: ${lastFailure}`,
+      );
     if (parts.some((part) => part.isChanged))
       add(
         'derived_changed',

@@ -239,7 +239,8 @@ export class Deriver implements EagerViews {
     } catch (thrown) {
       if (track.unknownEvent === undefined) throw thrown;
       // The model does not know an event. Stop only the views of that event's aggregate.
-      const { aggregateType, error } = track.unknownEvent;
+      const { aggregateType } = track.unknownEvent;
+      const error = stoppedBy(aggregateType, track.unknownEvent.error);
       this.sources.recordOutdated(track.context, aggregateType, error);
       // Report no failure for the previous model, which is expected to stop at the second step of a rollout.
       if (track.isPrevious) return this.unload();
@@ -350,6 +351,11 @@ export class Deriver implements EagerViews {
     }
     return false;
   }
+}
+
+function stoppedBy(aggregateType: string, cause: RingfoldError): RingfoldError {
+  const message = `the indexes and projections of '${aggregateType}' have stopped, so all calls that search them fail: ${cause.message}`;
+  return new RingfoldError(cause.code, message, { details: cause.details, cause });
 }
 
 function replacedByUpgrade({ kind, name }: Derived): RingfoldError {

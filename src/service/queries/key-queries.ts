@@ -51,6 +51,8 @@ export interface KeyQueriesOptions extends ViewOwnersOptions {
 
 /** How long a caller waits for a view that is being built, unless an older version can answer. */
 const BUILD_PATIENCE_MS = 2000;
+/** The wait ends before the deadline, so that the caller learns of the build. */
+const DEADLINE_SHARE_MAX = 0.8;
 /** A search that skips silent partitions waits for a build in steps, so that a building owner is never silent for long. */
 const BUILD_STEP_MS = 250;
 const RUNS_DEADLINE_MS = 30_000;
@@ -204,7 +206,10 @@ export class KeyQueries implements CustomerQueries {
       // An author's earlier version answers until every leader has built the newest one. An earlier built-in one would miss
       // customers, so it answers only while a leader of an earlier release has nothing else.
       const hasStandIn = earlier !== undefined && earlier.retiredAtLevel === undefined;
-      const patienceMs = hasStandIn ? 0 : BUILD_PATIENCE_MS;
+      const leftMs = Math.max(0, context.deadlineMs - this.options.clock.monotonicMs());
+      const patienceMs = hasStandIn
+        ? 0
+        : Math.floor(Math.min(BUILD_PATIENCE_MS, leftMs * DEADLINE_SHARE_MAX));
       try {
         const selected = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
         const hasLists =
