@@ -19,7 +19,6 @@ import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/upcast.js';
 import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
-import { asBuffer } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { ByteRange, PartitionScope, Row, RowScan } from '../partition-scope.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
@@ -29,6 +28,7 @@ import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { PassedBeforeRestore } from './cursor-coverage.js';
 import { customersOfCommits } from './customers-of-commits.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
+import { nameSearch } from './name-search.js';
 import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
 import {
   hasPassedAll,
@@ -92,10 +92,8 @@ export class Feed {
   /** The last event that the scan has passed and whose customer the subscriber may know. */
   private lastShown: ScanCursor['last'];
   private releaseTail: (() => void) | undefined;
-  /** The names of the wanted event types. Empty when all are wanted. */
-  private readonly wantedNames: readonly Buffer[];
-  /** The names of the wanted aggregates. Empty when all are wanted. */
-  private readonly wantedAggregates: readonly Buffer[];
+  private readonly mayNameEventType: (commit: Uint8Array) => boolean;
+  private readonly mayNameAggregate: (key: Uint8Array) => boolean;
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
   /** The journal's answer for the current scan, once it was asked. */
@@ -129,8 +127,8 @@ export class Feed {
       encodeCursor: inherited ? (position) => encodeCursor(this.withInherited(position)) : encodeCursor,
     };
     this.filter = filter;
-    this.wantedNames = [...filter.eventTypes].map((name) => Buffer.from(name));
-    this.wantedAggregates = [...filter.aggregateTypes].map((name) => Buffer.from(name));
+    this.mayNameEventType = nameSearch(filter.eventTypes);
+    this.mayNameAggregate = nameSearch(filter.aggregateTypes);
     this.beganAtIndex = scope.appliedIndex;
     this.position = startingAt(own, withRemovals);
     this.lastShown = this.position.scan?.last;
@@ -216,7 +214,7 @@ export class Feed {
         if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
         else if (
           !this.hasAggregate(entry.aggregateType) ||
-          !mayName(entry.row, this.wantedNames) ||
+          !this.mayNameEventType(entry.row) ||
           this.isCutOff(entry)
         )
           this.position = after(entry.index);
@@ -370,7 +368,7 @@ export class Feed {
   }
 
   private mayBeWanted({ key, value }: Row): boolean {
-    return mayName(key, this.wantedAggregates) && mayName(value, this.wantedNames);
+    return this.mayNameAggregate(key) && this.mayNameEventType(value);
   }
 
   /** Adds the rows' events to the step. Returns false if the step filled up first. */
@@ -535,11 +533,6 @@ export class Feed {
       : this.scope.head(addressOf(customerId), aggregateType, 'peek');
     return head?.firstRevision;
   }
-}
-
-/** Whether the bytes contain a wanted name, or all names are wanted. If not, the key or commit need not be decoded. */
-function mayName(bytes: Uint8Array, wanted: readonly Buffer[]): boolean {
-  return wanted.length === 0 || wanted.some((name) => asBuffer(bytes).includes(name));
 }
 
 function addressOf(customerId: string): CustomerAddress {

@@ -19,7 +19,7 @@ import { countedShare } from './view-progress.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
 const UNSAVED_STEPS_MAX = 8;
-/** The checkpoint is also saved after this time without an event, so that a restart need not read the events again. */
+/** The checkpoint is also saved after this time without an event or a save, so that a restart need not read the events again. */
 const IDLE_MS = 1000;
 
 /** Changes to the rows of one view that no event has caused. */
@@ -220,6 +220,7 @@ export class Track {
     assert(record !== undefined, 'a view has a checkpoint once it is saved');
     this.savedIndex = decodeCursor(record.cursor).fromIndex;
     this.unsavedSteps = 0;
+    this.changedAtMs = scope.clock.monotonicMs();
   }
 
   /**
