@@ -90,6 +90,15 @@ it('refusals, status and the search count finished partitions, and estimate the 
   expect(ratio).toBeLessThan(2.5);
 });
 
+it('a caller with a short deadline learns of the build in time', async () => {
+  const { cluster, store, slowDown } = await shop();
+  slowDown(5000);
+  const deadlineMs = cluster.clock.monotonicMs() + 1000;
+  const request = { index: 'tag', keys: { equals: 'vip' }, limit: 1, pageToken: '', isDescending: false };
+  await expect(store.find(request, { ...anyCall, deadlineMs })).rejects.toThrow('is still being built');
+  expect(cluster.clock.monotonicMs()).toBeLessThan(deadlineMs);
+});
+
 it('a built index that lags is catching up, and the store is not ready meanwhile', async () => {
   const { store, builds, refusal, findings, slowDown } = await shop();
   expect(await builds()).toEqual({ isComplete: true, builds: [] });
