@@ -1,4 +1,4 @@
-import { asBuffer, latin1Text, utf8Bytes } from '../../lib/binary/bytes.js';
+import { asBuffer, latin1Text } from '../../lib/binary/bytes.js';
 
 /** With more names, one pattern is faster than a search for each. */
 const SEARCHED_NAMES_MAX = 3;
@@ -8,7 +8,7 @@ const SEARCHED_NAMES_MAX = 3;
  * Without names, everything passes.
  */
 export function nameSearch(names: ReadonlySet<string>): (bytes: Uint8Array) => boolean {
-  const encoded = [...names].map(utf8Bytes);
+  const encoded = [...names].map((name) => Buffer.from(name));
   if (encoded.length === 0) return () => true;
   if (encoded.length <= SEARCHED_NAMES_MAX)
     return (bytes) => encoded.some((name) => asBuffer(bytes).includes(name));
