@@ -94,8 +94,8 @@ describe('after a restore', () => {
     const read = countRowsRead();
     const target = await TestCluster.start({ partitions: 1 });
     await target.restore(backup);
-    // A customer has eight index rows. The first entries are applied before the filters are there.
-    expect(read.got).toBeLessThan(2 * count);
+    // Applying reads each customer's row, and its eight index rows only until the filters are there.
+    expect(read.got).toBeLessThan(3 * count);
     // A pass reads a commit and a customer's row for each customer, and some of them twice.
     expect(read.scanned).toBeLessThan(6 * count);
     await expectKeysOf(target.client, numbers(0, count));

@@ -40,17 +40,15 @@ export interface LateStream {
 /**
  * Applies what the leader has derived, unless one of its checkpoints, or an event behind its index keys, has changed
  * since. All reading comes before the first `put`.
- * @param onlyAppendedAfter no entry after this index has removed or changed an event
  */
 export function applySet(
   entry: SetEntry,
   index: number,
   rows: SetRows,
   batch: RowBatch,
-  onlyAppendedAfter: number,
 ): { outcome: Outcome; gone: Pick<GoneCustomers, 'late' | 'hasLeavers'> } {
   const known = rows.checkpoints.latest();
-  const gone = new GoneCustomers(entry, rows, entry.derivedAtIndex >= onlyAppendedAfter);
+  const gone = new GoneCustomers(entry, rows.customers, rows.keys);
   const counterOf = (id: string) => known.keepers.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
   if (gone.hasRedactedKeys) return { outcome: { kind: 'set', isApplied: false, index }, gone };
   if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
@@ -64,7 +62,7 @@ export function applySet(
  * checked.
  */
 export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, batch: RowBatch): void {
-  putSet(entry, index, new GoneCustomers(entry, rows, false), rows, batch);
+  putSet(entry, index, new GoneCustomers(entry, rows.customers, rows.keys), rows, batch);
 }
 
 function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
@@ -72,7 +70,7 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
   const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
   for (const change of entry.keepers) {
     const checkpoint = next.keepers.find(({ id }) => id === change.id)!;
-    const isGone = (customerId: string) => gone.has(customerId, change);
+    const isGone = (customerId: string) => gone.has(customerId, checkpoint.aggregateType);
     // A customer who has left with a split is forgotten, even if its own rows are still there.
     const hasLeft = (customerId: string) => !rows.keys.has(customerHash('', customerId));
     for (const customer of change.customers) {
@@ -167,33 +165,17 @@ class GoneCustomers {
   /** The entry has index keys of a customer whose events were redacted since. */
   hasRedactedKeys = false;
   private readonly redacted = new Set<string>();
-  /** The changes whose customers are all there. */
-  private readonly intact = new Set<CheckpointChange>();
   private readonly isGone = new Map<string, boolean>();
   private readonly rows: CustomerRows;
   private readonly keys: SlotKeys;
   private readonly derivedAtIndex: number;
 
-  /** @param isUndisturbed only appends were applied since the entry was derived */
-  constructor(
-    { keepers, derivedAtIndex }: SetEntry,
-    { customers: rows, keys }: SetRows,
-    isUndisturbed: boolean,
-  ) {
+  constructor({ keepers, derivedAtIndex }: SetEntry, rows: CustomerRows, keys: SlotKeys) {
     this.rows = rows;
     this.keys = keys;
     this.derivedAtIndex = derivedAtIndex;
     for (const change of keepers) {
       const { aggregateType, isByCustomer, customers, totals } = change;
-      // An index takes its keys from streams that existed when the entry was derived, so their rows need not be read.
-      if (
-        isUndisturbed &&
-        isIndex(change) &&
-        customers.every(({ customerId }) => keys.has(customerHash('', customerId)))
-      ) {
-        this.intact.add(change);
-        continue;
-      }
       for (const { customerId } of customers) this.inspect(customerId, aggregateType);
       if (this.redacted.size > 0 && isIndex(change))
         this.hasRedactedKeys ||= customers.some(({ customerId }) =>
@@ -203,8 +185,8 @@ class GoneCustomers {
     }
   }
 
-  has(customerId: string, change: CheckpointChange): boolean {
-    return !this.intact.has(change) && this.isGone.get(`${change.aggregateType}\0${customerId}`)!;
+  has(customerId: string, aggregateType: string): boolean {
+    return this.isGone.get(`${aggregateType}\0${customerId}`)!;
   }
 
   private inspect(customerId: string, aggregateType: string): void {

@@ -92,8 +92,6 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   readonly busyCustomers = new BusyCustomers();
   /** The last entry that was applied, durably or not. */
   lastIndex = 0;
-  /** No entry after this index has removed or changed an event. */
-  #onlyAppendedAfter = 0;
 
   constructor(options: StateMachineOptions) {
     const { keys, customers, checkpoints, restoration } = options.copy;
@@ -118,7 +116,6 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.copy.customers.startFrom(appendIdsUntilMs);
     this.copy.journal.startAt(appliedIndex);
     this.lastIndex = appliedIndex;
-    this.#onlyAppendedAfter = appliedIndex;
     this.copy.restartTail(appliedIndex);
     this.copy.wakeFeeds();
   }
@@ -127,7 +124,6 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { splitting } = this.options;
     const { restoration } = this.copy;
     this.lastIndex = index;
-    if (entry.kind !== 'append' && entry.kind !== 'set') this.#onlyAppendedAfter = index;
     if (this.applied.length === 0) this.busyCustomers.advanceTo(this.copy.clock.monotonicMs());
     // A `set` changes only views and checkpoints, which lookups do not read.
     if (entry.kind === 'restoration' || entry.kind === 'split') this.#unpublished.add(EVERY_CUSTOMER, index);
@@ -151,13 +147,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
           return { kind: 'set', isApplied: false, index };
         const { rows: customers, checkpoints, keys } = this.target;
-        const { outcome, gone } = applySet(
-          entry,
-          index,
-          { customers, checkpoints, keys },
-          batch,
-          this.#onlyAppendedAfter,
-        );
+        const { outcome, gone } = applySet(entry, index, { customers, checkpoints, keys }, batch);
         for (const { address, removed } of gone.late) this.putErasure(removed, address, index, batch);
         if (gone.hasLeavers) this.applied.push({ kind: 'forgotten' });
         return outcome;
