@@ -159,12 +159,9 @@ it('every replica has the same keys after a split and changes of leader amid a l
   const { client } = cluster;
   const leadBy = async (at: number) => {
     for (const { partition } of await cluster.partitions()) {
-      const { exitCode, stderr } = await cluster.run([
-        'transfer-leader',
-        String(partition),
-        cluster.nodes[at]!.nodeId,
-      ]);
-      expect(exitCode, stderr).toBe(0);
+      // A new replica becomes a voter only after it has caught up.
+      const words = ['transfer-leader', String(partition), cluster.nodes[at]!.nodeId];
+      await waitUntil(async () => (await cluster.run(words)).exitCode === 0, 'the change of leader');
     }
   };
   await load(client, numbers(0, 300));
