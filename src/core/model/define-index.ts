@@ -132,6 +132,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     aggregateType,
     needsExtension: isExtension(aggregate),
     isUnique: unique,
+    hasPlainKeys: isBuiltIn,
     isBuiltIn,
     eventTypes: chosenEvents(where, 'events', aggregate, events),
     // Built-in functions are left out, because their source text depends on how a release is built.

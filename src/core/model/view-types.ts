@@ -59,10 +59,9 @@ export interface Index extends Derived {
   readonly kind: 'index';
   /** No two customers should have the same key. */
   readonly isUnique: boolean;
-  /**
-   * Ringfold has defined it. Then no key is a list, which a search must otherwise find out by a scan, and `keysOfEvent`
-   * neither reads the state nor changes the event.
-   */
+  /** No key is a list. Otherwise a search must find that out by a scan, each time while the index is empty. */
+  readonly hasPlainKeys?: boolean;
+  /** Ringfold has defined it, so `keysOfEvent` neither reads the state nor changes the event. */
   readonly isBuiltIn?: boolean;
   /** Marks a built-in index whose keys stay the same if only its `eventTypes` are folded. */
   readonly readsListedEventsOnly?: boolean;

@@ -213,7 +213,7 @@ export class KeyQueries implements CustomerQueries {
       try {
         const selected = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
         const hasLists =
-          !(definition.kind === 'index' && definition.isBuiltIn) &&
+          !(definition.kind === 'index' && definition.hasPlainKeys) &&
           areListItems(keys) &&
           (this.listKeyed.get(definition) ??
             (await this.hasListKeys(definition, patienceMs, coverage, context)));
