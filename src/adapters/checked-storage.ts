@@ -9,7 +9,14 @@
 
 import { assert } from '../lib/assert.js';
 import { Scratch } from '../lib/binary/scratch-buffer.js';
-import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from '../ports/key-value-store.js';
+import type {
+  ByteRange,
+  ByteRanges,
+  KeyValueStore,
+  RowScan,
+  ScanOptions,
+  WriteBatch,
+} from '../ports/key-value-store.js';
 import type { RecoverableStorage } from '../ports/recoverable-storage.js';
 import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';
 import { BatchSequence } from './checked-storage/batch-sequence.js';
@@ -138,11 +145,11 @@ export class CheckedStorage implements RecoverableStorage {
     this.#suspect = false;
   }
 
-  /** Compacts a range. A compaction writes, so its failure stops the store as a failed commit does. */
-  async compact(range: ByteRange): Promise<void> {
+  /** Compacts ranges. A compaction writes, so its failure stops the store as a failed commit does. */
+  async compact(ranges: ByteRanges): Promise<void> {
     this.#refuseUnlessOpen();
     try {
-      await this.#store.compact(range);
+      await this.#store.compact(ranges);
     } catch (thrown) {
       throw this.#stop(thrown);
     }

@@ -13,6 +13,7 @@ import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
 import type { LogFiles } from '../ports/log-files.js';
 import type {
   ByteRange,
+  ByteRanges,
   CountedBatch,
   RowBatch,
   RowScan,
@@ -171,16 +172,16 @@ export class LoggedStorage implements Storage, EntryLog {
   }
 
   /**
-   * Compacts a range of the store. Unless `skipsLog` is set, it first clears the log of everything that was
+   * Compacts ranges of the store. Unless `skipsLog` is set, it first clears the log of everything that was
    * overwritten, deleted or released before the call.
    */
-  async compact(range: ByteRange, skipsLog = false): Promise<void> {
+  async compact(ranges: ByteRanges, skipsLog = false): Promise<void> {
     if (!skipsLog && this.#log !== undefined && this.#erasedAtCount !== this.#batchCount)
       await this.#erase(this.#log);
     if (this.#closing !== undefined) throw closedError();
     try {
       this.#refuseAfterFailure();
-      await this.#store.compact(range);
+      await this.#store.compact(ranges);
     } catch (thrown) {
       throw this.#stop(thrown);
     }

@@ -14,7 +14,7 @@ import type { WakeUp } from '../lib/async/wake-up.js';
 import { PackedRows } from '../lib/binary/packed-rows.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { RemoteRows, RowHold } from '../ports/remote-rows.js';
-import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
+import type { ByteRange, ByteRanges, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
 import { TimeSlice } from '../ports/time-slice.js';
 import type { Tail } from './feed/commit-tail.js';
 import type { Attempts } from './job-failures.js';
@@ -348,8 +348,8 @@ export class PartitionScope implements RowReader {
   }
 
   /** Clears the range's overwritten and deleted rows from disk (see `Storage.compact`). */
-  compact(range: ByteRange, skipsLog?: boolean): Promise<void> {
-    return this.perform('compact', () => this.copy.storage.compact(range, skipsLog));
+  compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void> {
+    return this.perform('compact', () => this.copy.storage.compact(ranges, skipsLog));
   }
 
   /** The number of scans begun since the store was opened. */

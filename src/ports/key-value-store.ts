@@ -17,8 +17,8 @@ export interface KeyValueStore {
   scan(range: ByteRange, options?: ScanOptions): RowScan;
   /** A new, empty batch. Rows put into it are not visible before `write`. */
   batch(): WriteBatch;
-  /** Rewrites the range so that overwritten and deleted rows are gone from disk when it resolves. */
-  compact(range: ByteRange): Promise<void>;
+  /** Rewrites the ranges so that overwritten and deleted rows are gone from disk when it resolves. */
+  compact(ranges: ByteRanges): Promise<void>;
   /** The range's approximate size on disk, without the latest writes. Absent for a store without a disk. */
   sizeBytes?(range: ByteRange): Promise<number>;
 }
@@ -28,6 +28,9 @@ export interface ByteRange {
   start: Uint8Array;
   end: Uint8Array;
 }
+
+/** One range, or several in any order. A store can share work between those of one call. */
+export type ByteRanges = ByteRange | readonly ByteRange[];
 
 export interface Row {
   key: Uint8Array;

@@ -1,9 +1,9 @@
 import type { EntryLog } from './entry-log.js';
-import type { ByteRange, RowScan, ScanOptions } from './key-value-store.js';
+import type { ByteRange, ByteRanges, RowScan, ScanOptions } from './key-value-store.js';
 import type { RemoteRows } from './remote-rows.js';
 import type { RowBatch } from './row-batch.js';
 
-export type { ByteRange, Row, RowScan, ScanOptions } from './key-value-store.js';
+export type { ByteRange, ByteRanges, Row, RowScan, ScanOptions } from './key-value-store.js';
 export type { RowBatch } from './row-batch.js';
 
 /**
@@ -25,10 +25,10 @@ export interface PartitionStorage {
   /** The number of scans before the oldest open one. `compact` keeps the rows that an open scan can see. */
   readonly scansEnded: number;
   /**
-   * Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log.
+   * Gets the overwritten and deleted rows of the ranges off the disk, and all of them out of the write-ahead log.
    * @param skipsLog for rows that an earlier call has cleared from the log. Each clearing flushes and zeroes all of it.
    */
-  compact(range: ByteRange, skipsLog?: boolean): Promise<void>;
+  compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void>;
 }
 
 /**

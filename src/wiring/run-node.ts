@@ -107,7 +107,7 @@ async function openAndServe(known: ServeOptions, openMemory: typeof openMemorySt
   if (config.postgres !== '') return await serve(known, await postgresBackend(known));
   const opened = config.ephemeral
     ? await openMemory()
-    : await openDataDirectory(config.dataDir, config.storeCacheBytes);
+    : await openDataDirectory(config.dataDir, config.storeCacheBytes, known.logger);
   try {
     return await serve(known, raftBackend(known, opened));
   } catch (error) {

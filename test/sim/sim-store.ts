@@ -1,6 +1,7 @@
 import { Prng } from '../../src/lib/numbers/prng.js';
 import {
   type ByteRange,
+  type ByteRanges,
   type KeyValueStore,
   type Row,
   type RowScan,
@@ -127,8 +128,8 @@ export class SimStore implements KeyValueStore {
     return new SlowBatch(this.store.batch(), (batch) => this.write(batch));
   }
 
-  compact(range: ByteRange): Promise<void> {
-    return this.store.compact(range);
+  compact(ranges: ByteRanges): Promise<void> {
+    return this.store.compact(ranges);
   }
 
   /** Returns the files of the write-ahead log for a new process. Their writes may overtake those of rows. */

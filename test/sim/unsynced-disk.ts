@@ -1,6 +1,7 @@
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import type {
   ByteRange,
+  ByteRanges,
   KeyValueStore,
   RowScan,
   ScanOptions,
@@ -70,7 +71,7 @@ export class UnsyncedDisk implements KeyValueStore {
     };
   }
 
-  compact(range: ByteRange): Promise<void> {
-    return this.disk.compact(range);
+  compact(ranges: ByteRanges): Promise<void> {
+    return this.disk.compact(ranges);
   }
 }

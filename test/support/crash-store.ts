@@ -4,6 +4,7 @@ import { assert } from '../../src/lib/assert.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import {
   type ByteRange,
+  type ByteRanges,
   type KeyValueStore,
   type RowScan,
   type ScanOptions,
@@ -85,8 +86,8 @@ export class CrashStore implements KeyValueStore {
     });
   }
 
-  async compact(range: ByteRange): Promise<void> {
-    await this.#opened().compact(range);
+  async compact(ranges: ByteRanges): Promise<void> {
+    await this.#opened().compact(ranges);
   }
 
   /** Writes that a power loss would decide about. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { readBlock } from '../../src/adapters/leveldb/verify/block-format.js';
 import { readLog } from '../../src/adapters/leveldb/verify/log-format.js';
-import { readManifest } from '../../src/adapters/leveldb/verify/manifest.js';
+import { ManifestReader } from '../../src/adapters/leveldb/verify/manifest.js';
 import { dataBlockHandles } from '../../src/adapters/leveldb/verify/table-format.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { ALL_KEYS, drain, texts } from './rows.js';
@@ -43,7 +43,9 @@ export async function filledLevelDb(seed: number, batches: number): Promise<stri
 /** A compaction that the close broke off leaves a table, or part of one, which belongs to nothing. */
 async function removeLeftovers(directory: string): Promise<void> {
   const manifest = (await readFile(join(directory, 'CURRENT'), 'utf8')).trim();
-  const { live } = readManifest(await readFile(join(directory, manifest)));
+  const reader = new ManifestReader(join(directory, manifest));
+  await reader.readOn();
+  const { live } = reader;
   for (const name of await readdir(directory)) {
     if (name.endsWith('.ldb') && !live.tables.has(Number.parseInt(name, 10))) await rm(join(directory, name));
   }

@@ -1,8 +1,8 @@
-import { access, constants, mkdir, open, readdir, readFile, rename } from 'node:fs/promises';
+import { access, constants, mkdir, readdir, readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
-import { isSystemEntry, syncDirectory } from '../../lib/system/directories.js';
+import { isSystemEntry, writeDurably } from '../../lib/system/directories.js';
 import { printable } from '../../lib/text/printable.js';
 import type { DataDirectoryLayout } from './layout.js';
 
@@ -67,20 +67,6 @@ export async function readOrUndefined(file: string): Promise<string | undefined>
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
-}
-
-/** Replaces a file atomically and durably. */
-export async function writeDurably(file: string, text: string): Promise<void> {
-  const temporary = `${file}.new`;
-  const handle = await open(temporary, 'w');
-  try {
-    await handle.writeFile(text);
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-  await rename(temporary, file);
-  await syncDirectory(dirname(file));
 }
 
 /** Creates a directory and its parents if needed, and checks that it is writable. */

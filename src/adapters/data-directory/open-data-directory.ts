@@ -11,17 +11,20 @@ import { existsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
-import { freeBytesOf } from '../../lib/system/directories.js';
+import { freeBytesOf, writeDurably } from '../../lib/system/directories.js';
 import { systemFailureOf } from '../../lib/system/system-failure.js';
+import type { Logger } from '../../ports/logger.js';
 import type { Storage } from '../../ports/storage.js';
 import { CheckedStorage } from '../checked-storage.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
-import { verifyFiles } from '../leveldb/verify-files.js';
+import { type CheckProgress, verifyFiles } from '../leveldb/verify-files.js';
+import { shrinkManifest } from '../leveldb/write-manifest.js';
 import { LoggedStorage } from '../logged-storage.js';
 import { systemClock } from '../system-clock.js';
+import { loggedProgress } from './check-progress.js';
 import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
-import { ensureIdentity, raiseFormat, readOrUndefined, writeDurably } from './identity-file.js';
+import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
 import { finishStoreReplacement } from './replace-store.js';
 import { SegmentFiles, segmentFileName } from './segment-files.js';
@@ -59,22 +62,31 @@ export function isDataDirectory(root: string): boolean {
  * @throws DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED, INVALID_CONFIGURATION, STORAGE_FULL, STORAGE_FAILED, and
  * STORAGE_DAMAGED when nothing in the store can be trusted
  */
-export async function openDataDirectory(root: string, storeCacheBytes: number): Promise<OpenDataDirectory> {
+export async function openDataDirectory(
+  root: string,
+  storeCacheBytes: number,
+  logger?: Logger,
+): Promise<OpenDataDirectory> {
   try {
-    return await open(root, storeCacheBytes);
+    return await open(root, storeCacheBytes, logger && loggedProgress(logger, systemClock));
   } catch (thrown) {
     throw directoryError(root, thrown);
   }
 }
 
-async function open(root: string, storeCacheBytes: number): Promise<OpenDataDirectory> {
+async function open(
+  root: string,
+  storeCacheBytes: number,
+  onProgress?: CheckProgress,
+): Promise<OpenDataDirectory> {
   const layout = layoutOf(root);
   await ensureIdentity(layout);
   const release = await lockDirectory(layout.lock, root);
   try {
     await finishStoreReplacement(layout, Date.now());
     await refuseSuspect(layout);
-    const [damage] = await verifyFiles(layout.store);
+    await shrinkManifest(layout.store, onProgress);
+    const [damage] = await verifyFiles(layout.store, onProgress);
     // Any damage prevents the open. An open LevelDB merges tables by itself, and a damaged block makes it abort the
     // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
@@ -87,7 +99,7 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
     const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
     return {
       storage: await openStore(),
-      reopen: openStore,
+      reopen: () => shrinkManifest(layout.store).then(openStore),
       hasRoom,
       freeBytes,
       markSuspect,

@@ -1,16 +1,19 @@
 import type { AbstractLevel } from 'abstract-level';
 import { assert } from '../../lib/assert.js';
+import { PackedRows, ROW_HEADER_BYTES } from '../../lib/binary/packed-rows.js';
 import type { StoreError, WriteBatch } from '../../ports/key-value-store.js';
 import type { WriteGate } from './write-gate.js';
 
-/** A database of the abstract-level family that takes and gives keys and values as bytes. */
-export type ByteLevel = AbstractLevel<Uint8Array | Buffer | string, Uint8Array, Uint8Array>;
+export type ChainedBatch = ReturnType<
+  AbstractLevel<Uint8Array | Buffer | string, Uint8Array, Uint8Array>['batch']
+>;
 
-type ChainedBatch = ReturnType<ByteLevel['batch']>;
+/** A database of the abstract-level family that takes keys and values as bytes. */
+export interface BatchTarget {
+  batch(): ChainedBatch;
+}
 
-/**
- * Longest key of a row. Far above what Ringfold's rows need; longer ones are free for a backend's own use.
- */
+/** Longest key of a row. Far above what Ringfold's rows need. */
 export const KEY_SIZE_BYTES_MAX = 2048;
 
 /**
@@ -20,38 +23,35 @@ export const KEY_SIZE_BYTES_MAX = 2048;
 export const DURABLE = { sync: true };
 
 /**
- * A batch on a chained batch of abstract-level, which classic-level fills 3 to 4 times as fast as an array of
- * operations. The chained batch is created with the first row, so an empty batch is free. One that has rows and is
- * never written stays in memory until the database closes.
+ * A batch that keeps its rows until it has its turn to write, because the database may be reopened before that. They
+ * then go into a chained batch of abstract-level, which classic-level fills 3 to 4 times as fast as an array of
+ * operations.
  */
 export class LevelBatch implements WriteBatch {
-  readonly #database: ByteLevel;
+  readonly #database: BatchTarget;
   readonly #gate: WriteGate;
   readonly #toStoreError: (thrown: unknown) => StoreError;
-  #chained: ChainedBatch | undefined;
-  #sizeBytes = 0;
+  readonly #rows = new PackedRows();
   #written = false;
 
-  constructor(database: ByteLevel, gate: WriteGate, toStoreError: (thrown: unknown) => StoreError) {
+  constructor(database: BatchTarget, gate: WriteGate, toStoreError: (thrown: unknown) => StoreError) {
     this.#database = database;
     this.#gate = gate;
     this.#toStoreError = toStoreError;
   }
 
   get sizeBytes(): number {
-    return this.#sizeBytes;
+    return this.#rows.sizeBytes - this.#rows.rowCount * ROW_HEADER_BYTES;
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
-    assertKeySize(key.length);
-    this.#open().put(key, value);
-    this.#sizeBytes += key.length + value.length;
+    this.#assertTakes(key);
+    this.#rows.put(key, value);
   }
 
   delete(key: Uint8Array): void {
-    assertKeySize(key.length);
-    this.#open().del(key);
-    this.#sizeBytes += key.length;
+    this.#assertTakes(key);
+    this.#rows.delete(key);
   }
 
   async write(): Promise<void> {
@@ -59,21 +59,19 @@ export class LevelBatch implements WriteBatch {
     this.#written = true;
     try {
       // An empty batch is written too, so that it fails on a closed store.
-      const chained = this.#chained ?? this.#database.batch();
-      await this.#gate.run(() => chained.write(DURABLE));
+      await this.#gate.run(() => {
+        const chained = this.#database.batch();
+        this.#rows.visit((key, value) => (value === undefined ? chained.del(key) : chained.put(key, value)));
+        return chained.write(DURABLE);
+      });
     } catch (thrown) {
       throw this.#toStoreError(thrown);
     }
   }
 
-  #open(): ChainedBatch {
+  #assertTakes(key: Uint8Array): void {
     assert(!this.#written, 'a batch that was written takes no more rows');
-    try {
-      this.#chained ??= this.#database.batch();
-    } catch (thrown) {
-      throw this.#toStoreError(thrown);
-    }
-    return this.#chained;
+    assertKeySize(key.length);
   }
 }
 

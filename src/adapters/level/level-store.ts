@@ -1,15 +1,16 @@
 /**
  * The part of `KeyValueStore` that LevelDB and the store in memory share. A backend supplies little more than how to
- * open, close and compact its database.
+ * open and close its database.
  *
  * Opens and closes run one at a time, and so do writes. After a failed write, all later ones fail until the store is
  * reopened. The database's errors are translated into `StoreError`.
  */
 
-import type { AbstractIterator } from 'abstract-level';
+import type { AbstractIteratorOptions } from 'abstract-level';
 import { assert } from '../../lib/assert.js';
 import type {
   ByteRange,
+  ByteRanges,
   KeyValueStore,
   Row,
   RowScan,
@@ -17,22 +18,35 @@ import type {
   StoreError,
   WriteBatch,
 } from '../../ports/key-value-store.js';
-import { type ByteLevel, LevelBatch } from './level-batch.js';
+import { type BatchTarget, LevelBatch } from './level-batch.js';
 import { StoreLifecycle } from './store-lifecycle.js';
 import { WriteGate } from './write-gate.js';
 
+/** The part of an abstract-level iterator that a scan uses. */
+export interface RowIterator {
+  nextv(rowsMax: number): Promise<[key: Uint8Array, value: Uint8Array][]>;
+  close(): Promise<void>;
+}
+
+export type RowIteratorOptions = AbstractIteratorOptions<Uint8Array, Uint8Array>;
+
+/** An open abstract-level database. One in memory has nothing to compact or to measure, and omits the rest. */
+export interface LevelDatabase extends BatchTarget {
+  getSync(key: Uint8Array): Uint8Array | undefined;
+  iterator(options: RowIteratorOptions): RowIterator;
+  /** Any write that the compaction makes must go through the gate. */
+  compact?(ranges: readonly ByteRange[]): Promise<void>;
+  sizeBytes?(range: ByteRange): Promise<number>;
+  /** Called before each write, which waits for the returned promise. */
+  untilWriteIsSafe?(): Promise<void>;
+}
+
 /** What distinguishes one abstract-level backend from another. */
-export interface LevelBackend<Database extends ByteLevel> {
-  /** Opens the database. */
-  acquire(): Promise<Database>;
+export interface LevelBackend<Database extends LevelDatabase> {
+  /** Opens the database. All writes to it will go through `gate`. */
+  acquire(gate: WriteGate): Promise<Database>;
   /** Closes the database that `acquire` returned. */
   release(database: Database): Promise<void>;
-  /** Called before each write, which waits for the returned promise. */
-  readonly beforeWrite?: () => Promise<void>;
-  /** Compacts a range. Any write that the compaction makes must go through `gate`. */
-  compact(database: Database, range: ByteRange, gate: WriteGate): Promise<void>;
-  /** Estimates the size of a range on disk. A backend in memory omits it. */
-  sizeBytes?(database: Database, range: ByteRange): Promise<number>;
   /** Turns what the database threw into one of the port's reasons. */
   toStoreError(thrown: unknown): StoreError;
 }
@@ -43,19 +57,20 @@ interface OpenDatabase<Database> {
 }
 
 /** KeyValueStore on any abstract-level database. */
-export class LevelStore<Database extends ByteLevel> implements KeyValueStore {
+export class LevelStore<Database extends LevelDatabase> implements KeyValueStore {
   readonly #backend: LevelBackend<Database>;
   readonly #lifecycle: StoreLifecycle<OpenDatabase<Database>>;
 
   constructor(backend: LevelBackend<Database>) {
     this.#backend = backend;
     this.#lifecycle = new StoreLifecycle(
-      async () => ({
-        database: await this.#translated(backend.acquire()),
-        gate: new WriteGate(backend.beforeWrite),
-      }),
+      async () => {
+        const gate = new WriteGate(() => database.untilWriteIsSafe?.());
+        const database: Database = await this.#translated(backend.acquire(gate));
+        return { database, gate };
+      },
       async ({ database, gate }) => {
-        await gate.idle();
+        await gate.close();
         await this.#translated(backend.release(database));
       },
     );
@@ -87,14 +102,14 @@ export class LevelStore<Database extends ByteLevel> implements KeyValueStore {
     return new LevelBatch(database, gate, this.#backend.toStoreError);
   }
 
-  async compact(range: ByteRange): Promise<void> {
-    const { database, gate } = this.#lifecycle.resource;
-    await this.#translated(this.#backend.compact(database, range, gate));
+  async compact(ranges: ByteRanges): Promise<void> {
+    const { database } = this.#lifecycle.resource;
+    await this.#translated(database.compact?.([ranges].flat()) ?? Promise.resolve());
   }
 
   async sizeBytes(range: ByteRange): Promise<number> {
     const { database } = this.#lifecycle.resource;
-    return await this.#translated(this.#backend.sizeBytes?.(database, range) ?? Promise.resolve(0));
+    return await this.#translated(database.sizeBytes?.(range) ?? Promise.resolve(0));
   }
 
   async #translated<Result>(work: Promise<Result>): Promise<Result> {
@@ -114,11 +129,11 @@ const PAGE_SIZE_BYTES_MAX = 256 * 1024;
 
 /** One scan over an abstract-level iterator, which holds a snapshot from its creation. */
 class LevelScan implements RowScan {
-  readonly #iterator: AbstractIterator<ByteLevel, Uint8Array, Uint8Array>;
+  readonly #iterator: RowIterator;
   readonly #toStoreError: (thrown: unknown) => StoreError;
 
   constructor(
-    database: ByteLevel,
+    database: LevelDatabase,
     range: ByteRange,
     options: ScanOptions,
     toStoreError: (thrown: unknown) => StoreError,

@@ -1,12 +1,14 @@
+import { StoreError } from '../../ports/key-value-store.js';
+
 /**
  * Runs writes one at a time. After a failed write, all later ones fail with the same error: LevelDB would append them
  * to a broken record and drop them at the next open. Each open of a store has its own gate.
  */
 export class WriteGate {
-  readonly #beforeWrite: (() => Promise<void>) | undefined;
+  readonly #beforeWrite: () => Promise<void> | undefined;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(beforeWrite?: () => Promise<void>) {
+  constructor(beforeWrite: () => Promise<void> | undefined = () => undefined) {
     this.#beforeWrite = beforeWrite;
   }
 
@@ -18,8 +20,10 @@ export class WriteGate {
     return done;
   }
 
-  /** Resolves when the writes so far have ended. */
-  idle(): Promise<void> {
-    return this.#last.catch(() => undefined);
+  /** Fails all later writes, and resolves when the earlier ones have ended. */
+  close(): Promise<void> {
+    return this.run(() => Promise.reject(new StoreError('closed', 'the store is not open'))).catch(
+      () => undefined,
+    );
   }
 }

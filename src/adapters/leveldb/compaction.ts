@@ -1,56 +1,81 @@
 import type { ClassicLevel } from 'classic-level';
-import { Semaphore } from '../../lib/async/semaphore.js';
+import { batchesOf } from '../../lib/async/batches.js';
 import { freeBytesOf } from '../../lib/system/directories.js';
 import type { ByteRange } from '../../ports/key-value-store.js';
-import { DURABLE, KEY_SIZE_BYTES_MAX } from '../level/level-batch.js';
+import { DURABLE } from '../level/level-batch.js';
 import type { WriteGate } from '../level/write-gate.js';
+import { isEmpty, overlaps, partIn, type Span, spansOf, withTables } from './table-spans.js';
+import type { LiveFiles, LiveTable } from './verify/manifest.js';
+
+export type NativeLevel = ClassicLevel<Uint8Array, Uint8Array>;
 
 /**
  * With less free disk space, writes wait for a running compaction. The amount is several times what LevelDB writes
  * before a flush ends.
  */
 const SAFE_FREE_BYTES_MIN = 256 * 1024 * 1024;
+/** Keys that one batch writes again. Their values can be large. */
+const TOUCHES_PER_BATCH = 64;
+/** No row of Ringfold has this key. */
+const LOWEST_KEY = Uint8Array.of(0);
 
 /**
- * The manual compactions of an open database.
+ * The manual compactions of an open database. The caller runs them one at a time.
  *
  * LevelDB 1.20 crashes the process if it fails to flush memory into a table during one: `TEST_CompactRange` returns on the
  * error, and `BackgroundCompaction` then follows a null pointer (db/db_impl.cc). Another compaction causes such a flush,
- * and so can a write. So compactions run one at a time, and writes wait for them while the disk is nearly full.
+ * and so can a write. So writes wait for a compaction while the disk is nearly full.
  *
  * Other failures, such as EMFILE and EIO, cannot be foreseen, and waiting always would stall writes behind each erasure.
  * Such a crash loses nothing, and the next start finishes the erasure (test/adapters/storage/failed-flush.process.test.ts).
  */
 export class Compactions {
-  readonly #database: ClassicLevel<Uint8Array, Uint8Array>;
-  readonly #turns = new Semaphore(1);
+  readonly #database: NativeLevel;
+  readonly #gate: WriteGate;
+  readonly #liveFiles: () => Promise<LiveFiles>;
   #running: Promise<void> | undefined;
 
-  constructor(database: ClassicLevel<Uint8Array, Uint8Array>) {
+  constructor(database: NativeLevel, gate: WriteGate, liveFiles: () => Promise<LiveFiles>) {
     this.#database = database;
+    this.#gate = gate;
+    this.#liveFiles = liveFiles;
   }
 
   /**
-   * Rewrites the range so that overwritten and deleted rows are gone from every file.
+   * Rewrites the ranges so that overwritten and deleted rows are gone from every table.
    *
-   * One `compactRange` is not enough. When a row and its deletion leave memory together, LevelDB writes both
-   * into one table (db/builder.cc drops nothing), may put that table straight into level 2
-   * (PickLevelForMemTableOutput), and a manual compaction never rewrites the lowest level that holds the range
-   * (DBImpl::CompactRange): the row would stay for good. So: compact, which empties memory into tables; delete
-   * two keys that never existed, just outside either end of the range, so that a table appears above the lowest
-   * level and spans the range; compact again, which merges that table with every table below it.
-   *
-   * LevelDB reports no failure of a compaction, but fails every write after one. Hence the last write.
+   * `compactRange` alone is not enough. It merges each level into the next, so it leaves a table of the deepest level
+   * alone unless one above overlaps it (DBImpl::CompactRange). Such a table can hold a row together with its deletion,
+   * because a flush drops nothing (db/builder.cc), and a compaction keeps what a scan can see. So one key of each such
+   * table is written again first. Afterwards MANIFEST must show that all tables were replaced. An automatic compaction
+   * can get in between, and then the rest is done again.
    */
-  async compact(range: ByteRange, gate: WriteGate): Promise<void> {
-    const deleteMarkers = () =>
-      gate.run(() =>
-        this.#database.batch().del(markerBelow(range.start)).del(markerAbove(range.end)).write(DURABLE),
-      );
-    await this.#compactOnce(range);
-    await deleteMarkers();
-    await this.#compactOnce(range);
-    await deleteMarkers();
+  async compact(ranges: readonly ByteRange[]): Promise<void> {
+    await this.flush();
+    let left = ranges.filter((range) => !isEmpty(range));
+    while (left.length > 0) {
+      const planned = spansOf(left, await this.#tables());
+      const keys = planned.flatMap(keysToTouch);
+      for (const batch of batchesOf(keys, TOUCHES_PER_BATCH)) await this.#gate.run(() => this.#touch(batch));
+      await this.flush();
+      left = [];
+      for (const span of withTables(planned, await this.#tables()))
+        left = left.concat(await this.#merge(span));
+      // If an automatic compaction has replaced a table, this waits until it has deleted the file too.
+      await this.flush();
+      if (left.length > 0) await this.#gate.run(() => this.checkByWriting());
+    }
+    await this.#gate.run(() => this.checkByWriting());
+  }
+
+  /** Moves the rows in memory into a table, and deletes obsolete files. Only `checkByWriting` tells whether it worked. */
+  flush(): Promise<void> {
+    return this.#compactRange({ start: new Uint8Array(), end: new Uint8Array() });
+  }
+
+  /** LevelDB reports no failure of a compaction, but fails every write after one. Call this inside the gate. */
+  checkByWriting(): Promise<void> {
+    return this.#touch([LOWEST_KEY]);
   }
 
   async untilWriteIsSafe(): Promise<void> {
@@ -58,36 +83,51 @@ export class Compactions {
       await Promise.allSettled([this.#running]);
   }
 
-  #compactOnce({ start, end }: ByteRange): Promise<void> {
-    return this.#turns.run(() => {
-      this.#running = this.#database.compactRange(start, end).finally(() => {
-        this.#running = undefined;
-      });
-      return this.#running;
+  /** Merges a span's tables into its deepest level. Returns the ranges that may still hold old rows. */
+  async #merge(span: Span): Promise<ByteRange[]> {
+    const depth = depthOf(span.tables);
+    const numbers = new Set(span.tables.map(({ number }) => number));
+    const isOld = ({ number }: LiveTable) => numbers.has(number);
+    const tablesNow = async () => (await this.#tables()).filter((table) => overlaps(table, span));
+    const before = await tablesNow();
+    // Tables at the upper levels reach over several spans, so an earlier span may have done the work.
+    if (before.every((table) => table.level === depth && !isOld(table))) return [];
+    if (depthOf(before) !== depth) return [span];
+    await this.#compactRange(span);
+    const after = await tablesNow();
+    return depthOf(after) > depth ? [span] : after.filter(isOld).map((table) => partIn(table, span));
+  }
+
+  /** Writes each key again as it is, or deletes it if it has no row. No other write may run meanwhile. */
+  async #touch(keys: Uint8Array[]): Promise<void> {
+    const values = await this.#database.getMany(keys, { fillCache: false });
+    const batch = this.#database.batch();
+    for (const [at, value] of values.entries()) {
+      if (value === undefined) batch.del(keys[at]!);
+      else batch.put(keys[at]!, value);
+    }
+    await batch.write(DURABLE);
+  }
+
+  async #tables(): Promise<LiveTable[]> {
+    return [...(await this.#liveFiles()).tables.values()];
+  }
+
+  #compactRange({ start, end }: ByteRange): Promise<void> {
+    this.#running = this.#database.compactRange(start, end).finally(() => {
+      this.#running = undefined;
     });
+    return this.#running;
   }
 }
 
-/**
- * Returns a key just below `start` that is too long to be a row's key. If `start` is empty or all zeros, no such key
- * exists, and it returns one just above. A compaction may then miss keys of only zeros, which Ringfold does not use.
- */
-export function markerBelow(start: Uint8Array): Uint8Array {
-  const lastNonZero = start.findLastIndex((byte) => byte !== 0);
-  if (lastNonZero === -1) return markerAbove(start);
-  const marker = new Uint8Array(markerSizeBytes(start)).fill(0xff);
-  marker.set(start.subarray(0, lastNonZero + 1));
-  marker[lastNonZero]! -= 1;
-  return marker;
+/** Returns the level that `compactRange` merges these tables into. */
+function depthOf(tables: readonly LiveTable[]): number {
+  return tables.reduce((depth, { level }) => Math.max(depth, level), 1);
 }
 
-/** A key not below `end` that is longer than any row's. */
-export function markerAbove(end: Uint8Array): Uint8Array {
-  const marker = new Uint8Array(markerSizeBytes(end));
-  marker.set(end);
-  return marker;
-}
-
-function markerSizeBytes(bound: Uint8Array): number {
-  return Math.max(KEY_SIZE_BYTES_MAX, bound.length) + 1;
+/** Returns a key of the span for each table at its deepest level, within that table's bounds. */
+function keysToTouch(span: Span): Uint8Array[] {
+  const depth = depthOf(span.tables);
+  return span.tables.filter(({ level }) => level === depth).map((table) => partIn(table, span).start);
 }

@@ -1,24 +1,22 @@
 import { writeSync } from 'node:fs';
-import { type FileHandle, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
-import { join } from 'node:path';
+import { open, readdir, rm, truncate } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { crc32c } from '@node-rs/crc32';
+import { batchesOf } from '../../lib/async/batches.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
-import { StoreError } from '../../ports/key-value-store.js';
 import { userKey } from './verify/byte-reader.js';
-import { dataFiles, manifestName } from './verify/file-names.js';
-import { readLog } from './verify/log-format.js';
-import { LOG_BLOCK_SIZE_BYTES } from './verify/log-fragment.js';
-import { readEdit } from './verify/manifest.js';
+import { dataFiles } from './verify/file-names.js';
+import type { LiveFiles, RecordedEdit } from './verify/manifest.js';
+import type { Fragment } from './verify/read-log-file.js';
 
 /** The largest unit that every disk writes whole or not at all. */
 const SECTOR_SIZE_BYTES = 512;
 const CRC_SIZE_BYTES = 4;
+const PATCHES_PER_TURN = 500;
 
 /** Bytes to be written at an offset of MANIFEST. */
-interface Patch {
-  readonly offset: number;
-  readonly bytes: Buffer;
-}
+type Patch = Fragment;
 
 /**
  * Removes the keys that LevelDB copies into its own bookkeeping, while the database stays open. Keys hold customer ids,
@@ -28,41 +26,62 @@ interface Patch {
  * - MANIFEST keeps the first and last key of every table that ever existed, and the key at which each compaction ended.
  *   LevelDB needs only those of current tables. The others are overwritten in place.
  *
- * No compaction rewrites these two files. Reopening the store after each removal would break off every scan and stall
- * every lookup. Hashing the keys would lose the order of indexes.
+ * No compaction rewrites these two files. A reopen does, but it has to wait for all scans, and it empties the
+ * cache. Hashing the keys would lose the order of indexes.
  *
  * The format does not change, so earlier versions still open the store. A 32-bit checksum of an overwritten key stays
- * until the next start, and so does a key's part of four bytes or fewer in a sector. LOG becomes a sparse file, and is
+ * until the next open, and so does a key's part of four bytes or fewer in a sector. LOG becomes a sparse file, and is
  * of no use for diagnosis. After a restart, automatic compactions begin at the first key.
  */
 export class KeyScrubber {
+  readonly #manifestPath: string;
   readonly #directory: string;
-  #manifest: string | undefined;
-  /** MANIFEST was read up to this offset, where a record ends. */
-  #readTo = 0;
+  /** The patches that the next scrub writes. */
+  #duePatches: Patch[] = [];
   /** The patches that wait for a table to be deleted, by its number. */
   readonly #tablePatches = new Map<number, Patch[]>();
-  readonly #liveTables = new Set<number>();
-  #last: Promise<void> = Promise.resolve();
 
   /** Create a new scrubber each time the database is opened, because LevelDB then starts a new MANIFEST. */
-  constructor(directory: string) {
-    this.#directory = directory;
+  constructor(manifestPath: string) {
+    this.#manifestPath = manifestPath;
+    this.#directory = dirname(manifestPath);
+  }
+
+  /** Records where an edit has its keys. Call it once for each edit of MANIFEST. */
+  record(edit: RecordedEdit): void {
+    const patchesOf = (internalKey: Uint8Array) => partsOf(userKey(asBuffer(internalKey)), edit).map(blanked);
+    this.#duePatches.push(...edit.compactionPointers.flatMap(patchesOf));
+    for (const { number, internalKeys } of edit.addedTables) {
+      // A table that moves to another level is named again.
+      const earlier = this.#tablePatches.get(number) ?? [];
+      this.#tablePatches.set(
+        number,
+        earlier.concat(patchesOf(internalKeys.first), patchesOf(internalKeys.last)),
+      );
+    }
   }
 
   /**
-   * Erases all copied keys except the bounds of tables that are still on disk. After a failure, all later calls fail.
+   * Erases all recorded keys except the bounds of tables that are still on disk.
+   * @param live the result of the recorded edits
    */
-  scrub(): Promise<void> {
-    this.#last = this.#last.then(async () => {
-      await Promise.all([this.#scrubLogs(), this.#scrubManifest()]);
-    });
-    return this.#last;
-  }
-
-  /** Resolves when all requested scrubs have ended. */
-  idle(): Promise<void> {
-    return this.#last.catch(() => undefined);
+  async scrub(live: LiveFiles): Promise<void> {
+    await this.#scrubLogs();
+    await this.#takeDeletedTables(live);
+    if (this.#duePatches.length === 0) return;
+    const file = await open(this.#manifestPath, 'r+');
+    try {
+      for (const patches of batchesOf(this.#duePatches, PATCHES_PER_TURN)) {
+        // Write synchronously. These small writes go to cached pages, and in the thread pool they would queue with
+        // commits.
+        for (const { offset, bytes } of patches) writeSync(file.fd, bytes, 0, bytes.length, offset);
+        await nextTurn();
+      }
+      await file.datasync();
+      this.#duePatches = [];
+    } finally {
+      await file.close();
+    }
   }
 
   async #scrubLogs(): Promise<void> {
@@ -72,83 +91,29 @@ export class KeyScrubber {
     });
   }
 
-  async #scrubManifest(): Promise<void> {
-    this.#manifest ??= manifestName(await readFile(join(this.#directory, 'CURRENT'), 'latin1'));
-    const name = this.#manifest;
-    if (name === undefined) throw new StoreError('damaged', 'CURRENT names no MANIFEST');
-    const file = await open(join(this.#directory, name), 'r+');
-    try {
-      const patches = (await this.#readNewEdits(file, name)).concat(await this.#takeDeletedTables());
-      // Write synchronously. These small writes go to cached pages, and in the thread pool they would queue with
-      // commits.
-      for (const { offset, bytes } of patches) writeSync(file.fd, bytes, 0, bytes.length, offset);
-      if (patches.length > 0) await file.datasync();
-    } finally {
-      await file.close();
-    }
-  }
-
   /**
-   * Reads the new edits of MANIFEST, and records their tables. Returns patches that blank their compaction pointers.
-   */
-  async #readNewEdits(file: FileHandle, name: string): Promise<Patch[]> {
-    const blockStart = this.#readTo - (this.#readTo % LOG_BLOCK_SIZE_BYTES);
-    const buffer = Buffer.alloc(Math.max(0, (await file.stat()).size - blockStart));
-    const { bytesRead } = await file.read(buffer, 0, buffer.length, blockStart);
-    const log = buffer.subarray(0, bytesRead);
-    const offsetOf = (part: Buffer) => blockStart + part.byteOffset - log.byteOffset;
-    const pointerPatches: Patch[] = [];
-    const visit = (_offset: number, fragments: readonly Buffer[]) => {
-      const record = Buffer.concat(fragments);
-      const patchesOf = (internalKey: Uint8Array) =>
-        partsOf(userKey(asBuffer(internalKey)), record, fragments).map((part) =>
-          blanked(part, offsetOf(part)),
-        );
-      const { compactionPointers, deletedTables, addedTables } = readEdit(record);
-      pointerPatches.push(...compactionPointers.flatMap(patchesOf));
-      for (const number of deletedTables) this.#liveTables.delete(number);
-      for (const { number, internalKeys } of addedTables) {
-        this.#liveTables.add(number);
-        // A table that moves to another level is named again.
-        const earlier = this.#tablePatches.get(number) ?? [];
-        this.#tablePatches.set(
-          number,
-          earlier.concat(patchesOf(internalKeys.first), patchesOf(internalKeys.last)),
-        );
-      }
-      const last = fragments.at(-1)!;
-      this.#readTo = offsetOf(last) + last.length;
-    };
-    // A record that LevelDB is appending looks torn, and is read next time.
-    const end = readLog(log, visit, this.#readTo - blockStart);
-    if (end.kind === 'damaged') throw new StoreError('damaged', `${name}: ${end.problem.what}`);
-    return pointerPatches;
-  }
-
-  /**
-   * Returns the patches for the tables whose files are gone. LevelDB deletes a file only once the edit that drops the
+   * Makes the patches due for the tables whose files are gone. LevelDB deletes a file only once the edit that drops the
    * table is durable. Until then, it would need the table's keys again after a power loss.
    */
-  async #takeDeletedTables(): Promise<Patch[]> {
+  async #takeDeletedTables(live: LiveFiles): Promise<void> {
     const { tables } = dataFiles(await readdir(this.#directory));
-    const patches: Patch[] = [];
     for (const [number, ofTable] of this.#tablePatches) {
-      if (this.#liveTables.has(number) || tables.has(number)) continue;
-      patches.push(...ofTable);
+      if (live.tables.has(number) || tables.has(number)) continue;
+      this.#duePatches.push(...ofTable);
       this.#tablePatches.delete(number);
     }
-    return patches;
   }
 }
 
-/** Finds a key of `record` in the fragments that the record was joined from. */
-function partsOf(key: Buffer, record: Buffer, fragments: readonly Buffer[]): Buffer[] {
+/** Finds a key of an edit in the fragments that its record was joined from. */
+function partsOf(key: Buffer, { record, fragments }: RecordedEdit): Fragment[] {
   let start = key.byteOffset - record.byteOffset;
-  const parts: Buffer[] = [];
-  for (const fragment of fragments) {
-    const part = fragment.subarray(Math.max(0, start), Math.max(0, start + key.length));
-    if (part.length > 0) parts.push(part);
-    start -= fragment.length;
+  const parts: Fragment[] = [];
+  for (const { offset, bytes } of fragments) {
+    const from = Math.max(0, start);
+    if (from < bytes.length && start + key.length > 0)
+      parts.push({ offset: offset + from, bytes: bytes.subarray(from, start + key.length) });
+    start -= bytes.length;
   }
   return parts;
 }
@@ -157,7 +122,7 @@ function partsOf(key: Buffer, record: Buffer, fragments: readonly Buffer[]): Buf
  * Zeros in place of `part`, except for the last four bytes in each sector. These are chosen so that the sector's share
  * keeps its CRC32C. The record's checksum therefore stays valid, whichever sectors reach the disk before a power loss.
  */
-function blanked(part: Buffer, offset: number): Patch {
+function blanked({ offset, bytes: part }: Fragment): Patch {
   const bytes = Buffer.from(part);
   for (let start = 0; start < bytes.length; ) {
     const end = Math.min(bytes.length, start + SECTOR_SIZE_BYTES - ((offset + start) % SECTOR_SIZE_BYTES));

@@ -43,8 +43,6 @@ function memoryBackend(): LevelBackend<MemoryDatabase> {
       return database;
     },
     release: () => database.close(),
-    // There is nothing to compact: in memory, overwritten and deleted rows are gone at once.
-    compact: async () => undefined,
     toStoreError,
   };
 }

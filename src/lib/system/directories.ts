@@ -1,5 +1,6 @@
 import { statfsSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, rename } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 /** Entries that file systems, storage appliances and file managers create by themselves, and git's placeholders. */
 const SYSTEM_ENTRIES = new Set([
@@ -38,6 +39,23 @@ export async function syncDirectory(path: string): Promise<void> {
   } finally {
     await directory.close();
   }
+}
+
+/** Writes or replaces a file, so that a crash leaves the old content or the new one. */
+export async function writeDurably(
+  file: string,
+  content: string | Uint8Array,
+  temporary = `${file}.new`,
+): Promise<void> {
+  const handle = await open(temporary, 'w');
+  try {
+    await handle.writeFile(content);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+  await rename(temporary, file);
+  await syncDirectory(dirname(file));
 }
 
 /** Returns 0 if the disk is gone. */

@@ -13,8 +13,11 @@ import { FileClearing } from './file-clearing.js';
 const ENDED_VALUES_INTERVAL_MS = 3_600_000;
 /** Removed streams cleared at a time. */
 export const ERASURES_PER_RUN = 1000;
-/** With more customers than this, everything from the first of them to the last is compacted at once. */
-const HASHES_APART_MAX = 4;
+/**
+ * With more customers than this, everything from the first of them to the last is compacted. With fewer, the store
+ * decides which of their ranges to join.
+ */
+const HASHES_APART_MAX = 500;
 
 /** The kinds of rows that a removed stream leaves behind. */
 const STREAM_ROW_KINDS = kindsWhere('removal', 'stream');

@@ -38,10 +38,8 @@ export class FileClearing {
     }
     if (this.compactedAt === undefined) {
       if (files.scansEnded < this.deletedAt) return false;
-      for (const range of this.ranges) {
-        if (isStopped()) return false;
-        await files.compact(range, SKIPS_LOG);
-      }
+      if (isStopped()) return false;
+      await files.compact(this.ranges, SKIPS_LOG);
       this.compactedAt = files.scansBegun;
     }
     if (isStopped() || files.scansEnded < this.compactedAt) return false;

@@ -4,7 +4,6 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { toStoreError } from '../../../src/adapters/level/level-errors.js';
-import { markerAbove, markerBelow } from '../../../src/adapters/leveldb/compaction.js';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import { AssertionError } from '../../../src/lib/assert.js';
 import { StoreError } from '../../../src/ports/key-value-store.js';
@@ -136,19 +135,5 @@ describe('compaction', () => {
     await store.compact({ start: bytes('m-customer'), end: bytes('m-customes') });
     expect(await filesHolding(directory, SECRET)).toEqual([]);
     await store.close();
-  });
-
-  test('its markers lie outside of the range, and no row can have their keys', () => {
-    for (const hex of ['01', '0100', '010205000000', 'ff', '0001', '01ff']) {
-      const bound = Buffer.from(hex, 'hex');
-      const below = markerBelow(bound);
-      expect(Buffer.compare(below, bound)).toBe(-1);
-      expect(Buffer.compare(markerAbove(bound), bound)).toBe(1);
-      expect([below.length, markerAbove(bound).length]).toEqual([2049, 2049]);
-    }
-    // Below these there is no long key at all: the marker comes just above.
-    for (const hex of ['', '00', '0000']) {
-      expect(Buffer.compare(markerBelow(Buffer.from(hex, 'hex')), Buffer.from(`${hex}01`, 'hex'))).toBe(-1);
-    }
   });
 });

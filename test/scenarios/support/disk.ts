@@ -114,7 +114,9 @@ export class Disk {
         await rows.open();
       },
       close: () => rows.close(),
-      compact: (range) => this.heldCompactions.pass(range),
+      compact: async (ranges) => {
+        for (const range of [ranges].flat()) await this.heldCompactions.pass(range);
+      },
       getSync: (key) => rows.getSync(key),
       scan: (range, options) => rows.scan(range, options),
       batch: () => this.batch(rows.batch(), clock),

@@ -6,16 +6,18 @@
  * LevelDB's own repair cannot do this step alone, because it takes damaged records for good ones.
  */
 
-import { link, mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
+import { link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
+import { writeDurably } from '../../../lib/system/directories.js';
 import { dataFiles } from '../verify/file-names.js';
 import { type Finding, isReadFailure } from '../verify/finding.js';
-import { type LiveFiles, type LiveTable, TAG } from '../verify/manifest.js';
+import type { LiveTable } from '../verify/manifest.js';
 import { liveLogNames } from '../verify/verify-logs.js';
-import { readLiveFiles, verifyFiles } from '../verify-files.js';
-import { logOf, rescueLog } from './rescue-log.js';
-import { rescueTable, varint } from './rescue-table.js';
+import { readLiveFiles, verifyLiveFiles } from '../verify-files.js';
+import { writeManifest } from '../write-manifest.js';
+import { rescueLog } from './rescue-log.js';
+import { rescueTable } from './rescue-table.js';
 
 export interface RescuedStore {
   /** What is damaged in the store. */
@@ -33,30 +35,31 @@ export interface RescuedStore {
  * leftovers, so deleted rows may return.
  */
 export async function rescueStore(from: string, to: string): Promise<RescuedStore> {
-  const findings = await verifyFiles(from);
+  const read = await readLiveFiles(from);
+  const findings = await verifyLiveFiles(from, read);
   const damaged = new Set(findings.map(({ file }) => file));
   await rm(to, { recursive: true, force: true });
   await mkdir(to);
   const files = dataFiles(await readdir(from));
-  const read = await readLiveFiles(from);
   const live = read === undefined || 'what' in read ? undefined : read;
   for (const name of live === undefined ? files.logs.values() : liveLogNames(files.logs, live)) {
     const log = await readOrUndefined(join(from, name));
     if (log !== undefined) await writeDurably(join(to, name), rescueLog(log));
   }
-  const tables: LiveTable[] = [];
+  const tables = new Map<number, LiveTable>();
   for (const [number, name] of files.tables) {
     const known = live?.tables.get(number);
     if (live !== undefined && known === undefined) continue;
     if (known !== undefined && !damaged.has(name)) {
       await linkOrCopy(join(from, name), join(to, name));
-      tables.push(known);
+      tables.set(number, known);
       continue;
     }
     const table = await readOrUndefined(join(from, name));
     const rescued = table && rescueTable(table);
     if (rescued !== undefined) await writeDurably(join(to, name), rescued);
-    if (rescued !== undefined && known !== undefined) tables.push({ ...known, sizeBytes: rescued.length });
+    if (rescued !== undefined && known !== undefined)
+      tables.set(number, { ...known, sizeBytes: rescued.length });
   }
   if (live === undefined && files.tables.size + files.logs.size > 0) {
     await ClassicLevel.repair(to);
@@ -64,36 +67,8 @@ export async function rescueStore(from: string, to: string): Promise<RescuedStor
     await rm(join(to, 'lost'), { recursive: true, force: true });
     return { findings, isRepaired: true };
   }
-  if (live !== undefined)
-    await writeManifest(to, live, tables, Math.max(0, ...files.logs.keys(), ...files.tables.keys()) + 1);
+  if (live !== undefined) await writeManifest(to, { ...live, tables });
   return { findings, isRepaired: false };
-}
-
-/** A MANIFEST of one edit that names these tables, and nothing else. */
-async function writeManifest(
-  directory: string,
-  { logNumber, previousLogNumber, lastSequence }: LiveFiles,
-  tables: readonly LiveTable[],
-  number: number,
-): Promise<void> {
-  const withLength = (part: Uint8Array) => [varint(part.length), part];
-  const numbers = { logNumber, previousLogNumber, nextFileNumber: number + 1, lastSequence };
-  const edit = [
-    varint(TAG.comparator),
-    ...withLength(Buffer.from('leveldb.BytewiseComparator')),
-    ...Object.entries(numbers).flatMap(([field, value]) => [
-      varint(TAG[field as keyof typeof numbers]),
-      varint(value),
-    ]),
-    ...tables.flatMap((table) => [
-      ...[TAG.newFile, table.level, table.number, table.sizeBytes].map(varint),
-      ...withLength(table.internalKeys.first),
-      ...withLength(table.internalKeys.last),
-    ]),
-  ];
-  const name = `MANIFEST-${String(number).padStart(6, '0')}`;
-  await writeDurably(join(directory, name), logOf([Buffer.concat(edit)]));
-  await writeDurably(join(directory, 'CURRENT'), Buffer.from(`${name}\n`));
 }
 
 /** Returns undefined for an unreadable file, so that the rescue continues without it. */
@@ -109,14 +84,4 @@ async function readOrUndefined(path: string): Promise<Buffer | undefined> {
 /** Makes a hard link, or a copy if that fails, because some file systems have no links. */
 async function linkOrCopy(from: string, to: string): Promise<void> {
   await link(from, to).catch(async () => writeDurably(to, await readFile(from)));
-}
-
-async function writeDurably(path: string, content: Buffer): Promise<void> {
-  const file = await open(path, 'w');
-  try {
-    await file.writeFile(content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }

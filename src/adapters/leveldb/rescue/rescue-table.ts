@@ -1,4 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
+import { varint } from '../encodings.js';
 import {
   BLOCK_TRAILER_SIZE_BYTES,
   type BlockHandle,
@@ -44,14 +45,6 @@ export function rescueTable(table: Buffer): Buffer | undefined {
   }
   footer.set(MAGIC, FOOTER_SIZE_BYTES - MAGIC.length);
   return Buffer.concat([...parts, metaIndex, sealedIndex, footer]);
-}
-
-/** A number as LevelDB encodes it (util/coding.cc): the inverse of ByteReader's. */
-export function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  let rest = value;
-  for (; rest >= 0x80; rest = Math.floor(rest / 128)) bytes.push((rest % 128) | 0x80);
-  return Buffer.from([...bytes, rest]);
 }
 
 /** Returns the last key of a block, or undefined if the block is damaged or holds no rows. */

@@ -1,6 +1,7 @@
 import { ByteReader, FormatError, userKey } from './byte-reader.js';
 import type { KeySpan } from './finding.js';
-import { type LogEnd, readLog } from './log-format.js';
+import type { LogEnd } from './log-format.js';
+import { endOf, type Fragment, readLogFile } from './read-log-file.js';
 
 export interface LiveTable {
   number: number;
@@ -35,7 +36,7 @@ export const TAG = {
 } as const;
 
 /** One record of MANIFEST. Its keys are in the memory of the record. */
-export interface Edit {
+interface Edit {
   numbers: Partial<Omit<LiveFiles, 'tables'>>;
   /** The internal keys at which compactions ended. They only decide where the next one begins. */
   compactionPointers: Buffer[];
@@ -43,23 +44,43 @@ export interface Edit {
   addedTables: LiveTable[];
 }
 
-/** Reads all edits. Throws FormatError where one is intact but not understood. */
-export function readManifest(manifest: Buffer): { live: LiveFiles; end: LogEnd; editCount: number } {
-  const live: LiveFiles = { logNumber: 0, previousLogNumber: 0, lastSequence: 0, tables: new Map() };
-  let editCount = 0;
-  const end = readLog(manifest, (_offset, chunks) => {
-    const { numbers, deletedTables, addedTables } = readEdit(Buffer.concat(chunks));
-    Object.assign(live, numbers);
-    // LevelDB applies the deletions of an edit before its additions: a table may move to another level.
-    for (const number of deletedTables) live.tables.delete(number);
-    for (const table of addedTables) live.tables.set(table.number, table);
-    editCount += 1;
-  });
-  return { live, end, editCount };
+/** An edit with the record that it was read from, whole and as it lies in the file. */
+export interface RecordedEdit extends Edit {
+  record: Buffer;
+  fragments: readonly Fragment[];
 }
 
-/** @throws FormatError */
-export function readEdit(record: Buffer): Edit {
+/** Reads the edits of a MANIFEST that may still grow. Its memory depends on the live tables, not on the file's size. */
+export class ManifestReader {
+  readonly path: string;
+  readonly live: LiveFiles = { logNumber: 0, previousLogNumber: 0, lastSequence: 0, tables: new Map() };
+  /** The offset after the last edit that was read. */
+  readToBytes = 0;
+  readonly #onEdit: ((edit: RecordedEdit) => void) | undefined;
+
+  constructor(path: string, onEdit?: (edit: RecordedEdit) => void) {
+    this.path = path;
+    this.#onEdit = onEdit;
+  }
+
+  /** Applies the new edits to `live`. Throws FormatError where one is intact but not understood. */
+  readOn(): Promise<LogEnd> {
+    return readLogFile(this.path, (fragments) => this.#apply(fragments), this.readToBytes);
+  }
+
+  #apply(fragments: readonly Fragment[]): void {
+    const record = Buffer.concat(fragments.map(({ bytes }) => bytes));
+    const edit = readEdit(record);
+    Object.assign(this.live, edit.numbers);
+    // LevelDB applies the deletions of an edit before its additions: a table may move to another level.
+    for (const number of edit.deletedTables) this.live.tables.delete(number);
+    for (const table of edit.addedTables) this.live.tables.set(table.number, table);
+    this.readToBytes = endOf(fragments);
+    this.#onEdit?.({ ...edit, record, fragments });
+  }
+}
+
+function readEdit(record: Buffer): Edit {
   const edit: Edit = { numbers: {}, compactionPointers: [], deletedTables: [], addedTables: [] };
   const reader = new ByteReader(record);
   while (!reader.atEnd) readField(reader, edit);

@@ -17,14 +17,19 @@ export async function verifyTables(
   directory: string,
   names: ReadonlyMap<number, string>,
   live: LiveFiles,
+  onProgress: (checkedBytes: number, totalBytes: number) => void,
 ): Promise<Finding[]> {
   const waiting = [...live.tables.values()].sort((first, second) => first.number - second.number);
+  const totalBytes = waiting.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  let checkedBytes = 0;
   const findings: Finding[] = [];
   const readers = Array.from({ length: READS_AT_ONCE }, () => new WholeFileReader());
   await Promise.all(
     readers.map(async (reader) => {
       for (let table = waiting.shift(); table !== undefined; table = waiting.shift()) {
         findings.push(...(await verifyTableFile(directory, names.get(table.number), table, reader)));
+        checkedBytes += table.sizeBytes;
+        onProgress(checkedBytes, totalBytes);
       }
     }),
   );

@@ -4,6 +4,7 @@ import type { EntryLog } from '../../../ports/entry-log.js';
 import type { Logger } from '../../../ports/logger.js';
 import type {
   ByteRange,
+  ByteRanges,
   CountedBatch,
   RowBatch,
   RowScan,
@@ -104,9 +105,9 @@ export class StorageSupervisor implements Storage {
     return this.current.commit(batch);
   }
 
-  async compact(range: ByteRange, skipsLog?: boolean): Promise<void> {
+  async compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void> {
     try {
-      await this.current.compact(range, skipsLog);
+      await this.current.compact(ranges, skipsLog);
     } catch (error) {
       throw this.translate(error);
     }

@@ -194,7 +194,7 @@ describe('the registry of slots, with many slots to clear', () => {
     const count = 20;
     const registry = await registryWith(count, discarded);
     const compacted: ByteRange[] = [];
-    store.compact = async (range) => void compacted.push(range);
+    store.compact = async (ranges) => void compacted.push(...[ranges].flat());
     expect(await registry.clear(going)).toBe(true);
     expect(open().hasDiscarded).toBe(false);
     for (const kind of SLOT_KINDS) {

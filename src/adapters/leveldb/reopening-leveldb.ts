@@ -1,0 +1,170 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Semaphore } from '../../lib/async/semaphore.js';
+import { freeBytesOf } from '../../lib/system/directories.js';
+import type { ByteRange } from '../../ports/key-value-store.js';
+import type { ChainedBatch } from '../level/level-batch.js';
+import type { LevelDatabase, RowIterator, RowIteratorOptions } from '../level/level-store.js';
+import type { WriteGate } from '../level/write-gate.js';
+import { LevelDbInstance } from './leveldb-instance.js';
+import type { LevelDbSettings } from './leveldb-options.js';
+import type { ScannedLevel } from './scanned-level.js';
+import { StandIn } from './stand-in.js';
+
+/** MANIFEST grows by less than 1 KB for each batch, so its size is checked only this often. */
+const WRITES_PER_CHECK = 100;
+/** A reopen waits this long for scans, and is put off while an older one is open. */
+const SCAN_WAIT_MS_MAX = 500;
+
+/**
+ * An open LevelDB whose MANIFEST has a bound. LevelDB appends to that file with every flush and compaction, and begins
+ * a new one only when it opens. So it is closed and opened when the file has grown too large.
+ *
+ * Callers do not notice. Writes and compactions wait, a `StandIn` answers reads, and open scans end first. If there is
+ * no such moment, or the stand-in cannot be made, the next check tries again.
+ */
+export class ReopeningLevelDb implements LevelDatabase {
+  /** The size of MANIFEST, while it is past twice its bound. */
+  overgrownManifestBytes: number | undefined;
+  readonly #settings: LevelDbSettings;
+  readonly #gate: WriteGate;
+  /** Compactions and reopens run one at a time. They take their turn here before they enter the gate. */
+  readonly #turns = new Semaphore(1);
+  #instance: LevelDbInstance;
+  /** The instance's database, or the stand-in. */
+  #reader: ScannedLevel;
+  #standIn: StandIn | undefined;
+  /** The compaction that waits for its turn. Further calls add their ranges to it. */
+  #next: { ranges: ByteRange[]; done: Promise<void> } | undefined;
+  #writeCount = 0;
+
+  private constructor(settings: LevelDbSettings, gate: WriteGate, instance: LevelDbInstance) {
+    this.#settings = settings;
+    this.#gate = gate;
+    this.#instance = instance;
+    this.#reader = instance.level;
+  }
+
+  static async open(settings: LevelDbSettings, gate: WriteGate): Promise<ReopeningLevelDb> {
+    const instance = await LevelDbInstance.open(settings, gate);
+    try {
+      await new StandIn(settings.directory).remove();
+    } catch (thrown) {
+      await instance.level.database.close();
+      throw thrown;
+    }
+    return new ReopeningLevelDb(settings, gate, instance);
+  }
+
+  getSync(key: Uint8Array): Uint8Array | undefined {
+    return this.#reader.database.getSync(key);
+  }
+
+  iterator(options: RowIteratorOptions): RowIterator {
+    return this.#reader.iterator(options);
+  }
+
+  sizeBytes({ start, end }: ByteRange): Promise<number> {
+    return this.#reader.database.approximateSize(start, end);
+  }
+
+  /** Call it inside the gate. */
+  batch(): ChainedBatch {
+    // A compaction ends with a check of its own. The gate keeps a failure that matters, and fails the next write.
+    if (++this.#writeCount % WRITES_PER_CHECK === 0 && this.#turns.isIdle)
+      this.#turns.run(() => this.#boundManifest()).catch(() => undefined);
+    return this.#instance.level.database.batch();
+  }
+
+  untilWriteIsSafe(): Promise<void> {
+    return this.#instance.compactions.untilWriteIsSafe();
+  }
+
+  compact(ranges: readonly ByteRange[]): Promise<void> {
+    this.#next ??= {
+      ranges: [],
+      done: Promise.resolve().then(() => this.#turns.run(() => this.#compactNext())),
+    };
+    this.#next.ranges = this.#next.ranges.concat(ranges);
+    return this.#next.done;
+  }
+
+  /** Call it after the gate is closed. A compaction then fails at its next step. */
+  async close(): Promise<void> {
+    try {
+      await this.#instance.level.database.close();
+    } finally {
+      await this.#turns.run(async () => await this.#standIn?.remove());
+    }
+  }
+
+  async #compactNext(): Promise<void> {
+    const { ranges } = this.#next!;
+    this.#next = undefined;
+    // After a failed write or reopen, this fails with the same error.
+    await this.#gate.run(async () => undefined);
+    await this.#removeIdleStandIn();
+    await this.#instance.compactions.compact(ranges);
+    await this.#instance.scrub();
+    await this.#boundManifest();
+  }
+
+  async #removeIdleStandIn(): Promise<void> {
+    if (this.#standIn === undefined || this.#standIn.hasScans || this.#reader !== this.#instance.level)
+      return;
+    await this.#standIn.remove();
+    this.#standIn = undefined;
+  }
+
+  async #boundManifest(): Promise<void> {
+    const instance = this.#instance;
+    const sizeBytesMax = 2 * instance.manifestBytesAtOpen + this.#settings.manifestGrowthBytesMax;
+    const sizeBytes = await instance.manifestBytes();
+    if (sizeBytes <= sizeBytesMax) return;
+    await this.#removeIdleStandIn();
+    if (this.#canReopen(sizeBytesMax)) await this.#reopen();
+    const isOvergrown = this.#instance === instance && sizeBytes > 2 * sizeBytesMax;
+    this.overgrownManifestBytes = isOvergrown ? sizeBytes : undefined;
+  }
+
+  #canReopen(manifestBytes: number): boolean {
+    const { directory, writeBufferSizeBytes } = this.#settings;
+    return (
+      this.#standIn === undefined &&
+      this.#reader.oldestScanAgeMs < SCAN_WAIT_MS_MAX &&
+      freeBytesOf(directory) >= 4 * writeBufferSizeBytes + manifestBytes
+    );
+  }
+
+  async #reopen(): Promise<void> {
+    const instance = this.#instance;
+    const standIn = new StandIn(this.#settings.directory);
+    this.#standIn = standIn;
+    const linkTables = () => standIn.linkTables(() => instance.liveFiles());
+    // Most of the work is done before writes are held. A file system without hard links fails here.
+    await instance.compactions.flush();
+    if (await linkTables().catch(() => undefined)) {
+      await this.#gate.run(async () => {
+        await instance.compactions.flush();
+        await instance.compactions.checkByWriting();
+        const reader = await linkTables()
+          .then((live) => standIn.open(live))
+          .catch(() => undefined);
+        if (reader !== undefined) await this.#reopenBehind(reader);
+      });
+    }
+    standIn.retire();
+    await this.#removeIdleStandIn();
+  }
+
+  /** If LevelDB does not open again, reads stay with the stand-in, as they go on after any failed write. */
+  async #reopenBehind(standIn: ScannedLevel): Promise<void> {
+    const { level } = this.#instance;
+    this.#reader = standIn;
+    await Promise.race([level.untilIdle(), sleep(SCAN_WAIT_MS_MAX, undefined, { ref: false })]);
+    if (level.isIdle) {
+      await level.database.close();
+      this.#instance = await LevelDbInstance.open(this.#settings, this.#gate);
+    }
+    this.#reader = this.#instance.level;
+  }
+}

@@ -1,0 +1,44 @@
+import type { RowIterator, RowIteratorOptions } from '../level/level-store.js';
+import type { NativeLevel } from './compaction.js';
+
+/** A database that knows which of its scans are open, because closing it would break them off. */
+export class ScannedLevel {
+  readonly database: NativeLevel;
+  /** When each open scan began, oldest first. */
+  readonly #scans = new Set<{ readonly beganAtMs: number }>();
+  #onIdle: (() => void) | undefined;
+
+  constructor(database: NativeLevel) {
+    this.database = database;
+  }
+
+  get isIdle(): boolean {
+    return this.#scans.size === 0;
+  }
+
+  get oldestScanAgeMs(): number {
+    for (const { beganAtMs } of this.#scans) return performance.now() - beganAtMs;
+    return 0;
+  }
+
+  iterator(options: RowIteratorOptions): RowIterator {
+    const iterator = this.database.iterator(options);
+    const scan = { beganAtMs: performance.now() };
+    this.#scans.add(scan);
+    return {
+      nextv: (rowsMax) => iterator.nextv(rowsMax),
+      close: async () => {
+        await iterator.close();
+        if (this.#scans.delete(scan) && this.isIdle) this.#onIdle?.();
+      },
+    };
+  }
+
+  /** Resolves when no scan is open. Only the latest caller is woken. */
+  async untilIdle(): Promise<void> {
+    if (this.isIdle) return;
+    await new Promise<void>((resolve) => {
+      this.#onIdle = resolve;
+    });
+  }
+}

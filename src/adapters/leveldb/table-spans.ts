@@ -1,0 +1,83 @@
+/** How ranges of keys lie to LevelDB's tables. */
+
+import type { ByteRange } from '../../ports/key-value-store.js';
+import type { LiveTable } from './verify/manifest.js';
+
+/** A range to compact, with the tables that may hold its rows. */
+export interface Span extends ByteRange {
+  readonly tables: LiveTable[];
+}
+
+/**
+ * Returns the spans that cover the ranges, in order. Ranges with no whole table between them become one span, because
+ * apart they would rewrite the same tables twice. Ranges that no table overlaps are left out.
+ */
+export function spansOf(ranges: readonly ByteRange[], tables: readonly LiveTable[]): Span[] {
+  const apart = joined(ranges.toSorted(byStart), (before, range) => isAtMost(range.start, before.end));
+  const afterTable = new Set<ByteRange>();
+  for (const table of tables) {
+    const next = apart[firstEndingAfter(apart, table.keys.first)];
+    if (next !== undefined && !overlaps(table, next)) afterTable.add(next);
+  }
+  return withTables(
+    joined(apart, (_, range) => !afterTable.has(range)),
+    tables,
+  );
+}
+
+/** Assigns tables to ranges that are sorted and do not overlap. Ranges without a table are left out. */
+export function withTables(ranges: readonly ByteRange[], tables: readonly LiveTable[]): Span[] {
+  const spans = ranges.map(({ start, end }): Span => ({ start, end, tables: [] }));
+  for (const table of tables) {
+    let at = firstEndingAfter(spans, table.keys.first);
+    for (; at < spans.length && overlaps(table, spans[at]!); at++) spans[at]!.tables.push(table);
+  }
+  return spans.filter((span) => span.tables.length > 0);
+}
+
+export function overlaps({ keys }: LiveTable, { start, end }: ByteRange): boolean {
+  return isAtMost(start, keys.last) && !isAtMost(end, keys.first);
+}
+
+/** Returns the part of a range that lies within the bounds of a table that overlaps it. */
+export function partIn({ keys }: LiveTable, { start, end }: ByteRange): ByteRange {
+  return {
+    start: isAtMost(start, keys.first) ? keys.first : start,
+    end: isAtMost(end, keys.last) ? end : Buffer.concat([keys.last, Buffer.of(0)]),
+  };
+}
+
+export function isEmpty({ start, end }: ByteRange): boolean {
+  return isAtMost(end, start);
+}
+
+function joined(
+  sorted: readonly ByteRange[],
+  belongsTo: (before: ByteRange, range: ByteRange) => boolean,
+): ByteRange[] {
+  const result: ByteRange[] = [];
+  for (const range of sorted) {
+    const before = result.at(-1);
+    if (before === undefined || !belongsTo(before, range)) result.push({ ...range });
+    else if (isAtMost(before.end, range.end)) before.end = range.end;
+  }
+  return result;
+}
+
+function firstEndingAfter(sorted: readonly ByteRange[], key: Uint8Array): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isAtMost(sorted[middle]!.end, key)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+function byStart(first: ByteRange, second: ByteRange): number {
+  return Buffer.compare(first.start, second.start);
+}
+
+function isAtMost(first: Uint8Array, second: Uint8Array): boolean {
+  return Buffer.compare(first, second) <= 0;
+}
