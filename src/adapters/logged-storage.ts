@@ -8,6 +8,8 @@
  */
 
 import { assert } from '../lib/assert.js';
+import { Semaphore } from '../lib/async/semaphore.js';
+import type { BulkLoad } from '../ports/bulk-load.js';
 import type { Clock } from '../ports/clock.js';
 import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
 import type { LogFiles } from '../ports/log-files.js';
@@ -15,6 +17,7 @@ import type {
   ByteRange,
   ByteRanges,
   CountedBatch,
+  Row,
   RowBatch,
   RowScan,
   ScanOptions,
@@ -72,8 +75,10 @@ export class LoggedStorage implements Storage, EntryLog {
 
   private constructor(store: Storage, files: LogFiles, options: LoggedStorageOptions, found?: ReplayedLog) {
     this.#store = store;
+    // Flushes and bulk loads share the store, which takes one batch at a time.
+    const turns = new Semaphore(1);
     this.#logOptions = {
-      store,
+      store: { batch: () => store.batch(), commit: (batch) => turns.run(() => store.commit(batch)) },
       files,
       clock: options.clock,
       segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES,
@@ -187,6 +192,11 @@ export class LoggedStorage implements Storage, EntryLog {
     }
   }
 
+  get bulkLoad(): BulkLoad | undefined {
+    const log = this.#log;
+    return log && { write: (rows) => this.#writePastLog(rows), finish: () => this.#dependOnStore(log) };
+  }
+
   /** Flushes the waiting rows if it can, so that the next start has nothing to replay. */
   close(): Promise<void> {
     this.#closing ??= this.#close(this.#flushAll());
@@ -224,6 +234,35 @@ export class LoggedStorage implements Storage, EntryLog {
   }
 
   // ---- private
+
+  async #writePastLog(rows: readonly Row[]): Promise<void> {
+    if (this.#closing !== undefined) throw closedError();
+    const { store } = this.#logOptions;
+    try {
+      this.#refuseAfterFailure();
+      const batch = store.batch();
+      for (const { key, value } of rows) batch.put(key, value);
+      await store.commit(batch);
+    } catch (thrown) {
+      throw this.#stop(thrown);
+    }
+  }
+
+  /**
+   * Makes the next open notice if the store has lost a batch that it has now. The loss of its newest batches leaves no
+   * gap, and a replay would hide it. So the log moves on until it has overwritten the current generation: it is then
+   * valid only with a flush mark that was written after those batches.
+   */
+  async #dependOnStore(log: WriteAheadLog): Promise<void> {
+    const overwriting = (await this.#inTurn(async () => log.generation)) + 2;
+    while (log.generation < overwriting) {
+      // Commits go on during this wait. A failure is reported by the next step.
+      await log.whenSpareIsFree().catch(() => undefined);
+      await this.#inTurn(async () => {
+        if (log.generation < overwriting) await log.nextGeneration();
+      });
+    }
+  }
 
   /** Zeroes the spare segment, continues in it, and zeroes the other one once it is flushed. Commits go on meanwhile. */
   async #erase(log: WriteAheadLog): Promise<void> {

@@ -1,3 +1,4 @@
+import type { BulkLoad } from './bulk-load.js';
 import type { EntryLog } from './entry-log.js';
 import type { ByteRange, ByteRanges, RowScan, ScanOptions } from './key-value-store.js';
 import type { RemoteRows } from './remote-rows.js';
@@ -38,6 +39,8 @@ export interface PartitionStorage {
 export interface Storage extends PartitionStorage {
   /** Absent for a store that cannot have a write-ahead log. Replicas then keep their entries in rows. */
   readonly entryLog?: EntryLog | undefined;
+  /** Absent while no write-ahead log is in use. A commit then writes its rows only once. */
+  readonly bulkLoad?: BulkLoad | undefined;
   batch(): CountedBatch;
   /**
    * Makes the batch durable. Never two at a time (asserted). After a failure the store is `stopped`: nothing is

@@ -10,6 +10,8 @@ export const FLUSH_MARK_KEY = Uint8Array.of(0x01, 0x06, 0, 0, 0, 0);
 const BATCH_ROWS_MAX = 2048;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
 
+export type FlushTarget = Pick<Storage, 'batch' | 'commit'>;
+
 /** The row that ties a store to its write-ahead log. */
 export interface FlushMark {
   readonly logId: number;
@@ -34,7 +36,7 @@ export function decodeFlushMark(row: Uint8Array): FlushMark {
  */
 export async function flush(
   table: RowTable,
-  store: Storage,
+  store: FlushTarget,
   mark: FlushMark | undefined,
   slice?: TimeSlice,
 ): Promise<void> {

@@ -1,8 +1,7 @@
 import type { Clock } from '../../ports/clock.js';
 import type { LogFiles } from '../../ports/log-files.js';
-import type { Storage } from '../../ports/storage.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { flush } from './flush.js';
+import { type FlushTarget, flush } from './flush.js';
 import { LogBatch } from './log-batch.js';
 import { HEADER_BYTES } from './log-record.js';
 import { type ReplayedLog, segmentOf } from './replay.js';
@@ -10,7 +9,7 @@ import { RowTable } from './row-table.js';
 import { UnreleasedEntries } from './unreleased-entries.js';
 
 export interface WriteAheadLogOptions {
-  store: Storage;
+  store: FlushTarget;
   files: LogFiles;
   segmentSizeBytes: number;
   clock: Clock | undefined;

@@ -286,3 +286,34 @@ describe('salvaging', () => {
     expect([salvaged.damage, payloadsOf(salvaged.entries.get(1))]).toEqual([undefined, ['second']]);
   });
 });
+
+describe('a bulk load', () => {
+  const rowOf = (key: string) => ({ key: Buffer.from(key), value: Buffer.from(`loaded-${key}`) });
+
+  it('is durable without the log, also beside commits that are flushed', async () => {
+    const disk = new LoggedDisk(1, 100);
+    const storage = await disk.open();
+    const keys = Array.from({ length: 20 }, (_, at) => `key-${at}`);
+    for (const key of keys)
+      await Promise.all([storage.bulkLoad!.write([rowOf(key)]), put(storage, `other-${key}`, 'x'.repeat(100))]);
+    expect(isInLog(disk, 'loaded')).toBe(false);
+    await disk.powerLoss();
+    expect(await textsOf((await disk.open()).scan(ROWS))).toHaveLength(2 * keys.length);
+  });
+
+  it('is missed at the next open if the store loses it with its newest batches', async () => {
+    const disk = new LoggedDisk(1, 10_000);
+    const storage = await disk.open();
+    const markBefore = Buffer.from(disk.store.getSync(FLUSH_MARK_KEY)!);
+    await storage.bulkLoad!.write([rowOf('ada')]);
+    await storage.bulkLoad!.finish();
+    await put(storage, 'switch', 'on');
+    await disk.powerLoss();
+    await disk.store.open();
+    const loss = disk.store.batch();
+    loss.delete(Buffer.from('ada'));
+    loss.put(FLUSH_MARK_KEY, markBefore);
+    await loss.write();
+    expect((await disk.tryToOpen()).suspicion).toMatch(/write-ahead log/);
+  });
+});

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import type { BulkLoad } from '../../../ports/bulk-load.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { EntryLog } from '../../../ports/entry-log.js';
 import type { Logger } from '../../../ports/logger.js';
@@ -63,6 +64,10 @@ export class StorageSupervisor implements Storage {
 
   get entryLog(): EntryLog | undefined {
     return this.current.entryLog;
+  }
+
+  get bulkLoad(): BulkLoad | undefined {
+    return this.current.bulkLoad;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {

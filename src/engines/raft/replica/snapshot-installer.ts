@@ -3,16 +3,16 @@ import { decodeSnapshotChunk } from '../../../codec/snapshot-chunk.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { SnapshotMetadata } from '../../../core/raft/types.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
-import type { Row } from '../../../ports/storage.js';
+import type { BulkLoad } from '../../../ports/bulk-load.js';
 import { unpackRows } from './snapshot-rows.js';
 
 /** Writes a snapshot's rows into a new slot, which has no readers yet. */
 export class SnapshotInstaller {
-  private readonly writes: BackgroundWrites;
+  private readonly load: BulkLoad;
   private readonly slot: number;
 
-  constructor(writes: BackgroundWrites, slot: number) {
-    this.writes = writes;
+  constructor(load: BulkLoad, slot: number) {
+    this.load = load;
     this.slot = slot;
   }
 
@@ -40,21 +40,27 @@ export class SnapshotInstaller {
         const rows = unpackRows(chunk.rows, this.slot);
         rowCount += rows.length;
         onBytes(chunk.rows.length);
-        await this.write(rows);
+        await this.load.write(rows);
       } else {
         if (chunk.rowCount !== rowCount) throw broken(`${rowCount} of ${chunk.rowCount} rows have arrived`);
         if (metadata === undefined) throw broken('it does not say what it is');
+        await this.load.finish();
         return metadata;
       }
     }
     throw broken('it was cut off');
   }
+}
 
-  private write(rows: readonly Row[]): Promise<void> {
-    return this.writes.write((batch) => {
-      for (const { key, value } of rows) batch.put(key, value);
-    });
-  }
+/** Loads rows into a store that has no write-ahead log. */
+export function loadByCommits(writes: BackgroundWrites): BulkLoad {
+  return {
+    write: (rows) =>
+      writes.write((batch) => {
+        for (const { key, value } of rows) batch.put(key, value);
+      }),
+    finish: async () => undefined,
+  };
 }
 
 function broken(what: string): RingfoldError {

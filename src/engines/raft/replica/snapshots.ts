@@ -15,7 +15,7 @@ import { BandwidthLimit } from './bandwidth-limit.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
-import { SnapshotInstaller } from './snapshot-installer.js';
+import { loadByCommits, SnapshotInstaller } from './snapshot-installer.js';
 import { packRows, SNAPSHOT_KINDS } from './snapshot-rows.js';
 
 export interface SnapshotsOptions {
@@ -174,7 +174,7 @@ export class Snapshots {
   }
 
   private async fetchOne(replica: Replica, nodeId: string): Promise<void> {
-    const { slots, writes, peers, clock, replicas, logger } = this.options;
+    const { storage, slots, writes, peers, clock, replicas, logger } = this.options;
     const { group, log } = replica;
     const slot = await slots.allocate();
     try {
@@ -183,7 +183,8 @@ export class Snapshots {
       const deadlineMs = clock.monotonicMs() + FETCH_TIMEOUT_MS;
       const { signal } = this.stopping;
       const chunks = peers.stream({ nodeId }, request, { deadlineMs, signal, isBulk: true });
-      const metadata = await new SnapshotInstaller(writes, slot).install(
+      const load = storage.bulkLoad ?? loadByCommits(writes);
+      const metadata = await new SnapshotInstaller(load, slot).install(
         chunks,
         (offered) => log?.raft.wantsSnapshot(offered) ?? false,
         (count) => {

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeSnapshotChunk, type SnapshotChunk } from '../../../../src/codec/snapshot-chunk.js';
 import type { SnapshotMetadata } from '../../../../src/core/raft/types.js';
-import { SnapshotInstaller } from '../../../../src/engines/raft/replica/snapshot-installer.js';
+import { loadByCommits, SnapshotInstaller } from '../../../../src/engines/raft/replica/snapshot-installer.js';
 import { packRows } from '../../../../src/engines/raft/replica/snapshot-rows.js';
 import { SlotKeys } from '../../../../src/partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../../src/ports/background-writes.js';
@@ -59,7 +59,8 @@ async function install(
       yield chunk instanceof Uint8Array ? chunk : encodeSnapshotChunk(chunk);
     }
   };
-  return await new SnapshotInstaller(writes, SLOT).install(
+  const load = { ...loadByCommits(writes), finish: async () => void told.push('finished') };
+  return await new SnapshotInstaller(load, SLOT).install(
     sent(),
     () => isWanted,
     (count) => told.push(`${count > 0 ? 'some' : 'no'} bytes`),
@@ -72,7 +73,7 @@ describe('a snapshot that arrives', () => {
     expect(written).toEqual(['1', '2', '3'].map((value) => rowOf(SLOT, value)));
     expect(told).toEqual([
       ...['chunk 0', 'chunk 1', 'some bytes', 'durable'],
-      ...['chunk 2', 'some bytes', 'durable', 'chunk 3'],
+      ...['chunk 2', 'some bytes', 'durable', 'chunk 3', 'finished'],
     ]);
   });
 
