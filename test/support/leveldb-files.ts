@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
-import { copyFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { readBlock } from '../../src/adapters/leveldb/verify/block-format.js';
 import { readLog } from '../../src/adapters/leveldb/verify/log-format.js';
-import { ManifestReader } from '../../src/adapters/leveldb/verify/manifest.js';
+import { LOG_BLOCK_SIZE_BYTES } from '../../src/adapters/leveldb/verify/log-fragment.js';
+import { varint } from '../../src/adapters/leveldb/encodings.js';
+import { leveldbLog } from './leveldb-log-writer.js';
+import { type LiveTable, ManifestReader, TAG } from '../../src/adapters/leveldb/verify/manifest.js';
 import { dataBlockHandles } from '../../src/adapters/leveldb/verify/table-format.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { ALL_KEYS, drain, texts } from './rows.js';
@@ -42,13 +45,58 @@ export async function filledLevelDb(seed: number, batches: number): Promise<stri
 
 /** A compaction that the close broke off leaves a table, or part of one, which belongs to nothing. */
 async function removeLeftovers(directory: string): Promise<void> {
-  const manifest = (await readFile(join(directory, 'CURRENT'), 'utf8')).trim();
-  const reader = new ManifestReader(join(directory, manifest));
-  await reader.readOn();
-  const { live } = reader;
+  const live = new Set((await liveTablesOf(directory)).map(({ number }) => number));
   for (const name of await readdir(directory)) {
-    if (name.endsWith('.ldb') && !live.tables.has(Number.parseInt(name, 10))) await rm(join(directory, name));
+    if (name.endsWith('.ldb') && !live.has(Number.parseInt(name, 10))) await rm(join(directory, name));
   }
+}
+
+/** Reads CURRENT again if a reopen has replaced the file meanwhile. */
+async function withManifest<Result>(directory: string, read: (name: string) => Promise<Result>): Promise<Result> {
+  const current = async () => (await readFile(join(directory, 'CURRENT'), 'utf8')).trim();
+  const name = await current();
+  try {
+    return await read(name);
+  } catch (thrown) {
+    if ((await current()) === name) throw thrown;
+    return await withManifest(directory, read);
+  }
+}
+
+export function currentManifest(directory: string): Promise<{ name: string; sizeBytes: number }> {
+  return withManifest(directory, async (name) => ({ name, sizeBytes: (await stat(join(directory, name))).size }));
+}
+
+export function liveTablesOf(directory: string): Promise<LiveTable[]> {
+  return withManifest(directory, async (name) => {
+    const reader = new ManifestReader(join(directory, name));
+    await reader.readOn();
+    return [...reader.live.tables.values()];
+  });
+}
+
+/**
+ * Lets the MANIFEST of a closed store grow as years of erasures did in earlier releases: tables with keys of 2 KB come
+ * and go.
+ */
+export async function padManifest(directory: string, sizeBytes: number): Promise<void> {
+  const path = join(directory, (await currentManifest(directory)).name);
+  const records: Buffer[] = [];
+  readLog(await readFile(path), (_, parts) => records.push(Buffer.concat(parts)));
+  const key = [varint(2057), Buffer.alloc(2057, 1)];
+  const added = Buffer.concat([Buffer.of(TAG.newFile, 6, 1, 100), ...key, ...key]);
+  const deleted = Buffer.of(TAG.deletedFile, 6, 1);
+  /** Ends a log with a compaction pointer that fills its last block, so that more blocks can follow. */
+  const inWholeBlocks = (edits: Buffer[]) => {
+    const room = LOG_BLOCK_SIZE_BYTES - (leveldbLog(edits).length % LOG_BLOCK_SIZE_BYTES);
+    for (let keyBytes = room + LOG_BLOCK_SIZE_BYTES - 30; ; keyBytes++) {
+      const pointer = [Buffer.of(TAG.compactPointer, 6), varint(keyBytes), Buffer.alloc(keyBytes, 1)];
+      const log = leveldbLog([...edits, Buffer.concat(pointer)]);
+      if (log.length % LOG_BLOCK_SIZE_BYTES === 0) return log;
+    }
+  };
+  const padding = inWholeBlocks(Array.from({ length: 500 }, (_, at) => (at % 2 === 0 ? added : deleted)));
+  await writeFile(path, [inWholeBlocks(records), ...Array(Math.ceil(sizeBytes / padding.length)).fill(padding)]);
 }
 
 export async function copyOfDirectory(directory: string): Promise<string> {

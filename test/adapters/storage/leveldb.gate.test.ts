@@ -118,6 +118,24 @@ describe('compaction', () => {
     await store.close();
   });
 
+  test('leaves nothing in the tables that a compaction made while a scan could see the rows', async () => {
+    const { store, directory } = await opened();
+    const random = seededPrng(1);
+    const secrets = Array.from({ length: 40 }, (_, at) => `m${at}-customer`);
+    for (const secret of secrets)
+      await write(store, { [secret]: SECRET, [`${secret}s`]: Buffer.from(random.bytes(50_000)).toString('hex') });
+    const scan = store.scan(RANGE);
+    await write(store, Object.fromEntries(secrets.map((secret) => [secret, undefined])));
+    await store.compact(RANGE);
+    await scan.close();
+    await store.compact([]);
+    expect((await filesHolding(directory, SECRET)).length).toBeGreaterThan(2);
+    await store.compact(secrets.map((secret) => ({ start: bytes(secret), end: bytes(`${secret}a`) })));
+    expect(await filesHolding(directory, SECRET)).toEqual([]);
+    expect(await scanTexts(store, RANGE)).toHaveLength(secrets.length);
+    await store.close();
+  });
+
   test.each([1, 2, 3, 4, 5, 6])('leaves nothing among many tables and levels (seed %i)', async (seed) => {
     const { store, directory } = await opened();
     const random = seededPrng(seed);

@@ -1,3 +1,7 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readLogFile } from '../../../src/adapters/leveldb/verify/read-log-file.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LogEnd, readLog } from '../../../src/adapters/leveldb/verify/log-format.js';
@@ -45,6 +49,26 @@ test('reads what LevelDB writes, whatever the sizes of the records', () => {
     }),
     { numRuns: 30 },
   );
+});
+
+test('a file that is read in chunks gives what the whole log gives, also if it is torn or damaged', async () => {
+  const path = join(await temporaryDirectory(), 'log');
+  const random = seededPrng(5);
+  // Some records are longer than a chunk.
+  const sizes = Array.from({ length: 40 }, () => random.below(random.pick([100, 100, 40_000, 300_000])));
+  const whole = leveldbLog(sizes.map((sizeBytes) => payload(random, sizeBytes)));
+  for (let round = 0; round < 60; round++) {
+    const log = Buffer.from(whole.subarray(0, round % 3 === 0 ? random.below(whole.length) : undefined));
+    if (round % 3 === 1) log[random.below(log.length)]! ^= 1;
+    if (round % 3 === 2) log.fill(0, log.length - (round - 2) * 10_000);
+    await writeFile(path, log);
+    const records: string[] = [];
+    const end = await readLogFile(path, (record) => {
+      const parts = record.map(({ offset, bytes }) => log.subarray(offset, offset + bytes.length));
+      records.push(Buffer.concat(parts).toString('base64'));
+    });
+    expect(read(log)).toMatchObject({ records, end });
+  }
 });
 
 test('an empty log is clean', () => {
