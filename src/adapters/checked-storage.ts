@@ -110,6 +110,10 @@ export class CheckedStorage implements RecoverableStorage {
     return this.#scans.ended;
   }
 
+  get overgrownManifestBytes(): number | undefined {
+    return this.#store.overgrownManifestBytes;
+  }
+
   /** Like `scan`, but it marks damaged rows and continues. It also returns the rows of the batch sequence. */
   scanAll(range: ByteRange, options?: ScanOptions): CheckedRowScan {
     return new CheckedRowScan(this.#reading(() => this.#store.scan(range, options)));

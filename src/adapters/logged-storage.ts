@@ -149,6 +149,10 @@ export class LoggedStorage implements Storage, EntryLog {
     return this.#store.scansEnded;
   }
 
+  get overgrownManifestBytes(): number | undefined {
+    return this.#store.overgrownManifestBytes;
+  }
+
   sizeBytes(range: ByteRange): Promise<number> {
     return this.#store.sizeBytes(range);
   }

@@ -21,6 +21,8 @@ export interface KeyValueStore {
   compact(ranges: ByteRanges): Promise<void>;
   /** The range's approximate size on disk, without the latest writes. Absent for a store without a disk. */
   sizeBytes?(range: ByteRange): Promise<number>;
+  /** The size of LevelDB's MANIFEST, while it is past its bound and the store cannot be reopened to shrink it. */
+  readonly overgrownManifestBytes?: number | undefined;
 }
 
 /** Half-open: `start` ≤ key < `end`. */

@@ -41,6 +41,8 @@ export interface Storage extends PartitionStorage {
   readonly entryLog?: EntryLog | undefined;
   /** Absent while no write-ahead log is in use. A commit then writes its rows only once. */
   readonly bulkLoad?: BulkLoad | undefined;
+  /** As KeyValueStore.overgrownManifestBytes. */
+  readonly overgrownManifestBytes?: number | undefined;
   batch(): CountedBatch;
   /**
    * Makes the batch durable. Never two at a time (asserted). After a failure the store is `stopped`: nothing is

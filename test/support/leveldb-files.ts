@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { copyFile, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { varint } from '../../src/adapters/leveldb/encodings.js';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { readBlock } from '../../src/adapters/leveldb/verify/block-format.js';
 import { readLog } from '../../src/adapters/leveldb/verify/log-format.js';
 import { LOG_BLOCK_SIZE_BYTES } from '../../src/adapters/leveldb/verify/log-fragment.js';
-import { varint } from '../../src/adapters/leveldb/encodings.js';
-import { leveldbLog } from './leveldb-log-writer.js';
 import { type LiveTable, ManifestReader, TAG } from '../../src/adapters/leveldb/verify/manifest.js';
 import { dataBlockHandles } from '../../src/adapters/leveldb/verify/table-format.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
+import { leveldbLog } from './leveldb-log-writer.js';
 import { ALL_KEYS, drain, texts } from './rows.js';
 import { temporaryDirectory } from './temporary-directory.js';
 
@@ -52,7 +52,10 @@ async function removeLeftovers(directory: string): Promise<void> {
 }
 
 /** Reads CURRENT again if a reopen has replaced the file meanwhile. */
-async function withManifest<Result>(directory: string, read: (name: string) => Promise<Result>): Promise<Result> {
+async function withManifest<Result>(
+  directory: string,
+  read: (name: string) => Promise<Result>,
+): Promise<Result> {
   const current = async () => (await readFile(join(directory, 'CURRENT'), 'utf8')).trim();
   const name = await current();
   try {
@@ -64,7 +67,10 @@ async function withManifest<Result>(directory: string, read: (name: string) => P
 }
 
 export function currentManifest(directory: string): Promise<{ name: string; sizeBytes: number }> {
-  return withManifest(directory, async (name) => ({ name, sizeBytes: (await stat(join(directory, name))).size }));
+  return withManifest(directory, async (name) => ({
+    name,
+    sizeBytes: (await stat(join(directory, name))).size,
+  }));
 }
 
 export function liveTablesOf(directory: string): Promise<LiveTable[]> {
@@ -96,7 +102,10 @@ export async function padManifest(directory: string, sizeBytes: number): Promise
     }
   };
   const padding = inWholeBlocks(Array.from({ length: 500 }, (_, at) => (at % 2 === 0 ? added : deleted)));
-  await writeFile(path, [inWholeBlocks(records), ...Array(Math.ceil(sizeBytes / padding.length)).fill(padding)]);
+  await writeFile(path, [
+    inWholeBlocks(records),
+    ...Array(Math.ceil(sizeBytes / padding.length)).fill(padding),
+  ]);
 }
 
 export async function copyOfDirectory(directory: string): Promise<string> {

@@ -37,6 +37,7 @@ export interface LevelDatabase extends BatchTarget {
   /** Any write that the compaction makes must go through the gate. */
   compact?(ranges: readonly ByteRange[]): Promise<void>;
   sizeBytes?(range: ByteRange): Promise<number>;
+  readonly overgrownManifestBytes?: number | undefined;
   /** Called before each write, which waits for the returned promise. */
   untilWriteIsSafe?(): Promise<void>;
 }
@@ -82,6 +83,10 @@ export class LevelStore<Database extends LevelDatabase> implements KeyValueStore
 
   close(): Promise<void> {
     return this.#lifecycle.close();
+  }
+
+  get overgrownManifestBytes(): number | undefined {
+    return this.#lifecycle.resourceIfOpen?.database.overgrownManifestBytes;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {

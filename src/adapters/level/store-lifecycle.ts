@@ -21,6 +21,10 @@ export class StoreLifecycle<Resource> {
     return this.#resource;
   }
 
+  get resourceIfOpen(): Resource | undefined {
+    return this.#resource;
+  }
+
   open(): Promise<void> {
     return this.#afterTransition(async () => {
       if (this.#resource === undefined) this.#resource = await this.#acquire();

@@ -123,7 +123,10 @@ describe('compaction', () => {
     const random = seededPrng(1);
     const secrets = Array.from({ length: 40 }, (_, at) => `m${at}-customer`);
     for (const secret of secrets)
-      await write(store, { [secret]: SECRET, [`${secret}s`]: Buffer.from(random.bytes(50_000)).toString('hex') });
+      await write(store, {
+        [secret]: SECRET,
+        [`${secret}s`]: Buffer.from(random.bytes(50_000)).toString('hex'),
+      });
     const scan = store.scan(RANGE);
     await write(store, Object.fromEntries(secrets.map((secret) => [secret, undefined])));
     await store.compact(RANGE);

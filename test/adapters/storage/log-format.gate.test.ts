@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readLogFile } from '../../../src/adapters/leveldb/verify/read-log-file.js';
-import { temporaryDirectory } from '../../support/temporary-directory.js';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LogEnd, readLog } from '../../../src/adapters/leveldb/verify/log-format.js';
+import { readLogFile } from '../../../src/adapters/leveldb/verify/read-log-file.js';
 import { readWriteAheadLog } from '../../../src/adapters/leveldb/verify/verify-logs.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { batchRecord, leveldbLog } from '../../support/leveldb-log-writer.js';
 import { seededPrng } from '../../support/seeds.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const BLOCK_SIZE_BYTES = 32 * 1024;
 const HEADER_SIZE_BYTES = 7;

@@ -295,7 +295,10 @@ describe('a bulk load', () => {
     const storage = await disk.open();
     const keys = Array.from({ length: 20 }, (_, at) => `key-${at}`);
     for (const key of keys)
-      await Promise.all([storage.bulkLoad!.write([rowOf(key)]), put(storage, `other-${key}`, 'x'.repeat(100))]);
+      await Promise.all([
+        storage.bulkLoad!.write([rowOf(key)]),
+        put(storage, `other-${key}`, 'x'.repeat(100)),
+      ]);
     expect(isInLog(disk, 'loaded')).toBe(false);
     await disk.powerLoss();
     expect(await textsOf((await disk.open()).scan(ROWS))).toHaveLength(2 * keys.length);

@@ -108,7 +108,7 @@ describe('the MANIFEST of an open store', () => {
       await write(store, { a: `after ${round}` });
       await store.compact(ROWS);
     }
-    expect(await manifest()).toMatchObject({ name, sizeBytes: expect.any(Number) });
+    expect((await manifest()).name).toBe(name);
     expect(store.overgrownManifestBytes).toBeGreaterThan(2 * GROWTH_BYTES);
     expect(texts(await drain(scan))).toEqual([['a', 'before']]);
     await store.compact(ROWS);
@@ -179,8 +179,11 @@ describe('a large MANIFEST of a closed store', () => {
     await verifyFiles(directory, loggedProgress(logger, { monotonicMs: () => nowMs }));
     expect(logger.lines).toEqual([]);
     await verifyFiles(directory, loggedProgress(logger, { monotonicMs: () => (nowMs += 2000) }));
-    expect(logger.lines.map(({ message }) => message)).toEqual(
-      expect.arrayContaining(["checking the store's MANIFEST: 100 %", "checking the store's tables: 100 %"]),
+    expect(logger.lines).toEqual(
+      expect.arrayContaining([
+        "info: checking the store's MANIFEST: 100 %",
+        "info: checking the store's tables: 100 %",
+      ]),
     );
   });
 });

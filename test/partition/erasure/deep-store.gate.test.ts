@@ -10,7 +10,12 @@ import { seededPrng } from '../../support/seeds.js';
 import { aGet, anAppend, anEvent, aRemove, aWrite } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const byEmail = defineIndex({ name: 'email', version: 1, of: customer, keys: ({ profile }) => [profile.email] });
+const byEmail = defineIndex({
+  name: 'email',
+  version: 1,
+  of: customer,
+  keys: ({ profile }) => [profile.email],
+});
 /** Customers that are removed together. Each has its group's mark in its id, events, index keys and values. */
 const GROUPS = [1, 5, 500].map((count) => {
   const mark = `qv4zk${count}x9w`;
@@ -23,22 +28,35 @@ const FILLER_BYTES = 12_000;
 it('1, 5 and 500 removed customers leave a store of three levels, with what they had deleted long before', async () => {
   const directory = await temporaryDirectory();
   // With these sizes LevelDB is also reopened several times.
-  const sizes = { writeBufferSizeBytes: 512 * 1024, tableSizeBytesMax: 1024 * 1024, manifestGrowthBytesMax: 2000 };
+  const sizes = {
+    writeBufferSizeBytes: 512 * 1024,
+    tableSizeBytesMax: 1024 * 1024,
+    manifestGrowthBytesMax: 2000,
+  };
   await using cluster = await MemoryCluster.start({
     model: createModel([customer], [byEmail]),
     nodes: 1,
     settings: { partitions: 2, eraseWithinMs: 400 },
     makeStore: () =>
-      Object.assign(new LevelDbStore({ directory, ...sizes }), { logFiles: () => new SegmentFiles(directory) }),
+      Object.assign(new LevelDbStore({ directory, ...sizes }), {
+        logFiles: () => new SegmentFiles(directory),
+      }),
     hasRealIo: true,
   });
   const { node } = cluster.nodes[0]!;
   const random = seededPrng(1);
   const append = (id: string, type: string, data: unknown) =>
     node.store.append(anAppend(id, [anEvent(type, data)]), anyCall);
-  const forEach = (ids: readonly string[], work: (id: string) => Promise<unknown>) => mapInBatches(ids, 50, work);
+  const forEach = (ids: readonly string[], work: (id: string) => Promise<unknown>) =>
+    mapInBatches(ids, 50, work);
   const find = async (email: string) => {
-    const request = { index: 'email', keys: { equals: email }, limit: 10, pageToken: '', isDescending: false };
+    const request = {
+      index: 'email',
+      keys: { equals: email },
+      limit: 10,
+      pageToken: '',
+      isDescending: false,
+    };
     return (await cluster.patiently(() => node.queries.find(request, anyCall))).customers;
   };
   const kept: string[] = [];

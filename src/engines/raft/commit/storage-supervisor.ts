@@ -102,6 +102,10 @@ export class StorageSupervisor implements Storage {
     return this.current.scansEnded;
   }
 
+  get overgrownManifestBytes(): number | undefined {
+    return this.current.overgrownManifestBytes;
+  }
+
   batch(): CountedBatch {
     return this.current.batch();
   }
