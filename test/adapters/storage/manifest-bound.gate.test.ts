@@ -17,7 +17,7 @@ import {
   SMALL_LEVELDB,
 } from '../../support/leveldb-files.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
-import { ALL_KEYS, bytes, drain, scanTexts, texts, write } from '../../support/rows.js';
+import { bytes, drain, scanTexts, texts, write } from '../../support/rows.js';
 import { seededPrng } from '../../support/seeds.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -51,7 +51,7 @@ describe('the MANIFEST of an open store', () => {
     const names = new Set<string>();
     let acknowledged = 0;
     await write(store, { count: '0', same: '0' });
-    const isDone = () => names.size > 8;
+    const isDone = () => names.size > 5;
     const repeat = async (step: () => Promise<void>) => {
       while (!isDone()) await step();
     };

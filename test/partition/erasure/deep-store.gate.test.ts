@@ -6,6 +6,7 @@ import { mapInBatches } from '../../../src/lib/async/batches.js';
 import { filesHolding, liveTablesOf } from '../../support/leveldb-files.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
+import { drain } from '../../support/rows.js';
 import { seededPrng } from '../../support/seeds.js';
 import { aGet, anAppend, anEvent, aRemove, aWrite } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -22,8 +23,8 @@ const GROUPS = [1, 5, 500].map((count) => {
   return { mark, ids: Array.from({ length: count }, (_, at) => `${mark}-${at}`) };
 });
 /** Their random text fills LevelDB's first level of 10 MB, so tables move on to the next one. */
-const FILLERS = 800;
-const FILLER_BYTES = 12_000;
+const FILLERS = 2000;
+const FILLER_BYTES = 5000;
 
 it('1, 5 and 500 removed customers leave a store of three levels, with what they had deleted long before', async () => {
   const directory = await temporaryDirectory();
@@ -43,7 +44,7 @@ it('1, 5 and 500 removed customers leave a store of three levels, with what they
       }),
     hasRealIo: true,
   });
-  const { node } = cluster.nodes[0]!;
+  const { node, storage } = cluster.nodes[0]!;
   const random = seededPrng(1);
   const append = (id: string, type: string, data: unknown) =>
     node.store.append(anAppend(id, [anEvent(type, data)]), anyCall);
@@ -63,14 +64,20 @@ it('1, 5 and 500 removed customers leave a store of three levels, with what they
   const fill = async (count: number) => {
     const ids = Array.from({ length: count }, (_, at) => `kept-${kept.length + at}`);
     kept.push(...ids);
-    await forEach(ids, (id) =>
-      append(id, 'registered', {
-        email: `${id}@example.com`,
-        note: Buffer.from(random.bytes(FILLER_BYTES)).toString('base64'),
-      }),
-    );
+    await forEach(ids, (id) => {
+      const noise = Buffer.from(random.bytes(FILLER_BYTES)).toString('base64');
+      const event = anEvent('registered', { email: `${id}@example.com` });
+      return node.store.append(
+        anAppend(id, [{ ...event, metadata: Buffer.from(`{"noise":"${noise}"}`) }]),
+        anyCall,
+      );
+    });
   };
   const levelCount = async () => new Set((await liveTablesOf(directory)).map(({ level }) => level)).size;
+  const isErased = async () => {
+    const left = node.partitions.map(({ keys }) => drain(storage.scan(keys.all('erasure'), { limit: 1 })));
+    return (await Promise.all(left)).flat().length === 0;
+  };
 
   const doomed = GROUPS.flatMap(({ ids }) => ids);
   await forEach(doomed, async (id) => {
@@ -91,10 +98,7 @@ it('1, 5 and 500 removed customers leave a store of three levels, with what they
     while ((await levelCount()) < 3) await fill(20);
     await cluster.until(async () => (await filesHolding(directory, [mark])).length > 0, `a file has ${mark}`);
     await forEach(ids, (id) => node.store.remove(aRemove(id), anyCall));
-    await cluster.until(
-      () => node.partitions.every(({ erasure }) => !erasure.eraser.hasErasures),
-      'the node says that it has erased them',
-    );
+    await cluster.until(isErased, 'the node has forgotten the erasures');
     expect(await filesHolding(directory, [mark])).toEqual([]);
   }
   await forEach(kept, async (id) => expect((await node.store.get(aGet(id), anyCall)).status).toBe('found'));
