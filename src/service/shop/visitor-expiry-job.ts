@@ -3,6 +3,9 @@
  * they would otherwise stay for ever. Each leader sweeps its customer rows and uses no index, so a page view costs no
  * more.
  *
+ * A sweep finds the visitors first, which is slow, and then removes them together. Removing each at once would spread them
+ * over many rounds of erasure, and each round rewrites the partition's indexes.
+ *
  * A removal lists the streams and revisions that were judged, and the log refuses it if the customer has changed. The
  * device's claim lies in another partition, whose own sweep removes it. So no step depends on another one's success.
  *
@@ -51,6 +54,20 @@ const IDENTITY_EVENTS_MAX = 64;
 const PAGE_ROWS = 64;
 const PAGE_PAUSE_MS = 100;
 const LOOKUP_MS_MAX = 1000;
+/** Visitors and claims that the sweep of a partition keeps in memory. It then removes them, and goes on. */
+const EXPIRED_MAX = 20_000;
+/** Removals that wait for the log together. Callers' appends share that queue. */
+const REMOVALS_AT_ONCE = 32;
+
+/** A visitor or a claim that is to be removed, unless it changes first. */
+interface Expired {
+  readonly address: CustomerAddress;
+  readonly what:
+    | Pick<RemoveEntry, 'isOfCustomer' | 'expectedStreams'>
+    | Pick<RemoveEntry, 'aggregateType' | 'expectedRevision'>;
+  /** For a claim: its removed device. */
+  readonly deviceId?: string;
+}
 
 interface ExpiryParts {
   readonly streams: Pick<ReservedStreams, 'lookUp' | 'append'>;
@@ -88,43 +105,62 @@ export class VisitorExpiryJob implements Job {
   /** Returns the number of removed visitors. */
   async #sweep(scope: PartitionScope, settledIndex: number): Promise<number> {
     let count = 0;
+    const found: Expired[] = [];
     for await (const rows of scope.pages(scope.keys.all('customer'), PAGE_ROWS)) {
       for (const { key, value } of rows) {
         const { space, customerId } = parseCustomerKey(key)!;
         const address = customerAddress(space, customerId, hashOf(key));
         const customer = decodeCustomerRecord(value);
         const claimHead = headOf(customer, claim.type);
-        if (claimHead !== undefined) await this.#expireClaim(scope, address, claimHead);
-        else if (await this.#expireVisitor(scope, address, customer, settledIndex)) count++;
+        const expired = await (claimHead === undefined
+          ? this.#expiredVisitor(scope, address, customer, settledIndex)
+          : this.#expiredClaim(scope, address, claimHead));
+        if (expired !== undefined) found.push(expired);
       }
+      if (found.length >= EXPIRED_MAX) count += await this.#removeAll(scope, found.splice(0));
       if (rows.length === PAGE_ROWS) await scope.sleep(PAGE_PAUSE_MS);
+    }
+    return count + (await this.#removeAll(scope, found));
+  }
+
+  /** Returns the number of removed visitors. */
+  async #removeAll(scope: PartitionScope, found: readonly Expired[]): Promise<number> {
+    let count = 0;
+    for (let at = 0; at < found.length; at += REMOVALS_AT_ONCE) {
+      const removals = found.slice(at, at + REMOVALS_AT_ONCE).map(async (expired) => {
+        const { deviceId } = expired;
+        // Ask again, because a device can come back, as by `restore --customer`, without a change of its claim.
+        if (deviceId !== undefined && !(await scope.wait(this.#isRemoved(scope, deviceId)))) return;
+        if ((await remove(scope, expired)) && deviceId === undefined) count++;
+      });
+      await Promise.all(removals);
     }
     return count;
   }
 
-  async #expireVisitor(
+  async #expiredVisitor(
     scope: PartitionScope,
     address: CustomerAddress,
     customer: CustomerRecord,
     settledIndex: number,
-  ): Promise<boolean> {
+  ): Promise<Expired | undefined> {
     const streams = visitorStreamsOf(customer);
-    if (!streams?.every((head) => this.#isQuiet(scope, head))) return false;
+    if (!streams?.every((head) => this.#isQuiet(scope, head))) return undefined;
     const head = headOf(customer, identity.type)!;
-    if (head.lastRevision - head.firstRevision >= IDENTITY_EVENTS_MAX) return false;
-    if (!isVisitorIdentity(await eventsOf(scope, address, head))) return false;
+    if (head.lastRevision - head.firstRevision >= IDENTITY_EVENTS_MAX) return undefined;
+    if (!isVisitorIdentity(await eventsOf(scope, address, head))) return undefined;
     let latest: Commit | undefined;
     for (const stream of streams) {
       const [last] = await scope.page(commitsOf(scope, address, stream), { reverse: true, limit: 1 });
       const commit = last && decodeCommit(last.value);
-      if (commit === undefined || commit.index > settledIndex) return false;
+      if (commit === undefined || commit.index > settledIndex) return undefined;
       if (latest === undefined || commit.recordedAtMs > latest.recordedAtMs) latest = commit;
     }
     if (await this.#isFromExport(scope, address, latest!)) {
       await scope.wait(this.#postpone(scope, address, head));
-      return false;
+      return undefined;
     }
-    return await remove(scope, address, { isOfCustomer: true, expectedStreams: customer.streams });
+    return { address, what: { isOfCustomer: true, expectedStreams: customer.streams } };
   }
 
   /** An export's events come without the digest of their request. If that follows, the customer is complete. */
@@ -150,13 +186,17 @@ export class VisitorExpiryJob implements Job {
     await this.#parts.streams.append(customerId, identity, { events, expected }, context);
   }
 
-  /** Removes the claim of a removed device. Until then it has no holder, so a device that returns replaces it. */
-  async #expireClaim(scope: PartitionScope, address: CustomerAddress, head: StreamHead): Promise<void> {
-    if (!this.#isQuiet(scope, head)) return;
+  /** A claim expires with its device. Until it is removed it has no holder, so a device that returns replaces it. */
+  async #expiredClaim(
+    scope: PartitionScope,
+    address: CustomerAddress,
+    head: StreamHead,
+  ): Promise<Expired | undefined> {
+    if (!this.#isQuiet(scope, head)) return undefined;
     const [claimed] = await eventsOf(scope, address, head);
     const deviceId = claimed && deviceOfClaim(claimed);
-    if (deviceId === undefined || !(await scope.wait(this.#isRemoved(scope, deviceId)))) return;
-    await remove(scope, address, { aggregateType: claim.type, expectedRevision: head.lastRevision });
+    if (deviceId === undefined || !(await scope.wait(this.#isRemoved(scope, deviceId)))) return undefined;
+    return { address, what: { aggregateType: claim.type, expectedRevision: head.lastRevision }, deviceId };
   }
 
   async #isRemoved({ clock, signal }: PartitionScope, customerId: string): Promise<boolean> {
@@ -188,13 +228,8 @@ async function eventsOf(
 }
 
 /** Returns false if the customer has changed, or has left with a split. */
-async function remove(
-  scope: PartitionScope,
-  { space, customerId }: CustomerAddress,
-  what:
-    | Pick<RemoveEntry, 'isOfCustomer' | 'expectedStreams'>
-    | Pick<RemoveEntry, 'aggregateType' | 'expectedRevision'>,
-): Promise<boolean> {
+async function remove(scope: PartitionScope, { address, what }: Expired): Promise<boolean> {
+  const { space, customerId } = address;
   const { clock } = scope;
   const entry: RemoveEntry = {
     kind: 'remove',
