@@ -1,4 +1,5 @@
 import { decodeErasure, decodeFoldedState } from '../../codec/rows.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
@@ -6,13 +7,18 @@ import { withRows } from '../rows/prefetch-rows.js';
 import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
 import type { Splitting } from '../split/splitting.js';
 import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
-import { deleteRows } from './delete-rows.js';
+import { deleteRowsOfHashes } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 
 /** Deleted and expired values are cleared only this often, because that rewrites all values of the partition. */
 const ENDED_VALUES_INTERVAL_MS = 3_600_000;
-/** Removed streams cleared at a time. */
+/** Erasure rows that are read, or deleted, at a time. */
 export const ERASURES_PER_RUN = 1000;
+/**
+ * Erasures that share one compaction, and are in memory until it ends. The rest get another one at once, which rewrites
+ * other customers' files, but the partition's indexes again.
+ */
+export const ERASURES_PER_COMPACTION_MAX = 50_000;
 /**
  * With more customers than this, everything from the first of them to the last is compacted. With fewer, the store
  * decides which of their ranges to join.
@@ -73,24 +79,27 @@ export class Eraser {
     return false;
   }
 
-  /** Clears up to `ERASURES_PER_RUN` streams, as far as it can now. Returns how many are done. */
+  /** Clears up to `ERASURES_PER_COMPACTION_MAX` streams, as far as it can now. Returns how many are done. */
   async clear(scope: PartitionScope): Promise<number> {
     if (this.deleted === undefined) {
       const erasures = await this.dueErasures(scope);
       // Drop the log before compacting, because entries that are deleted later would stay in the files.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
-      for (const erasure of erasures) await this.deleteRows(scope, erasure);
+      await this.deleteRows(scope, erasures);
       this.deleted = { erasures, files: new FileClearing(this.rangesOf(scope, erasures)) };
     }
     const { erasures, files } = this.deleted;
     if (!(await files.goOn(scope))) return 0;
-    await withRows(
-      scope,
-      () => scope.write((batch) => forget(scope, erasures, batch)),
-      (hold) => {
-        for (const { key } of erasures) hold.add(key);
-      },
-    );
+    for (let at = 0; at < erasures.length; at += ERASURES_PER_RUN) {
+      const run = erasures.slice(at, at + ERASURES_PER_RUN);
+      await withRows(
+        scope,
+        () => scope.write((batch) => forget(scope, run, batch)),
+        (hold) => {
+          for (const { key } of run) hold.add(key);
+        },
+      );
+    }
     if (erasures.some(({ isOfPartition }) => isOfPartition))
       this.endedClearedAtMs = scope.clock.monotonicMs();
     this.deleted = undefined;
@@ -107,7 +116,11 @@ export class Eraser {
     try {
       const key = keys.endedValues();
       const value = scope.get(key);
-      const erasures = (await scope.page(keys.all('erasure'), { limit: ERASURES_PER_RUN })).map(erasureOf);
+      const erasures: Erasure[] = [];
+      for await (const rows of scope.pages(keys.all('erasure'), ERASURES_PER_RUN)) {
+        erasures.push(...rows.map(erasureOf));
+        if (erasures.length >= ERASURES_PER_COMPACTION_MAX) break;
+      }
       isAnyLeft = value !== undefined || erasures.length > 0;
       if (value === undefined || clock.monotonicMs() < this.endedClearedAtMs + ENDED_VALUES_INTERVAL_MS)
         return erasures;
@@ -118,14 +131,16 @@ export class Eraser {
     }
   }
 
-  private async deleteRows(scope: PartitionScope, erasure: Erasure): Promise<void> {
+  private async deleteRows(scope: PartitionScope, erasures: readonly Erasure[]): Promise<void> {
     // A customer has few values, so the removal itself has deleted them.
-    if (isOfValues(erasure) || isOfRedaction(erasure)) return;
+    const ofStreams = erasures.filter((erasure) => !isOfValues(erasure) && !isOfRedaction(erasure));
+    const byHash = groupBy(ofStreams, ({ hash }) => hash);
     for (const kind of STREAM_ROW_KINDS) {
-      await deleteRows(
+      await deleteRowsOfHashes(
         scope,
-        scope.keys.ofHash(kind, erasure.hash),
-        (row) => this.isDoomed(row, kind, erasure),
+        kind,
+        [...byHash.keys()],
+        (row) => byHash.get(hashOf(row.key))?.some((erasure) => this.isDoomed(row, kind, erasure)) === true,
         (batch) => this.splitting.mirrored(batch),
       );
     }
@@ -134,7 +149,6 @@ export class Eraser {
   private isDoomed(row: Row, kind: (typeof STREAM_ROW_KINDS)[number], erasure: Erasure): boolean {
     const key = parseStreamKey(row.key);
     if (key === undefined || key.aggregateType !== erasure.aggregateType) return false;
-    if (hashOf(row.key) !== erasure.hash) return false;
     const digest = customerDigest(this.digest, key.space, key.customerId);
     if (!erasure.customerDigest.equals(digest)) return false;
     if (kind === 'commit') return key.firstRevision <= erasure.lastRevision;

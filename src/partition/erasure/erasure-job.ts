@@ -14,7 +14,7 @@ import type { Job } from '../jobs.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import { clearDroppedViews } from './dropped-views.js';
-import { ERASURES_PER_RUN, type Eraser } from './eraser.js';
+import { ERASURES_PER_COMPACTION_MAX, type Eraser } from './eraser.js';
 import { SplitLeftovers } from './split-leftovers.js';
 
 /** Work that waits for scans to end is tried again after this time. */
@@ -91,7 +91,7 @@ export class ErasureJob implements Job {
       const isRegular = delayMs === untilRoundMs && this.roundAtMs - clock.monotonicMs() < TIMER_SLACK_MS;
       const beganAtMs = Math.max(clock.monotonicMs(), isRegular ? this.roundAtMs : 0);
       await this.rounds.run(async () => {
-        while ((await this.round(scope)) >= ERASURES_PER_RUN);
+        while ((await this.round(scope)) >= ERASURES_PER_COMPACTION_MAX);
       });
       this.roundAtMs = this.rounds.nextAtMs(beganAtMs);
       this.isHurried = this.isUnfinished;

@@ -54,7 +54,7 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/partition/erasure/eraser.ts',
-        'deleteRows(scope: PartitionScope, erasure: Erasure): Promise<void> {',
+        'deleteRows(scope: PartitionScope, erasures: readonly Erasure[]): Promise<void> {',
         'return;',
       ),
     ],
