@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
+import { parseStreamKey } from '../../src/partition/rows/keys.js';
 import { anyCall } from '../support/open-node.js';
 import { aRemove, eventsOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
@@ -89,4 +90,27 @@ test('a customer leaves all disks in the promised time, even a slot that a snaps
   await removeAndErase(cluster, leader, 'removed', IN_ROUNDS.eraseWithinMs);
   expect(cluster.nodes.flatMap((node) => tracesOf('removed', node))).toEqual([]);
   expect(cluster.nodes.flatMap(discardedSlots)).toEqual([]);
+});
+
+test('a mass removal shares one compaction and few batches, and spares the customers in between', async () => {
+  const cluster = new Cluster({ settings: { ...IN_ROUNDS, mailboxRequestsMax: 4 * ERASURES_PER_RUN } });
+  const [a] = await cluster.start('a');
+  const customerIds = Array.from({ length: 2 * ERASURES_PER_RUN }, (_, at) => `customer-${at}`);
+  const kept = new Set(customerIds.filter((_, at) => at % 3 === 0));
+  const removed = customerIds.filter((id) => !kept.has(id));
+  // Some streams are longer than a page, and others lie across the end of one.
+  for (let count = 0; count < 20; count++) {
+    const growing = customerIds.filter((_, at) => count === 0 || at % (count < 3 ? 5 : 100) === 0);
+    await cluster.run(Promise.all(growing.map((id) => placeOrders(a, id, `order-${count}`))));
+  }
+  const commits = () => a.disk.rows({ kind: 'commit' }).map(({ key }) => parseStreamKey(key)!.customerId);
+  const keptCommits = commits().filter((id) => kept.has(id));
+  await cluster.run(Promise.all(removed.map((id) => a.node.store.remove(aRemove(id), anyCall))));
+  expect(erasuresOn(a)).toBe(removed.length);
+
+  const batchesBefore = a.disk.written.length;
+  await cluster.pass(2 * ROUND_MS);
+  expect([erasuresOn(a), commits()]).toEqual([0, keptCommits]);
+  expect(a.log.filter((line) => line.includes('removed streams cleared'))).toHaveLength(1);
+  expect(a.disk.written.length - batchesBefore).toBeLessThan(20);
 });

@@ -10,6 +10,8 @@ const AFTER_MS = 86_400_000 - BEFORE_MS;
 /** Runs the sweeps for visitors on demand. Give a node with one partition this observer and its `clock`. */
 export class VisitorSweeps implements JobObserver {
   readonly clock: Clock;
+  /** What the job has done so far. */
+  readonly operations: ScopeOperation[] = [];
   #begin: (() => void) | undefined;
   #onProposal: (() => Promise<void>) | undefined;
 
@@ -25,7 +27,9 @@ export class VisitorSweeps implements JobObserver {
   }
 
   observe(job: JobName, _: number, operation: ScopeOperation): Promise<void> | undefined {
-    return job === 'visitors' && operation === 'propose' ? this.#onProposal?.() : undefined;
+    if (job !== 'visitors') return undefined;
+    this.operations.push(operation);
+    return operation === 'propose' ? this.#onProposal?.() : undefined;
   }
 
   async run(count: number): Promise<void> {

@@ -257,6 +257,55 @@ describe('while a visitor is being erased', () => {
   });
 });
 
+describe('a sweep of many visitors', () => {
+  const names = Array.from({ length: 70 }, (_, at) => `device-${at}`);
+  let ids: string[];
+
+  beforeEach(async () => {
+    ids = await Promise.all(names.map(visit));
+    await sweeps.run(1);
+    clock.jump(QUIET_MS);
+  });
+
+  async function namesWhere(isWanted: (name: string) => Promise<boolean>): Promise<string[]> {
+    const answers = await Promise.all(names.map(isWanted));
+    return names.filter((_, at) => answers[at]);
+  }
+
+  it('reads all its pages before the first removal', async () => {
+    await sweeps.run(1);
+    const { operations } = sweeps;
+    expect(operations.indexOf('propose')).toBeGreaterThan(operations.lastIndexOf('scan'));
+    expect(await namesWhere(async (name) => (await idOf(name)) !== '')).toEqual([]);
+  });
+
+  it('keeps a visitor that it has found, and that returns or logs in before its turn', async () => {
+    const release = await sweeps.holdRemoval();
+    const present = () => namesWhere(async (name) => (await idOf(name)) !== '');
+    // One of the first 32 removals is held, and the others wait for it.
+    await expect.poll(present).toHaveLength(names.length - 31);
+    const [active, linked] = (await present()) as [string, string];
+    await send(active);
+    await send(linked, { type: 'identify', userId: 'ana' });
+    await release();
+    expect(await present()).toEqual([active, linked]);
+    expect(await typesOf(active)).toEqual(['page', 'page']);
+    expect(await typesOf(linked)).toContain('page');
+  });
+
+  it('keeps a claim that it has found, if the device is back before its turn', async () => {
+    await sweeps.run(1);
+    const release = await sweeps.holdRemoval();
+    await expect.poll(() => namesWhere(hasClaim)).toHaveLength(names.length - 31);
+    for (const customerId of ids) {
+      const identifiers = [{ kind: 'email', value: `${customerId}@example.com` }];
+      await node.features.people.identify({ customerId, identifiers }, anyCall);
+    }
+    await release();
+    expect(await namesWhere(hasClaim)).toHaveLength(names.length - 32);
+  });
+});
+
 it('a segment can ask for known persons', async () => {
   const early = await visit('early');
   await send(undefined, { userId: 'ana' });
