@@ -226,9 +226,24 @@ export function decodeCachedState(value: Uint8Array): FoldedState | undefined {
   return isStale ? undefined : { revision, stateVersion, recordedAtMs, state };
 }
 
-/** Records the revision up to which a removed stream is to be erased. @param index the entry that requests it */
-export function encodeErasure(lastRevision: number, index = 0): Uint8Array {
-  return messages.ErasureRow.encode({ lastRevision, index }).finish();
+/** The time of an erasure that cannot be late. It is later than any other. */
+export const NO_DEADLINE = Number.POSITIVE_INFINITY;
+
+/**
+ * Records the revision up to which a removed stream is to be erased.
+ * @param index the entry that requests it
+ * @param requestedAtMs that entry's time, `NO_DEADLINE`, or 0 if it is unknown
+ */
+export function encodeErasure(lastRevision: number, index = 0, requestedAtMs = 0): Uint8Array {
+  const time =
+    requestedAtMs === NO_DEADLINE ? { hasNoDeadline: true } : requestedAtMs > 0 && { requestedAtMs };
+  return messages.ErasureRow.encode({ lastRevision, index, ...time }).finish();
+}
+
+/** Returns `requestedAtMs`, as `encodeErasure` takes it. */
+export function timeOfErasure(value: Uint8Array): number {
+  const { requestedAtMs, hasNoDeadline } = messages.ErasureRow.decode(value);
+  return hasNoDeadline ? NO_DEADLINE : requestedAtMs;
 }
 
 export function decodeErasure(value: Uint8Array): number {

@@ -136,6 +136,21 @@ export interface NodeView {
   readonly unsteadyNodeIds?: readonly string[];
   /** The busiest customers of the partitions that the node leads. Absent unless it was asked for, or if the node is too old. */
   readonly busiest?: { readonly customers: readonly BusyCustomer[] };
+  /** Absent if the node is too old to report it. */
+  readonly erasure?: ErasureStatus | undefined;
+  /** The size of LevelDB's MANIFEST. Absent unless it is too large, and the node cannot shrink it. */
+  readonly overgrownManifestBytes?: number | undefined;
+}
+
+/** How well a node keeps up with clearing removed data from its files, or on PostgreSQL from the rows. */
+export interface ErasureStatus {
+  /** The age of the oldest removal or redaction that is not cleared yet. 0 if there is none. */
+  readonly oldestAgeMs: number;
+  /** The node's `--erase-within-ms`. */
+  readonly withinMs: number;
+  /** The time that the node has spent on erasure within the last `measuredMs`. */
+  readonly busyMs: number;
+  readonly measuredMs: number;
 }
 
 /** Background work on one partition that keeps failing. The node goes on trying. */

@@ -1,5 +1,6 @@
 import { decodeQuarantine, encodeQuarantine } from '../codec/rows.js';
 import { encodeSessionToken } from '../codec/session-token.js';
+import type { ErasureStatus } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
@@ -24,6 +25,7 @@ export type NodeEnvironment = Omit<
   | 'splits'
   | 'onDamage'
   | 'sharedJobs'
+  | 'hasSplitLeftovers'
 >;
 
 /** A session token names a partition's log. A partition that starts anew gets another generation. */
@@ -86,6 +88,10 @@ export class LocalPartitions {
     return this.served().filter(({ number }) => this.engine.ownership.owns(number));
   }
 
+  get erasureStatus(): ErasureStatus {
+    return this.environment.erasureRounds.statusOf(this.all().map(({ erasure }) => erasure));
+  }
+
   /** Runs the job on every partition. Call it before the engine opens. */
   addJob(job: Job): void {
     this.sharedJobs.push(job);
@@ -116,6 +122,7 @@ export class LocalPartitions {
       logErasure,
       logger: this.logger,
       sharedJobs: this.sharedJobs,
+      hasSplitLeftovers: (range) => this.#hasSplitLeftovers(range),
       sessionToken: (range, position) => this.sessionToken(range, position),
       featureLevel: () => catalog.featureLevel,
       onDamage: (_, error) => {
@@ -141,6 +148,15 @@ export class LocalPartitions {
   clearCaches(): void {
     this.environment.foldCache.clear();
     this.environment.customerCache.clear();
+  }
+
+  /** Any partition with the same ancestor may have had the customers before a split. */
+  #hasSplitLeftovers({ start }: KeyRange): boolean {
+    const { map } = this;
+    return [...this.partitions.values()].some(
+      (other) =>
+        other.hasSplitLeftovers && map.foundedNumberOf(other.range.start) === map.foundedNumberOf(start),
+    );
   }
 
   private sessionToken(range: KeyRange, { index, mark }: MarkedPosition): string {

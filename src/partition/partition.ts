@@ -63,6 +63,8 @@ export interface PartitionEnvironment
   logger: Logger;
   foldCache: FoldCache;
   erasureRounds: ErasureRounds;
+  /** Whether a split may have left rows of these customers in the files of any partition on this node. */
+  hasSplitLeftovers: (range: KeyRange) => boolean;
   sessionToken: EncodeSessionToken;
   splits: PartitionSplits;
   /** A restore has closed or opened a partition. */
@@ -145,7 +147,8 @@ export class Partition {
     this.splitting = splitting;
     this.views = new ViewsJob(copy, lookups, environment);
     this.retention = new RetentionJob(environment, lookups, this.views);
-    this.erasure = new ErasureJob(eraser, copy.checkpoints, erasureRounds, logger);
+    const hasSplitLeftovers = () => environment.hasSplitLeftovers(this.range);
+    this.erasure = new ErasureJob(eraser, copy.checkpoints, erasureRounds, hasSplitLeftovers, logger);
     const { views, retention, erasure } = this;
     this.redactions = new Redactions({ copy, positions, writes: this.writes, views }, environment);
     this.machine = new PartitionStateMachine({
@@ -178,6 +181,11 @@ export class Partition {
   /** Why the partition is not served, if it is damaged. */
   get quarantine(): RingfoldError | undefined {
     return this.copy.quarantine;
+  }
+
+  /** Whether its files may still have something of customers that a split has moved. */
+  get hasSplitLeftovers(): boolean {
+    return this.erasure.leftovers.isPending || this.splitting.hasStrayRows;
   }
 
   /** Opens a scope for a request. */

@@ -293,6 +293,11 @@ export const NODE_METRICS = {
     'ringfold_backup_age_seconds',
     'Age of the data in the last successful backup, the same on all nodes. Absent before the first backup.',
   ),
+  erasureAgeSeconds: gauge(
+    'ringfold_erasure_age_seconds',
+    "Age of the oldest removal or redaction that is still in this node's files, or on PostgreSQL in the rows of its partitions. 0 if there is none.",
+  ),
+  erasureDeadlineSeconds: gauge('ringfold_erasure_deadline_seconds', 'The value of `--erase-within-ms`.'),
   mailboxRequests: gauge('ringfold_mailbox_requests', 'Requests waiting in the queues of all partitions.'),
   mailboxRequestsLongest: gauge(
     'ringfold_mailbox_requests_longest',

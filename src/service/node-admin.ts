@@ -171,11 +171,13 @@ export class NodeAdmin implements ClusterAdmin {
       builds: this.options.builds.here(),
       consumers: consumers.progress,
       stalledJobs: jobs.stalled,
+      erasure: this.options.partitions.erasureStatus,
       ...features.status,
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       ...this.exposure(),
       ...(tls && { tls: tls.status }),
+      ...(admin.overgrownManifestBytes && { overgrownManifestBytes: admin.overgrownManifestBytes }),
       ...(admin.database && { database: admin.database }),
     };
   }

@@ -487,6 +487,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       consumers: this.consumers.progress,
       tls: this.parts.tls?.status,
       backupAgeMs: this.admin.lastBackup?.ageMs,
+      erasure: this.local.erasureStatus,
       intake: this.localStore.intakeNumbers,
       waitingAppendBytes: this.localStore.waitingAppendBytes,
       foldCache: this.foldCache,

@@ -1,4 +1,4 @@
-import type { ConsumerProgress, MemberView, NodeView } from '../core/cluster-admin.js';
+import type { ConsumerProgress, ErasureStatus, MemberView, NodeView } from '../core/cluster-admin.js';
 import { SICKNESS_CAUSES } from '../core/sickness.js';
 import type { ServedCounts } from '../partition/partition-copy.js';
 import type { Report } from '../ports/metrics.js';
@@ -17,6 +17,7 @@ export interface NodeNumbers {
   cluster: ClusterNumbers | undefined;
   /** Undefined until a backup is recorded. */
   backupAgeMs: number | undefined;
+  erasure: Pick<ErasureStatus, 'oldestAgeMs' | 'withinMs'>;
   tls?: NodeView['tls'];
   waitingAppendBytes: number;
   intake: IntakeNumbers;
@@ -49,6 +50,8 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   reportCluster(report, numbers);
   reportTls(report, numbers);
   if (numbers.backupAgeMs !== undefined) report(NODE_METRICS.backupAgeSeconds, numbers.backupAgeMs / 1000);
+  report(NODE_METRICS.erasureAgeSeconds, numbers.erasure.oldestAgeMs / 1000);
+  report(NODE_METRICS.erasureDeadlineSeconds, numbers.erasure.withinMs / 1000);
   report(NODE_METRICS.waitingAppendBytes, numbers.waitingAppendBytes);
   report(NODE_METRICS.foldCacheHits, foldCache.hits);
   report(NODE_METRICS.foldCacheMisses, foldCache.misses);

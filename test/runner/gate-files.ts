@@ -168,6 +168,7 @@ export const FURTHER_GUARDS: Files = {
     'partition/erasure/redact',
     'partition/erasure/removed-from-files',
     'scenarios/erasure-rounds',
+    'scenarios/late-erasure',
     'tools/backup/imported-liftings',
     'tools/backup/suppressions',
     'tools/backup/undone-removals',

@@ -54,6 +54,7 @@ const NUMBERS: Numbers = {
   isStoreStopped: true,
   storeFreeBytes: 91,
   backupAgeMs: 1500,
+  erasure: { oldestAgeMs: 2500, withinMs: 3500 },
   tls: {
     certificates: [{ option: '--tls-cert', expiresAtMs: 9000, remainingMs: 2000, lifetimeMs: 7000 }],
     refusal: '',

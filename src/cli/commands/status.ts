@@ -148,6 +148,7 @@ function statusJson(status: ClusterStatus, findings: readonly Finding[]): object
         replicaStatus: view.node.replicas,
         modelLacks: view.modelLacks ?? null,
         modelStatus: view.node.modelStatus,
+        erasure: view.node.erasure ?? null,
       }),
       ...(view.error !== undefined && { error: { code: view.error.code, message: view.error.message } }),
     })),

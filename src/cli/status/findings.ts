@@ -8,6 +8,7 @@ import { counted, printable } from '../../lib/text/printable.js';
 import { parentOf } from '../../tools/backup/files/locations.js';
 import { buildFindings } from './build-findings.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
+import { erasureFindings } from './erasure-findings.js';
 import type { Finding, FindingKind } from './finding.js';
 import { healthFindings } from './health-findings.js';
 import { lossFindings } from './loss-findings.js';
@@ -33,6 +34,7 @@ export function findingsOf(status: ClusterStatus): Finding[] {
     ...healthFindings(status),
     ...damaged(status),
     ...stalledJobs(status),
+    ...erasureFindings(status),
     ...unfinishedSales(status),
     ...modelFindings(status),
     ...lossFindings(status),

@@ -35,6 +35,7 @@ export function statusText(
   sections.push(memberTable(status, colours), partitionTable(status, colours));
   const database = databaseOf(status);
   if (database !== undefined) sections.push(`data: PostgreSQL at ${printable(database)}`);
+  sections.push(...erasureText(status));
   // An older cluster does not know of its backups.
   if (status.featureLevel >= FEATURE_LEVELS.rowBackups) sections.push(backupText(status));
   return sections.join('\n\n');
@@ -49,6 +50,16 @@ export function heading(
   const present = members.filter(({ member }) => member.status !== 'removed').length;
   const details = `${counted(present, 'node')} · ${counted(partitions.length, 'partition')}`;
   return `cluster ${colours.bold(shown(clusterId))}  ${health}  ${colours.dim(details)}`;
+}
+
+/** Returns no line if nothing waits for erasure. */
+function erasureText({ members }: ClusterStatus): string[] {
+  const ageOf = ({ node }: MemberStatusView) => node?.erasure?.oldestAgeMs ?? 0;
+  const [oldest] = members.filter((view) => ageOf(view) > 0).sort((a, b) => ageOf(b) - ageOf(a));
+  if (oldest === undefined) return [];
+  return [
+    `oldest removal not yet erased: ${ageText(ageOf(oldest))} ago, on node ${shown(oldest.member.nodeId)}`,
+  ];
 }
 
 function backupText({ lastBackup }: ClusterStatus): string {

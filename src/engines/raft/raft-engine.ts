@@ -201,6 +201,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       reconciler,
       judge,
       slots,
+      storage,
       gossip: membership,
       transport: peers,
       stopping: this.stopping.signal,

@@ -96,7 +96,7 @@ export function applyRemove(
   if (tombstone?.redactions?.some(isConcerned)) erased.push(ERASED_BY_REDACTION);
   for (const { aggregateType, lastRevision } of erased) {
     const key = keys.erasure(address.hash, digest, aggregateType);
-    batch.put(key, encodeErasure(lastRevision, index));
+    batch.put(key, encodeErasure(lastRevision, index, entry.stampedAtMs));
   }
   const deletions = values.map(({ name }) => ({ ...DELETION, name }));
   rows.putRecord(batch, address, {

@@ -1,10 +1,18 @@
-import { decodeErasure, decodeFoldedState } from '../../codec/rows.js';
+import {
+  decodeErasure,
+  decodeFoldedState,
+  encodeErasure,
+  indexOfErasure,
+  NO_DEADLINE,
+  timeOfErasure,
+} from '../../codec/rows.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
+import type { SplitCopy } from '../split/split-copy.js';
 import type { Splitting } from '../split/splitting.js';
 import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
 import { deleteRowsOfHashes } from './delete-rows.js';
@@ -56,6 +64,9 @@ export class Eraser {
   /** Erasures whose rows are deleted, and may still be in files. */
   private deleted: { erasures: readonly Erasure[]; files: FileClearing } | undefined;
   private endedClearedAtMs: number;
+  #oldestAtMs = NO_DEADLINE;
+  /** The time of the oldest erasure that the current compaction does not cover. */
+  #leftOutAtMs = NO_DEADLINE;
 
   /**
    * @param splitting removed data must leave the copy of a split too, since a split waits while a node is away
@@ -72,6 +83,25 @@ export class Eraser {
     return this.deleted !== undefined;
   }
 
+  /** The time of the oldest removal or redaction that is not cleared yet, in ms since 1970. Infinite if there is none. */
+  get oldestAtMs(): number {
+    return this.#oldestAtMs;
+  }
+
+  /** Records that an erasure row was written. @param requestedAtMs as in the row */
+  expect(requestedAtMs: number, nowMs: number): void {
+    this.hasErasures = true;
+    this.#leftOutAtMs = Math.min(this.#leftOutAtMs, pastTimeOf(requestedAtMs, nowMs));
+    this.#oldestAtMs = Math.min(this.#oldestAtMs, this.#leftOutAtMs);
+  }
+
+  /** Reads the times of the erasures that this copy has begun with, as after a restart, a snapshot or a split. */
+  async load(scope: PartitionScope): Promise<void> {
+    if (!this.hasErasures) return;
+    for await (const rows of scope.pages(scope.keys.all('erasure'), ERASURES_PER_RUN))
+      this.#oldestAtMs = Math.min(this.#oldestAtMs, oldestOf(rows, scope.clock.nowMs()));
+  }
+
   /** Whether this copy has still to clear something of a customer with a wanted hash. */
   async isPendingFor(scope: PartitionScope, isWanted: (hash: number) => boolean): Promise<boolean> {
     for await (const rows of scope.pages(scope.keys.all('erasure'), ERASURES_PER_RUN))
@@ -83,6 +113,7 @@ export class Eraser {
   async clear(scope: PartitionScope): Promise<number> {
     if (this.deleted === undefined) {
       const erasures = await this.dueErasures(scope);
+      if (erasures.length === 0) this.#oldestAtMs = this.#leftOutAtMs;
       // Drop the log before compacting, because entries that are deleted later would stay in the files.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
       await this.deleteRows(scope, erasures);
@@ -94,7 +125,7 @@ export class Eraser {
       const run = erasures.slice(at, at + ERASURES_PER_RUN);
       await withRows(
         scope,
-        () => scope.write((batch) => forget(scope, run, batch)),
+        () => scope.write((batch) => forget(scope, run, this.splitting.copy, batch)),
         (hold) => {
           for (const { key } of run) hold.add(key);
         },
@@ -103,6 +134,7 @@ export class Eraser {
     if (erasures.some(({ isOfPartition }) => isOfPartition))
       this.endedClearedAtMs = scope.clock.monotonicMs();
     this.deleted = undefined;
+    this.#oldestAtMs = this.#leftOutAtMs;
     scope.tail.forgetRemovedCustomers();
     return erasures.filter(({ isOfPartition }) => !isOfPartition).length;
   }
@@ -112,14 +144,15 @@ export class Eraser {
     const { keys, clock } = scope;
     // Clear the flag before reading, so that a concurrent removal can set it again.
     this.hasErasures = false;
+    this.#leftOutAtMs = NO_DEADLINE;
     let isAnyLeft = true;
     try {
       const key = keys.endedValues();
       const value = scope.get(key);
       const erasures: Erasure[] = [];
       for await (const rows of scope.pages(keys.all('erasure'), ERASURES_PER_RUN)) {
-        erasures.push(...rows.map(erasureOf));
-        if (erasures.length >= ERASURES_PER_COMPACTION_MAX) break;
+        if (erasures.length < ERASURES_PER_COMPACTION_MAX) erasures.push(...rows.map(erasureOf));
+        else this.#leftOutAtMs = Math.min(this.#leftOutAtMs, oldestOf(rows, clock.nowMs()));
       }
       isAnyLeft = value !== undefined || erasures.length > 0;
       if (value === undefined || clock.monotonicMs() < this.endedClearedAtMs + ENDED_VALUES_INTERVAL_MS)
@@ -199,11 +232,31 @@ export class Eraser {
  * Deletes the rows of finished erasures. A row that has changed meanwhile stays, because its stream was removed again,
  * or the stream's data has entered the log again.
  */
-function forget(scope: PartitionScope, erasures: readonly Erasure[], batch: RowBatch): void {
-  for (const { key, value } of erasures) {
+function forget(
+  scope: PartitionScope,
+  erasures: readonly Erasure[],
+  copy: SplitCopy | undefined,
+  batch: RowBatch,
+): void {
+  for (const { key, value, lastRevision, isOfPartition } of erasures) {
     const now = scope.get(key);
-    if (now !== undefined && Buffer.compare(now, value) === 0) batch.delete(key);
+    const isFinished = now !== undefined && Buffer.compare(now, value) === 0;
+    if (!isFinished) continue;
+    batch.delete(key);
+    if (isOfPartition || !copy?.includes(key)) continue;
+    // The copy of a split was cleared too. Its partition will repeat the erasure, and must not report it as late.
+    batch.put(copy.keys.moved(key), encodeErasure(lastRevision, indexOfErasure(value), NO_DEADLINE));
   }
+}
+
+function oldestOf(rows: readonly Row[], nowMs: number): number {
+  return Math.min(...rows.map(({ value }) => pastTimeOf(timeOfErasure(value), nowMs)));
+}
+
+/** An erasure counts from now if its time is unknown, or was given by a clock that is ahead. */
+function pastTimeOf(requestedAtMs: number, nowMs: number): number {
+  if (requestedAtMs === NO_DEADLINE) return NO_DEADLINE;
+  return requestedAtMs > 0 ? Math.min(requestedAtMs, nowMs) : nowMs;
 }
 
 function erasureOf({ key, value }: Row): Erasure {

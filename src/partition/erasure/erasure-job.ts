@@ -4,8 +4,12 @@
  *
  * The erasure row is deleted last, so the work survives a restart. A tombstone and the append ids remain, under a
  * digest of the customer's id. They keep revisions from being reused, and late retries from bringing data back.
+ *
+ * A node that cannot keep the deadline goes on erasing, and reports the age of its oldest erasure row.
  */
 
+import { NO_DEADLINE } from '../../codec/rows.js';
+import type { ErasureStatus } from '../../core/cluster-admin.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Clock } from '../../ports/clock.js';
@@ -13,6 +17,7 @@ import type { Logger } from '../../ports/logger.js';
 import type { Job } from '../jobs.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
+import { BusyTime } from './busy-time.js';
 import { clearDroppedViews } from './dropped-views.js';
 import { ERASURES_PER_COMPACTION_MAX, type Eraser } from './eraser.js';
 import { SplitLeftovers } from './split-leftovers.js';
@@ -21,12 +26,17 @@ import { SplitLeftovers } from './split-leftovers.js';
 export const SCANS_INTERVAL_MS = 1000;
 const RETRY_MS_MAX = 5000;
 const TIMER_SLACK_MS = 50;
+/** The share of time that erasure takes is measured over this many deadlines, so that one long round counts little. */
+const MEASURED_DEADLINES = 10;
 
 /** When the partitions of a node erase: in common rounds and one at a time, so that the disk is mostly left alone. */
 export class ErasureRounds extends Semaphore {
   private readonly clock: Clock;
   private readonly startedAtMs: number;
   readonly intervalMs: number;
+  /** The time spent on clearing removed data. */
+  readonly busy: BusyTime;
+  readonly #withinMs: number;
 
   /** @param withinMs removed data is gone from disk within this time, unless clearing it takes more than half of it */
   constructor(clock: Clock, withinMs: number) {
@@ -34,6 +44,19 @@ export class ErasureRounds extends Semaphore {
     this.clock = clock;
     this.startedAtMs = clock.monotonicMs();
     this.intervalMs = withinMs / 2;
+    this.busy = new BusyTime(clock, MEASURED_DEADLINES * withinMs);
+    this.#withinMs = withinMs;
+  }
+
+  /** @param jobs the jobs of all partitions on the node */
+  statusOf(jobs: readonly Pick<ErasureJob, 'oldestAtMs'>[]): ErasureStatus {
+    const oldestAtMs = Math.min(...jobs.map((job) => job.oldestAtMs));
+    return {
+      oldestAgeMs: Math.max(0, Math.ceil(this.clock.nowMs() - oldestAtMs)),
+      withinMs: this.#withinMs,
+      busyMs: Math.round(this.busy.recentMs),
+      measuredMs: this.busy.windowMs,
+    };
   }
 
   /** When the first round after `afterMs` begins, on the monotonic clock. */
@@ -59,8 +82,19 @@ export class ErasureJob implements Job {
   private roundAtMs: number;
   /** Whether the last attempt has left work that must not wait for the next round. */
   private isHurried: boolean | undefined;
+  readonly #hasSplitLeftovers: () => boolean;
+  /** The time of the oldest erasure that has met the leftovers of a split. */
+  #inLeftoversAtMs = NO_DEADLINE;
 
-  constructor(eraser: Eraser, checkpoints: CheckpointRows, rounds: ErasureRounds, logger: Logger) {
+  /** @param hasSplitLeftovers whether a split may have left rows of this partition's customers in the node's files */
+  constructor(
+    eraser: Eraser,
+    checkpoints: CheckpointRows,
+    rounds: ErasureRounds,
+    hasSplitLeftovers: () => boolean,
+    logger: Logger,
+  ) {
+    this.#hasSplitLeftovers = hasSplitLeftovers;
     this.eraser = eraser;
     this.checkpoints = checkpoints;
     this.rounds = rounds;
@@ -75,6 +109,13 @@ export class ErasureJob implements Job {
     return this.leftovers.isUrgent || this.eraser.isWaitingForScans;
   }
 
+  /** As `Eraser.oldestAtMs`, but an erasure counts until the rows that a split has left behind are cleared too. */
+  get oldestAtMs(): number {
+    const { oldestAtMs } = this.eraser;
+    const isInLeftovers = this.#inLeftoversAtMs < oldestAtMs && this.#hasSplitLeftovers();
+    return isInLeftovers ? this.#inLeftoversAtMs : oldestAtMs;
+  }
+
   /** Starts the next round now. Call it when a request waits for the erasure. */
   hurry(): void {
     this.wakeUp.ring();
@@ -83,6 +124,7 @@ export class ErasureJob implements Job {
   async run(scope: PartitionScope): Promise<void> {
     const { clock } = scope;
     this.isHurried ??= this.isUnfinished;
+    await this.eraser.load(scope);
     for (;;) {
       const untilRoundMs = Math.max(0, this.roundAtMs - clock.monotonicMs());
       const delayMs = this.isHurried ? Math.min(SCANS_INTERVAL_MS, untilRoundMs) : untilRoundMs;
@@ -108,7 +150,10 @@ export class ErasureJob implements Job {
         throw thrown;
       });
     }
-    const streams = await this.eraser.clear(scope);
+    const { oldestAtMs } = this;
+    this.#inLeftoversAtMs =
+      oldestAtMs !== NO_DEADLINE && this.#hasSplitLeftovers() ? oldestAtMs : NO_DEADLINE;
+    const streams = await this.rounds.busy.measure(() => this.eraser.clear(scope));
     if (streams > 0)
       this.logger.info({ partition: scope.partition, streams }, 'removed streams cleared from disk');
     return streams;

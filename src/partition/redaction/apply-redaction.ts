@@ -45,7 +45,7 @@ export function applyRedaction(
   const putErasure = () =>
     batch.put(
       keys.erasure(address.hash, rows.digestOf(address), ERASED_BY_REDACTION.aggregateType),
-      encodeErasure(0, index),
+      encodeErasure(0, index, entry.stampedAtMs),
     );
   if (!isCurrent) {
     putErasure();

@@ -1,5 +1,5 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
-import { encodeCommit, encodeErasure } from '../../codec/rows.js';
+import { encodeCommit, encodeErasure, NO_DEADLINE } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
@@ -61,7 +61,7 @@ export interface StateMachineOptions {
 type Applied =
   | ({ kind: 'commit' } & TailCommit)
   /** Something is to be cleared from disk. */
-  | { kind: 'erasure' }
+  | { kind: 'erasure'; requestedAtMs: number }
   /** A value was put that expires at this time. */
   | { kind: 'expiry'; atMs: number }
   | { kind: 'split'; child: number; index: number }
@@ -148,7 +148,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
           return { kind: 'set', isApplied: false, index };
         const { rows: customers, checkpoints, keys } = this.target;
         const { outcome, gone } = applySet(entry, index, { customers, checkpoints, keys }, batch);
-        for (const { address, removed } of gone.late) this.putErasure(removed, address, index, batch);
+        for (const { address, removed } of gone.late)
+          this.putErasure(removed, address, index, entry.stampedAtMs, batch);
         if (gone.hasLeavers) this.applied.push({ kind: 'forgotten' });
         return outcome;
       }
@@ -164,7 +165,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       const { rows } = this.target;
       const failure = guardFailure(entry, address, rows);
       if (failure !== undefined) {
-        this.putErasure(ERASED_FROM_LOG, address, index, batch);
+        this.putErasure(ERASED_FROM_LOG, address, index, entry.stampedAtMs, batch);
         return { kind: 'refused', error: failure };
       }
       const decision =
@@ -173,7 +174,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
           : entry.kind === 'cut'
             ? applyTruncation(entry, address, index, this.target, batch)
             : applyRestore(entry, address, index, rows, batch);
-      return this.putCommits(decision, address, index, batch);
+      return this.putCommits(decision, address, index, entry.stampedAtMs, batch);
     } catch (error) {
       if (!(error instanceof RingfoldError)) throw error;
       const reported = this.copy.report(error);
@@ -230,7 +231,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       else if (applied.kind === 'forgotten') erasure.leftovers.markForgotten();
       else if (applied.kind === 'split') this.publishSplit(applied.child, applied.index);
       else if (applied.kind === 'growth') retention.queue(applied.address, applied.aggregateType);
-      else erasure.eraser.hasErasures = true;
+      else erasure.eraser.expect(applied.requestedAtMs, this.copy.clock.nowMs());
     }
     this.#unpublished.publish();
     if (hasRestoreMoved) this.publishRestoration();
@@ -280,6 +281,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     { outcome, commits, erasures, removals, expiresAtMs }: AppendDecision,
     address: CustomerAddress,
     index: number,
+    stampedAtMs: number,
     batch: RowBatch,
   ): Outcome {
     const { customerId } = address;
@@ -305,8 +307,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         this.applied.push({ kind: 'growth', address, aggregateType });
     }
     if (removals !== undefined) this.recordRemovals(removals, address, index);
-    if (erasures !== undefined)
-      for (const erasure of erasures) this.putErasure(erasure, address, index, batch);
+    if (erasures !== undefined) {
+      // Retention promises no exact time, so its truncations cannot be late.
+      const requestedAtMs = outcome.kind === 'cut' && outcome.isApplied ? NO_DEADLINE : stampedAtMs;
+      for (const erasure of erasures) this.putErasure(erasure, address, index, requestedAtMs, batch);
+    }
     if (expiresAtMs !== undefined) this.applied.push({ kind: 'expiry', atMs: expiresAtMs });
     return outcome;
   }
@@ -316,12 +321,13 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     { aggregateType, lastRevision }: Erasure,
     address: CustomerAddress,
     index: number,
+    requestedAtMs: number,
     batch: RowBatch,
   ): void {
     const { keys, rows } = this.target;
     const key = keys.erasure(address.hash, rows.digestOf(address), aggregateType);
-    batch.put(key, encodeErasure(lastRevision, index));
-    this.applied.push({ kind: 'erasure' });
+    batch.put(key, encodeErasure(lastRevision, index, requestedAtMs));
+    this.applied.push({ kind: 'erasure', requestedAtMs });
   }
 
   private applyRemove(entry: RemoveEntry, address: CustomerAddress, index: number, batch: RowBatch): Outcome {
@@ -335,9 +341,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.recordRemovals(removed, address, index);
     if (outcome.kind === 'removed' && outcome.removedStreams > 0)
       this.copy.journal.record(index, address.hash);
-    // Feeds report only removed streams. Whatever else was removed needs an erasure all the same.
-    if (outcome.kind === 'removed' && outcome.removedStreams + outcome.removedValues > removed.length)
-      this.applied.push({ kind: 'erasure' });
+    if (outcome.kind === 'removed' && outcome.removedStreams + outcome.removedValues > 0)
+      this.applied.push({ kind: 'erasure', requestedAtMs: entry.stampedAtMs });
     return outcome;
   }
 
@@ -355,7 +360,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       this.applied.push({ kind: 'redaction', entry, notice });
       this.copy.journal.record(index, customerHash);
     }
-    this.applied.push({ kind: 'erasure' });
+    this.applied.push({ kind: 'erasure', requestedAtMs: entry.stampedAtMs });
     return { kind: 'redacted', isApplied, index };
   }
 
@@ -393,7 +398,6 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       this.options.foldCache.delete(customerId, aggregateType);
       this.options.watchers.changed(customerId, aggregateType);
     }
-    this.options.erasure.eraser.hasErasures = true;
   }
 }
 

@@ -51,10 +51,10 @@ export class LocalErasure {
     }
     // Nothing waits from here on, so no rows can move between the copies that were checked and others.
     for (const partition of related()) {
-      const { number, erasure, splitting } = partition;
+      const { number, erasure } = partition;
       if (checked.get(partition)?.signal.aborted !== false)
         obstacles.push(`partition ${number} was being replaced, or is damaged`);
-      else if (erasure.leftovers.isPending || splitting.hasStrayRows) {
+      else if (partition.hasSplitLeftovers) {
         erasure.hurry();
         obstacles.push(`partition ${number} is clearing what a split has left`);
       }

@@ -101,6 +101,20 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       expect(await lookUp().catch(RingfoldError.from)).toMatchObject({ code: 'UNAVAILABLE' });
     });
 
+    it('leaves the age of an unfinished erasure to its successor', async () => {
+      const first = await openNode();
+      await append(first, 1);
+      await first.store.remove(aRemove('ada'), anyCall);
+      const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + 7_200_000 };
+      const second = await depose(first, { clock, settings: { eraseWithinMs: 3_600_000 } });
+      await second.start(NO_SERVERS);
+      const ageMs = () => second.admin.describeThisNode().erasure!.oldestAgeMs;
+      await waitUntil(() => ageMs() >= 7_200_000, 'the age of the removal');
+      second.partitions[0]!.erasure.hurry();
+      await waitUntil(() => ageMs() === 0, 'the erasure');
+      expect(await sql(database.url, `table ${schema}.commits`)).toEqual([]);
+    });
+
     it('forgets its cache before it owns the partition again', async () => {
       const first = await openNode();
       await append(first, 1);

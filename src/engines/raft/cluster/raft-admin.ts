@@ -18,6 +18,7 @@ import { type Clock, sleep } from '../../../ports/clock.js';
 import type { EngineAdmin, Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
+import type { Storage } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
 import type { HealthJudge } from '../health/health-judge.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
@@ -43,6 +44,7 @@ export interface RaftAdminOptions {
   judge: Pick<HealthJudge, 'unsteadyNodeIds'>;
   commands: PartitionCommands;
   slots: Pick<SlotRegistry, 'hasDiscarded'>;
+  storage: Pick<Storage, 'overgrownManifestBytes'>;
   stopping: AbortSignal;
 }
 
@@ -75,6 +77,10 @@ export class RaftAdmin implements EngineAdmin {
     return (
       slots.hasDiscarded || groups.replicas.areSomeToBeOpened || [...groups.replicas.all()].some(isStopped)
     );
+  }
+
+  get overgrownManifestBytes(): number | undefined {
+    return this.options.storage.overgrownManifestBytes;
   }
 
   localCopies(): ReplicaStatus[] {
