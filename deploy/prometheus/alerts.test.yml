@@ -22,6 +22,8 @@ tests:
       - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="NOT_OWNER"}', values: 0+3000x60 }
       - { series: 'ringfold_store_stopped{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="a"}', values: 0x20 55x20 0x18 }
+      - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="a"}', values: 60x60 }
       - { series: 'ringfold_changed_folds{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_failed_folds{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_limit_drops_total{job="ringfold", instance="a", limit="tags"}', values: 3x60 }
@@ -378,6 +380,25 @@ tests:
         eval_time: 18m
         exp_samples:
           - { labels: '{alertname="RingfoldSalesUnfinished", job="ringfold"}', value: 1 }
+
+  - name: erasure is stuck, late in every round, late after a restart, and within a longer deadline
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="stuck"}', values: 0+60x15 }
+      - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="slow"}', values: 0 40 100 40 100 40 100 40 100 40 100 40 100 40 100 40 }
+      - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="restarted"}', values: 3600 3660 0x13 }
+      - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="patient"}', values: 0+60x15 }
+      - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="stuck"}', values: 60x15 }
+      - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="slow"}', values: 60x15 }
+      - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="restarted"}', values: 60x15 }
+      - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="patient"}', values: 3600x15 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 9m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldErasureLate", job="ringfold", instance="stuck"}', value: 1 }
+          - { labels: '{alertname="RingfoldErasureLate", job="ringfold", instance="slow"}', value: 1 }
 
   - name: a tag finds no room
     interval: 1m

@@ -143,6 +143,17 @@ groups:
           summary: One in 100 disk writes of {{ $labels.instance }} takes more than 250 ms.
           description: Every append waits for a write. Check the disk or the database, and what else uses it.
 
+      - alert: RingfoldErasureLate
+        # The age falls after each round, so the range also finds a node that is late in every round.
+        # A node that has been down is late only until its first round, which `for` outlasts.
+        expr: max_over_time(ringfold_erasure_age_seconds[5m]) > ringfold_erasure_deadline_seconds
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} has kept removed data for {{ $value | humanizeDuration }}, which is past its deadline.
+          description: Run `ringfold status`, and check the node's disk and log. If the node cannot keep up, raise --erase-within-ms.
+
       - alert: RingfoldReplicaDamaged
         expr: ringfold_replica_role{role="quarantined"}
         for: 1m

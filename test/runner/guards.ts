@@ -45,6 +45,10 @@ export const GUARANTEES: Guards = {
     ['features/reports/law-under-faults', 'each statement counts wholly or not at all'],
     ['features/reports/entrances', 'counts orders once that are tracked while they are imported'],
   ],
+  "Removed data leaves the nodes' disks within a minute": [
+    ['scenarios/erasure-rounds', 'leaves all disks in the promised time'],
+    ['scenarios/late-erasure', 'a follower whose round hangs is late'],
+  ],
 };
 
 /** The README's commands, except for the ones that `follow_readme` in `.ci/run` runs itself. */
