@@ -10,6 +10,7 @@ import {
   type Tombstone,
 } from '../core/stream/records.js';
 import type { TermMarks } from '../core/stream/term-marks.js';
+import { untilAborted } from '../lib/async/on-abort.js';
 import type { WakeUp } from '../lib/async/wake-up.js';
 import { PackedRows } from '../lib/binary/packed-rows.js';
 import type { Cancel, Clock } from '../ports/clock.js';
@@ -293,7 +294,7 @@ export class PartitionScope implements RowReader {
 
   /** Resolves when the rows of the entry at `index` are visible. @throws UNAVAILABLE when that takes too long */
   whenApplied(index: number): Promise<void> {
-    return this.perform('wait', () => this.untilEnd(this.copy.log.whenApplied(index)));
+    return this.perform('wait', () => untilAborted(this.copy.log.whenApplied(index), this.signal));
   }
 
   /**
@@ -303,7 +304,9 @@ export class PartitionScope implements RowReader {
    */
   propose(entry: LogEntry, deadlineMs = Number.POSITIVE_INFINITY): Promise<Outcome> {
     const { signal } = this;
-    return this.perform('propose', () => this.untilEnd(this.copy.log.propose(entry, { deadlineMs, signal })));
+    return this.perform('propose', () =>
+      untilAborted(this.copy.log.propose(entry, { deadlineMs, signal }), this.signal),
+    );
   }
 
   /** Drops the applied entries from the log. Resolves with false if the caller must try again later. */
@@ -349,7 +352,10 @@ export class PartitionScope implements RowReader {
 
   /** Clears the range's overwritten and deleted rows from disk (see `Storage.compact`). */
   compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void> {
-    return this.perform('compact', () => this.copy.storage.compact(ranges, skipsLog));
+    // It can take minutes and changes no row, so the scope's end does not wait for it.
+    return this.perform('compact', () =>
+      untilAborted(this.copy.storage.compact(ranges, skipsLog), this.signal),
+    );
   }
 
   /** The number of scans begun since the store was opened. */
@@ -412,7 +418,7 @@ export class PartitionScope implements RowReader {
   }
 
   private async pause<Result>(operation: ScopeOperation, promise: Promise<Result>): Promise<Result> {
-    const result = await this.untilEnd(promise);
+    const result = await untilAborted(promise, this.signal);
     if (this.job?.observe !== undefined) await this.job.observe(operation);
     this.check();
     return result;
@@ -438,18 +444,6 @@ export class PartitionScope implements RowReader {
     if (this.job?.observe !== undefined) await this.job.observe(operation);
     this.check();
     return result;
-  }
-
-  private untilEnd<Result>(awaited: Result | Promise<Result>): Promise<Result> {
-    const { signal } = this;
-    return new Promise((resolve, reject) => {
-      const onEnd = () => reject(signal.reason);
-      if (signal.aborted) onEnd();
-      else signal.addEventListener('abort', onEnd);
-      Promise.resolve(awaited)
-        .then(resolve, reject)
-        .finally(() => signal.removeEventListener('abort', onEnd));
-    });
   }
 
   private isRemovedSince(key: Uint8Array, index: number): boolean {

@@ -19,7 +19,7 @@ export const ORDERED_NODE: Mutant = {
     insertAfter(LOG, 'pause(): HardState {', "testOrders.reach('snapshot, not switched on');"),
     insertAfter(
       'src/engines/raft/replica/snapshot-installer.ts',
-      'await this.write(rows);',
+      'await this.load.write(rows);',
       "testOrders.reach('snapshot, half written');",
     ),
     // The leader takes its own disk for a majority.

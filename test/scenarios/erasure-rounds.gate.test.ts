@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
 import { parseStreamKey } from '../../src/partition/rows/keys.js';
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { anyCall } from '../support/open-node.js';
 import { aRemove, eventsOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
@@ -55,6 +56,21 @@ test('an erasure that waits for a scan ends soon after it, and no other partitio
   await cluster.pass(1500);
   expect(a.hasLogged('removed streams cleared')).toBe(true);
   expect(hasEventsOf(elsewhere, a), 'the other partition waits for its round').toBe(true);
+});
+
+test('the partitions of a node compact at the same time, and a stop does not wait for that', async () => {
+  const cluster = new Cluster({ settings: { ...IN_ROUNDS, partitions: 2 } });
+  const [a] = await cluster.start('a');
+  for (const customerId of [STAYING[0]!, LEAVING[0]!]) await cluster.run(placeAndRemove(a, customerId));
+  const entries = new Set<string>();
+  a.disk.holdCompactions(({ start }) => {
+    const isOfLog = start[1] === ROW_KINDS.entry;
+    if (isOfLog) entries.add(Buffer.from(start).toString('hex'));
+    return isOfLog;
+  });
+  await cluster.until('both partitions compact', () => entries.size === 2);
+  await cluster.run(a.node.close());
+  expect(erasuresOn(a)).toBe(2);
 });
 
 test('an erasure waits for a snapshot in flight, whose receiver needs the log', async () => {

@@ -3,6 +3,9 @@
 import type { ByteRange } from '../../ports/key-value-store.js';
 import type { LiveTable } from './verify/manifest.js';
 
+/** A close of the store waits for the compaction of one span. Merging this many tables takes a few seconds. */
+const TABLES_PER_SPAN_MAX = 64;
+
 /** A range to compact, with the tables that may hold its rows. */
 export interface Span extends ByteRange {
   readonly tables: LiveTable[];
@@ -19,10 +22,21 @@ export function spansOf(ranges: readonly ByteRange[], tables: readonly LiveTable
     const next = apart[firstEndingAfter(apart, table.keys.first)];
     if (next !== undefined && !overlaps(table, next)) afterTable.add(next);
   }
-  return withTables(
+  const spans = withTables(
     joined(apart, (_, range) => !afterTable.has(range)),
     tables,
   );
+  return withTables(spans.flatMap(partsOf), tables);
+}
+
+/** Divides a long span where tables begin. */
+function partsOf({ start, end, tables }: Span): ByteRange[] {
+  const inner = tables
+    .map(({ keys }) => keys.first)
+    .filter((first) => !isAtMost(first, start))
+    .sort(Buffer.compare)
+    .filter((_, at) => (at + 1) % TABLES_PER_SPAN_MAX === 0);
+  return [start, ...inner].map((from, at) => ({ start: from, end: inner[at] ?? end }));
 }
 
 /** Assigns tables to ranges that are sorted and do not overlap. Ranges without a table are left out. */

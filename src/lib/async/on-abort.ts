@@ -10,3 +10,18 @@ export function onAbort(signal: CancelSignal | undefined, listener: () => void):
   if (signal instanceof EventTarget) setMaxListeners(0, signal);
   signal.addEventListener('abort', listener);
 }
+
+/** Waits for a promise, but rejects with the signal's reason once that is aborted. The work itself goes on. */
+export function untilAborted<Result>(
+  awaited: Result | Promise<Result>,
+  signal: AbortSignal,
+): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const onEnd = () => reject(signal.reason);
+    if (signal.aborted) onEnd();
+    else signal.addEventListener('abort', onEnd);
+    Promise.resolve(awaited)
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', onEnd));
+  });
+}

@@ -3,11 +3,12 @@ import type { Clock } from '../../ports/clock.js';
 /** Tasks that end within the same twentieth of the window are recorded as one, so that memory is bounded. */
 const SPANS_PER_WINDOW = 20;
 
-/** Measures how much of the recent past some tasks have taken. They must run one at a time. */
+/** Measures for how much of the recent past at least one of some tasks was running. */
 export class BusyTime {
   readonly windowMs: number;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   #spans: { endedAtMs: number; durationMs: number }[] = [];
+  #runningCount = 0;
   #runningSinceMs: number | undefined;
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, windowMs: number) {
@@ -15,7 +16,7 @@ export class BusyTime {
     this.windowMs = windowMs;
   }
 
-  /** The time that tasks have taken within the last `windowMs`, including the one that is running. */
+  /** The time that tasks have taken within the last `windowMs`, including those that are running. */
   get recentMs(): number {
     const nowMs = this.#clock.monotonicMs();
     const startMs = nowMs - this.windowMs;
@@ -26,13 +27,15 @@ export class BusyTime {
   }
 
   async measure<Result>(task: () => Promise<Result>): Promise<Result> {
-    const beganAtMs = this.#clock.monotonicMs();
-    this.#runningSinceMs = beganAtMs;
+    this.#runningSinceMs ??= this.#clock.monotonicMs();
+    this.#runningCount++;
     try {
       return await task();
     } finally {
-      this.#runningSinceMs = undefined;
-      this.#record(beganAtMs, this.#clock.monotonicMs());
+      if (--this.#runningCount === 0) {
+        this.#record(this.#runningSinceMs, this.#clock.monotonicMs());
+        this.#runningSinceMs = undefined;
+      }
     }
   }
 

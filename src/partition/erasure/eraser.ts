@@ -26,7 +26,7 @@ export const ERASURES_PER_RUN = 1000;
  * Erasures that share one compaction, and are in memory until it ends. The rest get another one at once, which rewrites
  * other customers' files, but the partition's indexes again.
  */
-export const ERASURES_PER_COMPACTION_MAX = 50_000;
+export const ERASURES_PER_COMPACTION_MAX = 10_000;
 /**
  * With more customers than this, everything from the first of them to the last is compacted. With fewer, the store
  * decides which of their ranges to join.

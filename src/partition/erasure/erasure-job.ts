@@ -28,8 +28,10 @@ const RETRY_MS_MAX = 5000;
 const TIMER_SLACK_MS = 50;
 /** The share of time that erasure takes is measured over this many deadlines, so that one long round counts little. */
 const MEASURED_DEADLINES = 10;
+/** Partitions that erase at the same time share a compaction. Each has its erasures in memory meanwhile. */
+const PARTITIONS_AT_ONCE_MAX = 8;
 
-/** When the partitions of a node erase: in common rounds and one at a time, so that the disk is mostly left alone. */
+/** When the partitions of a node erase: in common rounds, so that the disk is mostly left alone. */
 export class ErasureRounds extends Semaphore {
   private readonly clock: Clock;
   private readonly startedAtMs: number;
@@ -40,7 +42,7 @@ export class ErasureRounds extends Semaphore {
 
   /** @param withinMs removed data is gone from disk within this time, unless clearing it takes more than half of it */
   constructor(clock: Clock, withinMs: number) {
-    super(1);
+    super(PARTITIONS_AT_ONCE_MAX);
     this.clock = clock;
     this.startedAtMs = clock.monotonicMs();
     this.intervalMs = withinMs / 2;

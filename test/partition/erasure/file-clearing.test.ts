@@ -17,9 +17,11 @@ beforeEach(() => {
   storage = {
     scansBegun: 7,
     scansEnded: 7,
-    compact: async ({ start }) => {
-      compacted.push(start[0]!);
-      storage.scansBegun += begunMeanwhile;
+    compact: async (ranges) => {
+      for (const { start } of [ranges].flat()) {
+        compacted.push(start[0]!);
+        storage.scansBegun += begunMeanwhile;
+      }
     },
   };
   clearing = new FileClearing(RANGES);
@@ -54,10 +56,10 @@ describe('rows that were deleted', () => {
     expect(compacted).toEqual([0xff, 1, 2, 0xff]);
   });
 
-  it('are begun anew with when it was stopped in between', async () => {
-    let looks = 0;
-    expect(await clearing.goOn(storage, () => ++looks > 1)).toBe(false);
+  it('are compacted by the next call if the first one was stopped', async () => {
+    expect(await clearing.goOn(storage, () => true)).toBe(false);
+    expect(compacted).toEqual([0xff]);
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([0xff, 1, 1, 2, 0xff]);
+    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
   });
 });

@@ -93,8 +93,9 @@ export class EraseSchedule implements LogErasure {
   /** Clears the slots of replicas that have left. Returns true if a slot still waits for open scans to end. */
   private async clearSlots(): Promise<boolean> {
     try {
-      return !(await this.options.slots.clear(() => this.stopping.signal.aborted));
+      return !(await this.options.slots.clear(this.stopping.signal));
     } catch (error) {
+      if (this.stopping.signal.aborted) return false;
       const { code, message } = RingfoldError.from(error);
       this.options.logger.warn({ code }, `clearing replicas that have left failed: ${message}`);
       // Trying again every second would only repeat the warning.

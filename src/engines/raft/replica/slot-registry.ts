@@ -1,5 +1,6 @@
 import { decodeSlots, encodeSlots, type Slots } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { untilAborted } from '../../../lib/async/on-abort.js';
 import { FileClearing } from '../../../partition/erasure/file-clearing.js';
 import { SLOTS_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
@@ -9,7 +10,7 @@ import { refusalToStart } from './fatal-damage.js';
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;
-/** The most slots in one compaction. A compaction cannot be interrupted, and other erasures wait for it. */
+/** The most slots in one compaction. Other erasures wait for it. */
 const SLOTS_PER_RUN_MAX = 16;
 
 /**
@@ -88,15 +89,17 @@ export class SlotRegistry {
   }
 
   /**
-   * Clears the discarded slots until `isStopped` returns true. Returns false if a slot still waits for scans to end.
+   * Clears the discarded slots until `signal` is aborted. Returns false if a slot still waits for scans to end.
+   * @throws the signal's reason during a compaction, which it does not wait for
    * @throws STORAGE_DAMAGED after the other slots are cleared, if one has an unreadable block
    */
-  async clear(isStopped: () => boolean): Promise<boolean> {
+  async clear(signal: AbortSignal): Promise<boolean> {
+    const isStopped = () => signal.aborted;
     // Delete first, so that no slot's rows wait for the compactions of the slots before it.
     const damage = await this.emptyDiscarded(isStopped);
     for (const [run, files] of this.emptied) {
       if (isStopped()) break;
-      if (!(await files.goOn(this.storage, isStopped))) continue;
+      if (!(await untilAborted(files.goOn(this.storage, isStopped), signal))) continue;
       await this.writes.write((batch) => {
         for (const slot of run) this.discarded.delete(slot);
         this.put(batch);

@@ -139,7 +139,7 @@ describe('a snapshot that is switched on', () => {
     node.slots.abandon(slot);
     await node.replicas.remove(GROUP, LEARNER);
     expect(await node.rowsIn(slot)).toBeGreaterThan(0);
-    await node.slots.clear(() => false);
+    await node.slots.clear(new AbortController().signal);
     expect([await node.rowsIn(slot), await node.rowsIn(replica.slot)]).toEqual([0, 0]);
   });
 
@@ -229,7 +229,7 @@ describe('a replica that a split has made, and whose place could not be read', (
     await waitUntil(() => node.replicas.get(child) !== undefined, 'a replica is opened');
     await node.make(LEARNER + 1, child);
     expect(await node.rowsIn(made.copy.slot)).toBeGreaterThan(0);
-    await node.slots.clear(() => false);
+    await node.slots.clear(new AbortController().signal);
     expect(await node.rowsIn(made.copy.slot)).toBe(0);
   });
 });
@@ -257,7 +257,7 @@ describe('a replica that could not be opened, since what its group is about is n
     expect([node.replica, node.isFilled(slot)]).toEqual([undefined, true]);
     node.isRecordKnown = true;
     await node.make(LEARNER + 1);
-    await node.slots.clear(() => false);
+    await node.slots.clear(new AbortController().signal);
     expect(node.isFilled(slot)).toBe(false);
   });
 });
@@ -311,7 +311,7 @@ describe('a replica that a failed read keeps from being opened', () => {
       'it leaves',
     );
     node.isUnreadable = false;
-    await node.slots.clear(() => false);
+    await node.slots.clear(new AbortController().signal);
     expect(await node.rowsIn(slot)).toBe(0);
     // Its id is not given away again.
     node.hear(LEARNER, heartbeat);

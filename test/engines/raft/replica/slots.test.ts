@@ -35,7 +35,9 @@ const UNREADABLE = {
 };
 
 const open = () => new SlotRegistry(storage, writes);
-const going = () => false;
+const going = new AbortController().signal;
+const stoppedWhen = (get: () => boolean) =>
+  Object.defineProperty(new AbortController().signal, 'aborted', { get });
 const commitKey = (slot: number, name: string) =>
   Buffer.concat([new SlotKeys(slot).all('commit').start, Buffer.from(name)]);
 
@@ -141,7 +143,7 @@ describe('the registry of slots', () => {
     registry.abandon(slot);
     await fill(slot, 2500);
     let looks = 0;
-    await registry.clear(() => ++looks > 3);
+    await registry.clear(stoppedWhen(() => ++looks > 3));
     expect(await slotsWithRows()).toEqual([slot]);
     await open().clear(going);
     expect(await slotsWithRows()).toEqual([]);
@@ -245,7 +247,7 @@ describe('the registry of slots, while deletions wait in the write-ahead log', (
   it('gets past a damaged row that it has deleted', async () => {
     const { disk, registry, slot, counts, rowsLeft } = await flushedSlot(5);
     await damage(disk.store, commitKey(slot, '1'), commitKey(slot, '3'));
-    expect(await registry.clear(() => counts.batches > 20)).toBe(true);
+    expect(await registry.clear(stoppedWhen(() => counts.batches > 20))).toBe(true);
     expect(await rowsLeft()).toEqual([]);
   });
 
