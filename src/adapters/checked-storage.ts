@@ -110,6 +110,10 @@ export class CheckedStorage implements RecoverableStorage {
     return this.#scans.ended;
   }
 
+  get owesCompaction(): boolean {
+    return this.#store.owesCompaction === true;
+  }
+
   get overgrownManifestBytes(): number | undefined {
     return this.#store.overgrownManifestBytes;
   }

@@ -19,6 +19,8 @@ export interface KeyValueStore {
   batch(): WriteBatch;
   /** Rewrites the ranges so that overwritten and deleted rows are gone from disk when it resolves. */
   compact(ranges: ByteRanges): Promise<void>;
+  /** Whether a deleted key may still be on disk because of a scan. Call `compact` again after the open scans have ended. */
+  readonly owesCompaction?: boolean;
   /** The range's approximate size on disk, without the latest writes. Absent for a store without a disk. */
   sizeBytes?(range: ByteRange): Promise<number>;
   /** The size of LevelDB's MANIFEST, while it is past its bound and the store cannot be reopened to shrink it. */

@@ -30,6 +30,8 @@ export interface PartitionStorage {
    * @param skipsLog for rows that an earlier call has cleared from the log. Each clearing flushes and zeroes all of it.
    */
   compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void>;
+  /** As KeyValueStore.owesCompaction. */
+  readonly owesCompaction?: boolean;
 }
 
 /**

@@ -15,7 +15,9 @@ import { freeBytesOf, writeDurably } from '../../lib/system/directories.js';
 import { systemFailureOf } from '../../lib/system/system-failure.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Storage } from '../../ports/storage.js';
+import { openError } from '../checked-storage/storage-errors.js';
 import { CheckedStorage } from '../checked-storage.js';
+import { toStoreError } from '../level/level-errors.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
 import { type CheckProgress, verifyFiles } from '../leveldb/verify-files.js';
 import { shrinkManifest } from '../leveldb/write-manifest.js';
@@ -99,7 +101,10 @@ async function open(
     const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
     return {
       storage: await openStore(),
-      reopen: () => shrinkManifest(layout.store).then(openStore),
+      reopen: () =>
+        shrinkManifest(layout.store).then(openStore, (thrown) =>
+          Promise.reject(openError(toStoreError(thrown))),
+        ),
       hasRoom,
       freeBytes,
       markSuspect,

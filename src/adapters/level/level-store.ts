@@ -37,6 +37,7 @@ export interface LevelDatabase extends BatchTarget {
   /** Any write that the compaction makes must go through the gate. */
   compact?(ranges: readonly ByteRange[]): Promise<void>;
   sizeBytes?(range: ByteRange): Promise<number>;
+  readonly owesCompaction?: boolean;
   readonly overgrownManifestBytes?: number | undefined;
   /** Called before each write, which waits for the returned promise. */
   untilWriteIsSafe?(): Promise<void>;
@@ -83,6 +84,10 @@ export class LevelStore<Database extends LevelDatabase> implements KeyValueStore
 
   close(): Promise<void> {
     return this.#lifecycle.close();
+  }
+
+  get owesCompaction(): boolean {
+    return this.#lifecycle.resourceIfOpen?.database.owesCompaction === true;
   }
 
   get overgrownManifestBytes(): number | undefined {

@@ -13,10 +13,13 @@ import type { Fragment } from './verify/read-log-file.js';
 /** The largest unit that every disk writes whole or not at all. */
 const SECTOR_SIZE_BYTES = 512;
 const CRC_SIZE_BYTES = 4;
-const PATCHES_PER_TURN = 500;
+const KEYS_PER_TURN = 500;
 
-/** Bytes to be written at an offset of MANIFEST. */
-type Patch = Fragment;
+/** A key of an edit. It lies in the memory of the edit's record. */
+interface CopiedKey {
+  readonly internalKey: Uint8Array;
+  readonly edit: RecordedEdit;
+}
 
 /**
  * Removes the keys that LevelDB copies into its own bookkeeping, while the database stays open. Keys hold customer ids,
@@ -36,10 +39,10 @@ type Patch = Fragment;
 export class KeyScrubber {
   readonly #manifestPath: string;
   readonly #directory: string;
-  /** The patches that the next scrub writes. */
-  #duePatches: Patch[] = [];
-  /** The patches that wait for a table to be deleted, by its number. */
-  readonly #tablePatches = new Map<number, Patch[]>();
+  /** The keys that the next scrub overwrites. */
+  #dueKeys: CopiedKey[] = [];
+  /** The keys that wait for a table to be deleted, by its number. */
+  readonly #tableKeys = new Map<number, CopiedKey[]>();
 
   /** Create a new scrubber each time the database is opened, because LevelDB then starts a new MANIFEST. */
   constructor(manifestPath: string) {
@@ -49,15 +52,12 @@ export class KeyScrubber {
 
   /** Records where an edit has its keys. Call it once for each edit of MANIFEST. */
   record(edit: RecordedEdit): void {
-    const patchesOf = (internalKey: Uint8Array) => partsOf(userKey(asBuffer(internalKey)), edit).map(blanked);
-    this.#duePatches.push(...edit.compactionPointers.flatMap(patchesOf));
+    for (const internalKey of edit.compactionPointers) this.#dueKeys.push({ internalKey, edit });
     for (const { number, internalKeys } of edit.addedTables) {
       // A table that moves to another level is named again.
-      const earlier = this.#tablePatches.get(number) ?? [];
-      this.#tablePatches.set(
-        number,
-        earlier.concat(patchesOf(internalKeys.first), patchesOf(internalKeys.last)),
-      );
+      const keys = this.#tableKeys.get(number) ?? [];
+      keys.push({ internalKey: internalKeys.first, edit }, { internalKey: internalKeys.last, edit });
+      this.#tableKeys.set(number, keys);
     }
   }
 
@@ -68,17 +68,18 @@ export class KeyScrubber {
   async scrub(live: LiveFiles): Promise<void> {
     await this.#scrubLogs();
     await this.#takeDeletedTables(live);
-    if (this.#duePatches.length === 0) return;
+    if (this.#dueKeys.length === 0) return;
     const file = await open(this.#manifestPath, 'r+');
     try {
-      for (const patches of batchesOf(this.#duePatches, PATCHES_PER_TURN)) {
+      for (const keys of batchesOf(this.#dueKeys, KEYS_PER_TURN)) {
+        const patches = keys.flatMap(partsOf).map(blanked);
         // Write synchronously. These small writes go to cached pages, and in the thread pool they would queue with
         // commits.
         for (const { offset, bytes } of patches) writeSync(file.fd, bytes, 0, bytes.length, offset);
         await nextTurn();
       }
       await file.datasync();
-      this.#duePatches = [];
+      this.#dueKeys = [];
     } finally {
       await file.close();
     }
@@ -92,21 +93,22 @@ export class KeyScrubber {
   }
 
   /**
-   * Makes the patches due for the tables whose files are gone. LevelDB deletes a file only once the edit that drops the
+   * Makes the keys due for the tables whose files are gone. LevelDB deletes a file only once the edit that drops the
    * table is durable. Until then, it would need the table's keys again after a power loss.
    */
   async #takeDeletedTables(live: LiveFiles): Promise<void> {
     const { tables } = dataFiles(await readdir(this.#directory));
-    for (const [number, ofTable] of this.#tablePatches) {
+    for (const [number, ofTable] of this.#tableKeys) {
       if (live.tables.has(number) || tables.has(number)) continue;
-      this.#duePatches.push(...ofTable);
-      this.#tablePatches.delete(number);
+      this.#dueKeys.push(...ofTable);
+      this.#tableKeys.delete(number);
     }
   }
 }
 
 /** Finds a key of an edit in the fragments that its record was joined from. */
-function partsOf(key: Buffer, { record, fragments }: RecordedEdit): Fragment[] {
+function partsOf({ internalKey, edit: { record, fragments } }: CopiedKey): Fragment[] {
+  const key = userKey(asBuffer(internalKey));
   let start = key.byteOffset - record.byteOffset;
   const parts: Fragment[] = [];
   for (const { offset, bytes } of fragments) {
@@ -122,7 +124,7 @@ function partsOf(key: Buffer, { record, fragments }: RecordedEdit): Fragment[] {
  * Zeros in place of `part`, except for the last four bytes in each sector. These are chosen so that the sector's share
  * keeps its CRC32C. The record's checksum therefore stays valid, whichever sectors reach the disk before a power loss.
  */
-function blanked({ offset, bytes: part }: Fragment): Patch {
+function blanked({ offset, bytes: part }: Fragment): Fragment {
   const bytes = Buffer.from(part);
   for (let start = 0; start < bytes.length; ) {
     const end = Math.min(bytes.length, start + SECTOR_SIZE_BYTES - ((offset + start) % SECTOR_SIZE_BYTES));

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { StoreError } from '../../ports/key-value-store.js';
 import type { WriteGate } from '../level/write-gate.js';
-import { Compactions, type NativeLevel } from './compaction.js';
+import { Compactions } from './compaction.js';
 import { KeyScrubber } from './key-scrubber.js';
 import type { LevelDbSettings } from './leveldb-options.js';
-import { ScannedLevel } from './scanned-level.js';
+import { type NativeLevel, ScannedLevel } from './scanned-level.js';
 import { manifestName } from './verify/file-names.js';
 import { type LiveFiles, ManifestReader } from './verify/manifest.js';
 
@@ -20,7 +20,7 @@ export class LevelDbInstance {
 
   private constructor(database: NativeLevel, manifestPath: string, gate: WriteGate) {
     this.level = new ScannedLevel(database);
-    this.compactions = new Compactions(database, gate, () => this.liveFiles());
+    this.compactions = new Compactions(this.level, gate, () => this.liveFiles());
     this.#scrubber = new KeyScrubber(manifestPath);
     this.#manifest = new ManifestReader(manifestPath, (edit) => this.#scrubber.record(edit));
   }

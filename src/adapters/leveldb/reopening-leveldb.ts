@@ -35,6 +35,11 @@ export class ReopeningLevelDb implements LevelDatabase {
   #standIn: StandIn | undefined;
   /** The compaction that waits for its turn. Further calls add their ranges to it. */
   #next: { ranges: ByteRange[]; done: Promise<void> } | undefined;
+  /**
+   * Work that earlier compactions have left until some scans end: ranges to compact again, or just files to delete. The
+   * next compaction after those scans does it.
+   */
+  #owed: { ranges: readonly ByteRange[]; isDue: () => boolean }[] = [];
   #writeCount = 0;
 
   private constructor(settings: LevelDbSettings, gate: WriteGate, instance: LevelDbInstance) {
@@ -53,6 +58,10 @@ export class ReopeningLevelDb implements LevelDatabase {
       throw thrown;
     }
     return new ReopeningLevelDb(settings, gate, instance);
+  }
+
+  get owesCompaction(): boolean {
+    return this.#owed.length > 0;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -93,7 +102,8 @@ export class ReopeningLevelDb implements LevelDatabase {
     try {
       await this.#instance.level.database.close();
     } finally {
-      await this.#turns.run(async () => await this.#standIn?.remove());
+      // If this fails, the next open removes the stand-in.
+      await this.#turns.run(async () => await this.#standIn?.remove()).catch(() => undefined);
     }
   }
 
@@ -103,8 +113,17 @@ export class ReopeningLevelDb implements LevelDatabase {
     // After a failed write or reopen, this fails with the same error.
     await this.#gate.run(async () => undefined);
     await this.#removeIdleStandIn();
-    await this.#instance.compactions.compact(ranges);
+    const { compactions, level } = this.#instance;
+    const due = this.#owed.filter(({ isDue }) => isDue());
+    const repeated = due.flatMap((owed) => owed.ranges);
+    const left = await compactions.compact(ranges.concat(repeated));
+    // A scan may hold on to the tables that the repeat has replaced, so their files are owed next.
+    const isOwed = left.length > 0 || repeated.length > 0;
+    const isDue = level.watchOpenScans();
     await this.#instance.scrub();
+    this.#owed = this.#owed
+      .filter((owed) => !due.includes(owed))
+      .concat(isOwed ? [{ ranges: left, isDue }] : []);
     await this.#boundManifest();
   }
 
@@ -139,21 +158,20 @@ export class ReopeningLevelDb implements LevelDatabase {
     const instance = this.#instance;
     const standIn = new StandIn(this.#settings.directory);
     this.#standIn = standIn;
-    const linkTables = () => standIn.linkTables(() => instance.liveFiles());
+    const linkAllRows = async () =>
+      (await instance.compactions.flush()) ? await standIn.linkTables(() => instance.liveFiles()) : undefined;
     // Most of the work is done before writes are held. A file system without hard links fails here.
-    await instance.compactions.flush();
-    if (await linkTables().catch(() => undefined)) {
+    if (await linkAllRows().catch(() => undefined)) {
       await this.#gate.run(async () => {
-        await instance.compactions.flush();
-        await instance.compactions.checkByWriting();
-        const reader = await linkTables()
-          .then((live) => standIn.open(live))
+        const reader = await linkAllRows()
+          .then((live) => live && standIn.open(live))
           .catch(() => undefined);
         if (reader !== undefined) await this.#reopenBehind(reader);
       });
     }
     standIn.retire();
-    await this.#removeIdleStandIn();
+    // The next compaction tries again, and fails rather than leave the links.
+    await this.#removeIdleStandIn().catch(() => undefined);
   }
 
   /** If LevelDB does not open again, reads stay with the stand-in, as they go on after any failed write. */

@@ -1,5 +1,7 @@
+import type { ClassicLevel } from 'classic-level';
 import type { RowIterator, RowIteratorOptions } from '../level/level-store.js';
-import type { NativeLevel } from './compaction.js';
+
+export type NativeLevel = ClassicLevel<Uint8Array, Uint8Array>;
 
 /** A database that knows which of its scans are open, because closing it would break them off. */
 export class ScannedLevel {
@@ -19,6 +21,12 @@ export class ScannedLevel {
   get oldestScanAgeMs(): number {
     for (const { beganAtMs } of this.#scans) return performance.now() - beganAtMs;
     return 0;
+  }
+
+  /** Returns a function that says whether the scans that are open now have ended. */
+  watchOpenScans(): () => boolean {
+    const open = [...this.#scans];
+    return () => !open.some((scan) => this.#scans.has(scan));
   }
 
   iterator(options: RowIteratorOptions): RowIterator {

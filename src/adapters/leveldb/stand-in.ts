@@ -1,8 +1,7 @@
 import { link, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
-import type { NativeLevel } from './compaction.js';
-import { ScannedLevel } from './scanned-level.js';
+import { type NativeLevel, ScannedLevel } from './scanned-level.js';
 import { dataFiles } from './verify/file-names.js';
 import type { LiveFiles } from './verify/manifest.js';
 import { writeManifest } from './write-manifest.js';
@@ -59,7 +58,7 @@ export class StandIn {
     return this.#level;
   }
 
-  /** Removes it once its scans have ended. The next call of `remove` reports a failure. */
+  /** Removes it once its scans have ended. After a failure, the next call of `remove` tries again. */
   retire(): void {
     Promise.resolve(this.#level?.untilIdle())
       .then(() => this.remove())
@@ -68,9 +67,12 @@ export class StandIn {
 
   /** Closes it and deletes its directory, also one that a crash has left. The links would keep erased rows on disk. */
   remove(): Promise<void> {
-    this.#removal ??= Promise.resolve(this.#level?.database.close()).then(() =>
-      rm(this.#directory, { recursive: true, force: true }),
-    );
+    this.#removal ??= Promise.resolve(this.#level?.database.close())
+      .then(() => rm(this.#directory, { recursive: true, force: true }))
+      .catch((thrown) => {
+        this.#removal = undefined;
+        throw thrown;
+      });
     return this.#removal;
   }
 

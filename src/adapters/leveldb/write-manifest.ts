@@ -1,5 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { batchesOf } from '../../lib/async/batches.js';
 import { writeDurably } from '../../lib/system/directories.js';
 import { logOf, varint } from './encodings.js';
 import { fileNumberAfter } from './verify/file-names.js';
@@ -8,6 +10,7 @@ import { type CheckProgress, namesIn, readLiveFiles } from './verify-files.js';
 
 /** LevelDB needs about four times this much memory to replay a MANIFEST of this size. */
 const REPLAYED_SIZE_BYTES_MAX = 16 * 1024 * 1024;
+const TABLES_PER_TURN = 250;
 
 /**
  * Replaces a large MANIFEST with one that only lists the live files. No process may have the store open.
@@ -39,12 +42,16 @@ export async function writeManifest(directory: string, live: LiveFiles): Promise
       varint(TAG[field as keyof typeof numbers]),
       varint(value),
     ]),
-    ...[...tables.values()].flatMap((table) => [
+  ];
+  for (const some of batchesOf([...tables.values()], TABLES_PER_TURN)) {
+    const fields = some.flatMap((table) => [
       ...[TAG.newFile, table.level, table.number, table.sizeBytes].map(varint),
       ...withLength(table.internalKeys.first),
       ...withLength(table.internalKeys.last),
-    ]),
-  ];
+    ]);
+    edit.push(Buffer.concat(fields));
+    await nextTurn();
+  }
   const name = `MANIFEST-${String(number).padStart(6, '0')}`;
   // LevelDB deletes a temporary file of this name if a crash leaves it. It would hold keys.
   const temporary = join(directory, `${number}.dbtmp`);

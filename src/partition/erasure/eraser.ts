@@ -31,7 +31,7 @@ export const ERASURES_PER_COMPACTION_MAX = 10_000;
  * With more customers than this, everything from the first of them to the last is compacted. With fewer, the store
  * decides which of their ranges to join.
  */
-const HASHES_APART_MAX = 500;
+const HASHES_APART_MAX = 100;
 
 /** The kinds of rows that a removed stream leaves behind. */
 const STREAM_ROW_KINDS = kindsWhere('removal', 'stream');

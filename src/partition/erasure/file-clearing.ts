@@ -1,7 +1,7 @@
-import type { ByteRange, PartitionScope } from '../partition-scope.js';
+import type { ByteRange, PartitionStorage } from '../../ports/storage.js';
 
 /** The files of a store. A scope offers this, and so does `Storage`. */
-type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;
+type Files = Pick<PartitionStorage, 'scansBegun' | 'scansEnded' | 'compact' | 'owesCompaction'>;
 
 /** Compacting this empty range clears the write-ahead log, and makes the store delete files that it no longer needs. */
 const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
@@ -44,6 +44,7 @@ export class FileClearing {
     }
     if (isStopped() || files.scansEnded < this.compactedAt) return false;
     await files.compact(NO_ROWS, SKIPS_LOG);
-    return true;
+    this.compactedAt = files.scansBegun;
+    return !files.owesCompaction;
   }
 }

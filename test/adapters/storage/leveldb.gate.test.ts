@@ -139,6 +139,24 @@ describe('compaction', () => {
     await store.close();
   });
 
+  test.each([false, true])(
+    'leaves no deleted key because of a scan that began after the deletion (a row stays: %s)',
+    async (staysOne) => {
+      const { store, directory } = await opened();
+      await write(store, { [`m-${SECRET}`]: 'x', ...(staysOne && { mz: 'stays' }) });
+      await store.compact(RANGE);
+      await write(store, { [`m-${SECRET}`]: undefined });
+      const scan = store.scan({ start: bytes('a'), end: bytes('b') });
+      await store.compact(RANGE);
+      expect(store.owesCompaction).toBe(!staysOne);
+      await scan.close();
+      do await store.compact([]);
+      while (store.owesCompaction);
+      expect(await filesHolding(directory, SECRET)).toEqual([]);
+      await store.close();
+    },
+  );
+
   test.each([1, 2, 3, 4, 5, 6])('leaves nothing among many tables and levels (seed %i)', async (seed) => {
     const { store, directory } = await opened();
     const random = seededPrng(seed);

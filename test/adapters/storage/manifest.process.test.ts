@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, watch } from 'node:fs';
+import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import { verifyFiles } from '../../../src/adapters/leveldb/verify-files.js';
 import { connect } from '../../../src/client/index.js';
-import { currentManifest, padManifest, SMALL_LEVELDB } from '../../support/leveldb-files.js';
+import { currentManifest, fileNames, padManifest, SMALL_LEVELDB } from '../../support/leveldb-files.js';
 import { reportNotTested } from '../../support/not-tested.js';
 import { startRingfold, succeed } from '../../support/ringfold-process.js';
 import { ALL_KEYS, bytes, scanTexts, write } from '../../support/rows.js';
@@ -99,6 +100,19 @@ test('if the disk fills during a reopen, reads go on, writes say full, and the n
   expect(await verifyFiles(directory)).toEqual([]);
   await store.open();
   expect(await scanTexts(store, ALL_KEYS)).toEqual([['a', 'stays']]);
+});
+
+test('a compaction fails if LevelDB cannot begin a new write-ahead file, which LevelDB does not report', async () => {
+  const directory = await temporaryDirectory();
+  const store = new LevelDbStore({ directory });
+  await store.open();
+  onTestFinished(() => store.close());
+  await write(store, { a: 'in memory' });
+  // A link to nowhere takes the name of the next file.
+  const [current] = await fileNames(directory, /\.log$/);
+  const next = `${String(Number.parseInt(current!, 10) + 1).padStart(6, '0')}.log`;
+  await symlink(join(directory, 'missing', 'file'), join(directory, next));
+  await expect(store.compact([])).rejects.toMatchObject({ reason: 'full' });
 });
 
 test('a store on a nearly full disk is not reopened, and says so', async (context) => {

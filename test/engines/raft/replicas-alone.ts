@@ -313,7 +313,7 @@ export class ReplicasAlone {
       },
       batch: () => storage().batch(),
       commit: (batch) => storage().commit(batch),
-      compact: (range, skipsLog) => storage().compact(range, skipsLog),
+      compact: (ranges, skipsLog) => storage().compact(ranges, skipsLog),
       sizeBytes: (range) => storage().sizeBytes(range),
       close: () => storage().close(),
     };

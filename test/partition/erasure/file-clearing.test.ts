@@ -56,6 +56,12 @@ describe('rows that were deleted', () => {
     expect(compacted).toEqual([0xff, 1, 2, 0xff]);
   });
 
+  it('stay while the store owes a compaction', async () => {
+    expect(await clearing.goOn({ ...storage, owesCompaction: true }, going)).toBe(false);
+    expect(await clearing.goOn(storage, going)).toBe(true);
+    expect(compacted).toEqual([0xff, 1, 2, 0xff, 0xff]);
+  });
+
   it('are compacted by the next call if the first one was stopped', async () => {
     expect(await clearing.goOn(storage, () => true)).toBe(false);
     expect(compacted).toEqual([0xff]);
