@@ -40,6 +40,8 @@ export class LocalPartitions {
   private readonly logger: Logger;
   private readonly sharedJobs: Job[] = [];
   private readonly partitions = new Map<number, Partition>();
+  /** Copies that were given up, and the time of the oldest erasure that each had left undone. */
+  #givenUp: { slot: number; oldestAtMs: number }[] = [];
 
   constructor(engine: Engine, environment: NodeEnvironment, logger: Logger) {
     this.engine = engine;
@@ -89,7 +91,8 @@ export class LocalPartitions {
   }
 
   get erasureStatus(): ErasureStatus {
-    return this.environment.erasureRounds.statusOf(this.all().map(({ erasure }) => erasure));
+    const jobs = this.all().map(({ erasure }) => erasure);
+    return this.environment.erasureRounds.statusOf([...jobs, ...this.#uncleared()]);
   }
 
   /** Runs the job on every partition. Call it before the engine opens. */
@@ -140,6 +143,9 @@ export class LocalPartitions {
 
   /** Serves the partition from this copy; undefined when there is none any more. */
   set(number: number, partition: Partition | undefined): void {
+    const old = this.partitions.get(number);
+    if (old !== undefined)
+      this.#givenUp = [...this.#uncleared(), { slot: old.keys.slot, oldestAtMs: old.erasure.oldestAtMs }];
     if (partition === undefined) this.partitions.delete(number);
     else this.partitions.set(number, partition);
   }
@@ -148,6 +154,10 @@ export class LocalPartitions {
   clearCaches(): void {
     this.environment.foldCache.clear();
     this.environment.customerCache.clear();
+  }
+
+  #uncleared() {
+    return this.#givenUp.filter(({ slot }) => this.engine.admin.isClearing?.(slot));
   }
 
   /** Any partition with the same ancestor may have had the customers before a split. */

@@ -189,6 +189,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   readonly unsteadyNodeIds?: readonly string[];
   /** This node's files may have rows outside its open copies: of a replica that is arriving, has left, or cannot be opened. */
   readonly hasUnservedRows: boolean;
+  /** Whether the rows of a copy that was given up are still in the files. Absent if the engine leaves no such rows. */
+  isClearing?(slot: number): boolean;
   /** As `Storage.overgrownManifestBytes`. */
   readonly overgrownManifestBytes?: number | undefined;
   /** The status of the external database. Absent for an engine that keeps the data itself. */

@@ -10,7 +10,8 @@ import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, aRemove, aWrite } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, register, STAYING } from './support/customers.js';
-import { GROUP, nodesByRole } from './support/steps.js';
+import { leaveBehind, SHORT_LOG } from './support/log-entries.js';
+import { discardedSlots, GROUP, nodesByRole } from './support/steps.js';
 import type { StoryNode } from './support/story-node.js';
 
 const WITHIN_MS = 4000;
@@ -187,4 +188,22 @@ test('a removal counts until the old partition has cleared what the split has le
   reads.end();
   await cluster.pass(WITHIN_MS);
   expect(ageOn(a)).toBe(0);
+});
+
+test('a removal counts until a replica that a snapshot has replaced is cleared', async () => {
+  const cluster = new Cluster({ settings: { ...settings, ...SHORT_LOG } });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = await nodesByRole(cluster);
+  const { slot } = follower.disk.placeOf(GROUP);
+  const rounds = holdRounds(follower);
+  await placeAndRemove(cluster, leader, 'ada');
+  await cluster.pass(WITHIN_MS);
+  await leaveBehind(cluster, { leader, follower }, 'bob');
+  await cluster.eventually('a snapshot replaces the slot', () => discardedSlots(follower).includes(slot));
+  await cluster.pass(500);
+  expect(ageOn(follower)).toBeGreaterThan(WITHIN_MS);
+
+  rounds.end();
+  await cluster.pass(WITHIN_MS);
+  expect([ageOn(follower), discardedSlots(follower)]).toEqual([0, []]);
 });

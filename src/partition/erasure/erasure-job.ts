@@ -50,7 +50,7 @@ export class ErasureRounds extends Semaphore {
     this.#withinMs = withinMs;
   }
 
-  /** @param jobs the jobs of all partitions on the node */
+  /** @param jobs the jobs of all copies in the node's files */
   statusOf(jobs: readonly Pick<ErasureJob, 'oldestAtMs'>[]): ErasureStatus {
     const oldestAtMs = Math.min(...jobs.map((job) => job.oldestAtMs));
     return {

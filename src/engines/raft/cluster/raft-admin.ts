@@ -43,7 +43,7 @@ export interface RaftAdminOptions {
   reconciler: Reconciler;
   judge: Pick<HealthJudge, 'unsteadyNodeIds'>;
   commands: PartitionCommands;
-  slots: Pick<SlotRegistry, 'hasDiscarded'>;
+  slots: Pick<SlotRegistry, 'hasDiscarded' | 'isDiscarded'>;
   storage: Pick<Storage, 'overgrownManifestBytes'>;
   stopping: AbortSignal;
 }
@@ -77,6 +77,10 @@ export class RaftAdmin implements EngineAdmin {
     return (
       slots.hasDiscarded || groups.replicas.areSomeToBeOpened || [...groups.replicas.all()].some(isStopped)
     );
+  }
+
+  isClearing(slot: number): boolean {
+    return this.options.slots.isDiscarded(slot);
   }
 
   get overgrownManifestBytes(): number | undefined {

@@ -48,6 +48,10 @@ export class SlotRegistry {
     return this.discarded.size > 0;
   }
 
+  isDiscarded(slot: number): boolean {
+    return this.discarded.has(slot);
+  }
+
   /** Returns the later slots that are not marked for clearing. Each is in use, or was cleared earlier. */
   allocatedAfter(slot: number): number[] {
     const later = Array.from({ length: Math.max(0, this.nextSlot - slot - 1) }, (_, at) => slot + 1 + at);
