@@ -6,7 +6,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
-import { saveCheckpoints } from '../write/save-checkpoints.js';
+import { isWorthSaving, saveCheckpoints } from '../write/save-checkpoints.js';
 import {
   type Beginning,
   checkAlike,
@@ -121,11 +121,11 @@ export class SavedPosition {
   }
 
   /** Time until the position is to be saved; infinite while it stands still. */
-  dueInMs({ fromIndex, scan }: Cursor): number {
+  dueInMs(cursor: Cursor): number {
     if (this.requested !== undefined) return 0;
     const waitedMs = this.context.scope.clock.monotonicMs() - this.savedAtMs;
     if (this.hasFinished) return SAVE_INTERVAL_MS - waitedMs;
-    const hasMoved = scan !== undefined || fromIndex > this.savedIndex;
+    const hasMoved = isWorthSaving(this.context.scope, cursor, this.savedIndex);
     return hasMoved ? IDLE_SAVE_INTERVAL_MS - waitedMs : Number.POSITIVE_INFINITY;
   }
 

@@ -4,6 +4,22 @@ import type { SetEntry } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import type { PartitionScope } from '../partition-scope.js';
 
+/** A checkpoint is saved after this many entries without events, so that it stays within the journal. */
+export const EMPTY_ENTRIES_MAX = 1024;
+
+/**
+ * Whether a cursor has passed enough since `savedIndex` to be saved. A few entries without events are not enough: a
+ * save is such an entry, so the checkpoints of an idle partition would keep each other saving.
+ */
+export function isWorthSaving(
+  { tail }: PartitionScope,
+  { fromIndex, scan }: Cursor,
+  savedIndex: number,
+): boolean {
+  if (scan !== undefined || fromIndex - savedIndex >= EMPTY_ENTRIES_MAX) return true;
+  return fromIndex > savedIndex && tail.countAfter(savedIndex) !== 0;
+}
+
 /**
  * Moves checkpoints of views or consumers to `cursor`, together with their rows, and waits until that can be read.
  * Returns false if nothing was changed because another leader has moved one of them since it was read.

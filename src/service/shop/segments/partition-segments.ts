@@ -17,6 +17,7 @@ import { Pacer } from '../../../partition/consumers/loop-pacer.js';
 import { Feed } from '../../../partition/feed/feed.js';
 import type { PartitionScope } from '../../../partition/partition-scope.js';
 import type { ViewsJob } from '../../../partition/views/views-job.js';
+import { isWorthSaving } from '../../../partition/write/save-checkpoints.js';
 import { idleMsOf, sleep } from '../../../ports/clock.js';
 import { buildBackfill, buildReport, withFinishedBuild, withNeededBuild } from './builds.js';
 import { type EvaluationParts, Evaluations, failed } from './evaluations.js';
@@ -258,7 +259,7 @@ export class PartitionSegments implements Home {
 
   private async saveIfDue(): Promise<void> {
     const { scope, position, saved } = this;
-    const hasMoved = position.scan !== undefined || position.fromIndex > saved.index;
+    const hasMoved = isWorthSaving(scope, position, saved.index);
     const hasWorked = this.hasUnsavedWork || saved.asOfMs < Math.min(this.admittedAtMs, this.progress.asOfMs);
     const intervalMs = hasWorked ? SAVE_MS : hasMoved ? IDLE_SAVE_MS : NEVER;
     if (scope.clock.monotonicMs() - saved.atMs >= intervalMs) await this.save();
