@@ -38,7 +38,7 @@ export interface TakeRequest {
   /** The most deliveries that the process handles at once. */
   readonly capacity: number;
   readonly waitMs: number;
-  /** The highest id received. Deliveries from a lost answer are sent again. */
+  /** The id of the last delivery received. Deliveries from a lost answer are sent again. */
   readonly receivedId: number;
   /** The process is ending, so its unfinished deliveries go to other processes at once. */
   readonly isLeaving: boolean;

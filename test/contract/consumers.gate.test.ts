@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { Delivery } from '../../src/core/consumers.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
@@ -35,6 +36,26 @@ describe('handing out', () => {
     expect(new Set(keys).size).toBe(2);
     await mail.restart();
     expect((await mail.take(2)).map(({ key }) => key).sort()).toEqual(keys.sort());
+  });
+
+  it('goes on when a process has used up the 32 bits of delivery ids', async () => {
+    const mail = await openConsumedNode();
+    const lastId = 2 ** 32 - 1;
+    const idsOf = (taken: readonly Delivery[]) => taken.map(({ id }) => id);
+    await mail.ask({ receivedId: lastId - 1 });
+    for (const customerId of ['ana', 'bob', 'cyd']) await mail.append(customerId);
+    mail.request = { capacity: 1, receivedId: lastId - 1 };
+    const taken = await mail.take(1);
+    mail.request = {};
+    taken.push(...(await mail.take(2)));
+    expect(idsOf(taken)).toEqual([lastId, 1, 2]);
+
+    // Only the deliveries of a lost answer come again.
+    expect(idsOf(await mail.ask({ receivedId: lastId }))).toEqual([1, 2]);
+    expect(await mail.ask()).toEqual([]);
+    expect(await mail.finish(taken.slice(0, 2), STATE)).toBeUndefined();
+    await mail.ask({ doneIds: [2] });
+    await expect.poll(mail.view).toMatchObject({ appendsBehind: 0 });
   });
 
   it('serves partitions in turn', async () => {

@@ -58,6 +58,8 @@ const WRITE_DEADLINE_MS = 10_000;
 /** @limit consumer Processes per consumer. Further processes wait until others have exited. */
 const SESSIONS_MAX = 1000;
 const ENDED_SESSIONS_MAX = 1000;
+/** A delivery's id has 32 bits in a call, which a busy process uses up in days. The ids then begin again at 1. */
+const SENT_ID_MAX = 2 ** 32 - 1;
 
 interface HeldTask {
   readonly task: Task;
@@ -67,6 +69,7 @@ interface HeldTask {
 /** A process of the consumer. */
 interface Session {
   readonly filter: Interest;
+  /** The ids in a session only grow. Calls use `sentIdOf`. */
   readonly held: Map<number, HeldTask>;
   lastId: number;
   /** The last delivery that was suspected of ending processes. */
@@ -169,10 +172,11 @@ export class ConsumerGroup implements Consumer {
     session.endsAtMs = clock.monotonicMs() + SILENCE_MS_MAX;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + Math.min(request.waitMs, WAIT_MS_MAX));
     session.capacity = Math.min(request.capacity, LIMITS.consumerCapacityMax);
-    for (const id of request.doneIds) finishUnanswered(session, id);
+    for (const id of request.doneIds) finishUnanswered(session, ownIdOf(session, id));
     // Send the deliveries again that the process has not received, because an answer may have been lost.
-    const missed = [...session.held].filter(([id]) => id > request.receivedId);
-    if (missed.length > 0) return missed.map(([id, { task }]) => ({ id, ...task.delivery }));
+    const receivedId = ownIdOf(session, request.receivedId);
+    const missed = [...session.held].filter(([id]) => id > receivedId);
+    if (missed.length > 0) return missed.map(([id, { task }]) => ({ id: sentIdOf(id), ...task.delivery }));
     for (;;) {
       this.throwRefusal();
       if (context.signal?.aborted) {
@@ -369,7 +373,7 @@ export class ConsumerGroup implements Consumer {
       const id = ++session.lastId;
       if (isSuspect(task.delivery.losses)) session.suspectId = id;
       held.set(id, { task, consumption });
-      deliveries.push({ id, ...task.delivery });
+      deliveries.push({ id: sentIdOf(id), ...task.delivery });
       sizeBytes += sizeOf(task.delivery);
     }
     return deliveries;
@@ -413,9 +417,10 @@ export class ConsumerGroup implements Consumer {
   private finishOne(
     session: Session | undefined,
     sessionId: string,
-    { id, outcome }: FinishedDelivery,
+    { id: sentId, outcome }: FinishedDelivery,
     onFinished: OnFinished,
   ): void {
+    const id = session === undefined ? sentId : ownIdOf(session, sentId);
     const held = session?.held.get(id);
     if (session === undefined || held === undefined) {
       onFinished(takenBack());
@@ -450,6 +455,16 @@ export class ConsumerGroup implements Consumer {
     this.filters.remove(session.filter);
     this.adapt();
   }
+}
+
+function sentIdOf(id: number): number {
+  return ((id - 1) % SENT_ID_MAX) + 1;
+}
+
+/** Returns the session's latest id that was sent as `sentId`. 0 stands for no delivery. */
+function ownIdOf({ lastId }: Session, sentId: number): number {
+  if (sentId === 0 || sentId >= lastId) return sentId;
+  return lastId - ((lastId - sentId) % SENT_ID_MAX);
 }
 
 /** Finishes an event without effects. Its process gets no answer, so after a failure the event is handed out again. */
