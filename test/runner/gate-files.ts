@@ -42,6 +42,7 @@ export const LAWS: Files = {
     'scenarios/index-builds',
   ],
   'No call waits for a pass over the store': ['scenarios/growth'],
+  'Only what the manual lists grows with age': ['scenarios/long-life/long-life'],
   'A cache or a codec changes no answer': [
     'client/exchange-ends',
     'codec/service',

@@ -175,6 +175,11 @@ export class MemoryCluster implements AsyncDisposable {
     return this.nodes.filter(({ isRunning }) => isRunning);
   }
 
+  /** The timers of all nodes. */
+  get timerCount(): number {
+    return this.time.timerCount;
+  }
+
   byId(nodeId: string): MemoryNode {
     return this.nodes.find(({ id }) => id === nodeId)!;
   }

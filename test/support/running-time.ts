@@ -31,6 +31,11 @@ export class RunningTime {
     this.#running = this.#run(hasRealIo);
   }
 
+  /** The timers and deferred tasks that are still to run. */
+  get timerCount(): number {
+    return this.#time.pendingCount;
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#running;
