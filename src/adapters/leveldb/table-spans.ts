@@ -34,7 +34,7 @@ function partsOf({ start, end, tables }: Span): ByteRange[] {
   const inner = tables
     .map(({ keys }) => keys.first)
     .filter((first) => !isAtMost(first, start))
-    .sort(Buffer.compare)
+    .sort(compare)
     .filter((_, at) => (at + 1) % TABLES_PER_SPAN_MAX === 0);
   return [start, ...inner].map((from, at) => ({ start: from, end: inner[at] ?? end }));
 }
@@ -94,9 +94,16 @@ function firstEndingAfter(sorted: readonly ByteRange[], key: Uint8Array): number
 }
 
 function byStart(first: ByteRange, second: ByteRange): number {
-  return Buffer.compare(first.start, second.start);
+  return compare(first.start, second.start);
 }
 
 function isAtMost(first: Uint8Array, second: Uint8Array): boolean {
-  return Buffer.compare(first, second) <= 0;
+  return compare(first, second) <= 0;
+}
+
+/** Keys mostly differ within their first bytes, and `Buffer.compare` costs several times as much as reading those. */
+function compare(first: Uint8Array, second: Uint8Array): number {
+  const length = Math.min(first.length, second.length);
+  for (let at = 0; at < length; at++) if (first[at] !== second[at]) return first[at]! - second[at]!;
+  return first.length - second.length;
 }
