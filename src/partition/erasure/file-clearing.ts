@@ -1,7 +1,9 @@
-import type { ByteRange, PartitionStorage } from '../../ports/storage.js';
+import type { ByteRange, PartitionScope } from '../partition-scope.js';
 
 /** The files of a store. A scope offers this, and so does `Storage`. */
-type Files = Pick<PartitionStorage, 'scansBegun' | 'scansEnded' | 'compact' | 'owesCompaction'>;
+type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'> & {
+  readonly owesCompaction?: boolean;
+};
 
 /** Compacting this empty range clears the write-ahead log, and makes the store delete files that it no longer needs. */
 const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
