@@ -191,6 +191,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   readonly hasUnservedRows: boolean;
   /** Whether the rows of a copy that was given up are still in the files. Absent if the engine leaves no such rows. */
   isClearing?(slot: number): boolean;
+  /** Clears such rows now, and not in the next round. */
+  hurryClearing?(): void;
   /** As `Storage.overgrownManifestBytes`. */
   readonly overgrownManifestBytes?: number | undefined;
   /** The status of the external database. Absent for an engine that keeps the data itself. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { customerHash } from '../../src/core/hash.js';
 import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
 import { parseStreamKey } from '../../src/partition/rows/keys.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
@@ -106,6 +107,33 @@ test('a customer leaves all disks in the promised time, even a slot that a snaps
   await removeAndErase(cluster, leader, 'removed', IN_ROUNDS.eraseWithinMs);
   expect(cluster.nodes.flatMap((node) => tracesOf('removed', node))).toEqual([]);
   expect(cluster.nodes.flatMap(discardedSlots)).toEqual([]);
+});
+
+test('a receipt does not wait for the round that would clear a replaced slot', async () => {
+  const cluster = new Cluster({ settings: { eraseWithinMs: 3_600_000, ...SHORT_LOG } });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = await nodesByRole(cluster);
+  await cluster.run(placeAndRemove(leader, 'removed'));
+  await leaveBehind(cluster, { leader, follower }, 'bob');
+  await cluster.eventually('a snapshot replaces the slot', () => discardedSlots(follower).length > 0);
+
+  const request = { customerHashes: [customerHash('', 'removed')], waitMs: 10_000 };
+  expect(await cluster.run(leader.node.store.awaitErasure(request, anyCall))).toMatchObject({
+    isComplete: true,
+  });
+  expect(cluster.nodes.flatMap((node) => tracesOf('removed', node))).toEqual([]);
+});
+
+test('a restart does not put off an erasure', async () => {
+  const cluster = new Cluster({ settings: IN_ROUNDS });
+  const [a] = await cluster.start('a');
+  await cluster.run(placeAndRemove(a, 'removed'));
+  await cluster.run(a.stop());
+  await cluster.pass(ROUND_MS);
+  expect(erasuresOn(a)).toBe(1);
+  await cluster.run(a.start());
+  await cluster.pass(3000);
+  expect(erasuresOn(a)).toBe(0);
 });
 
 test('a mass removal shares one compaction and few batches, and spares the customers in between', async () => {

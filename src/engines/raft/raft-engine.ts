@@ -201,6 +201,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       reconciler,
       judge,
       slots,
+      hurryClearing: () => this.eraseSchedule.hurry(),
       storage,
       gossip: membership,
       transport: peers,

@@ -129,7 +129,9 @@ export class ErasureJob implements Job {
     await this.eraser.load(scope);
     for (;;) {
       const untilRoundMs = Math.max(0, this.roundAtMs - clock.monotonicMs());
-      const delayMs = this.isHurried ? Math.min(SCANS_INTERVAL_MS, untilRoundMs) : untilRoundMs;
+      // An erasure that has missed its round, as during a restart or a copy, does not wait for the next one.
+      const untilDueMs = this.isHurried ? 0 : this.eraser.oldestAtMs + this.rounds.intervalMs - clock.nowMs();
+      const delayMs = Math.min(untilRoundMs, Math.max(SCANS_INTERVAL_MS, untilDueMs));
       await scope.sleep(delayMs, this.wakeUp);
       // A timer may fire a little early.
       const isRegular = delayMs === untilRoundMs && this.roundAtMs - clock.monotonicMs() < TIMER_SLACK_MS;

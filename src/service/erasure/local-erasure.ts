@@ -59,7 +59,10 @@ export class LocalErasure {
         obstacles.push(`partition ${number} is clearing what a split has left`);
       }
     }
-    if (this.engine.admin.hasUnservedRows) obstacles.push('it is copying replicas, or clearing old ones');
+    if (this.engine.admin.hasUnservedRows) {
+      this.engine.admin.hurryClearing?.();
+      obstacles.push('it is copying replicas, or clearing old ones');
+    }
     return { copies, obstacle: obstacles[0] ?? '' };
   }
 }

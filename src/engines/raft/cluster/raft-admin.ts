@@ -44,6 +44,7 @@ export interface RaftAdminOptions {
   judge: Pick<HealthJudge, 'unsteadyNodeIds'>;
   commands: PartitionCommands;
   slots: Pick<SlotRegistry, 'hasDiscarded' | 'isDiscarded'>;
+  hurryClearing: () => void;
   storage: Pick<Storage, 'overgrownManifestBytes'>;
   stopping: AbortSignal;
 }
@@ -77,6 +78,10 @@ export class RaftAdmin implements EngineAdmin {
     return (
       slots.hasDiscarded || groups.replicas.areSomeToBeOpened || [...groups.replicas.all()].some(isStopped)
     );
+  }
+
+  hurryClearing(): void {
+    this.options.hurryClearing();
   }
 
   isClearing(slot: number): boolean {

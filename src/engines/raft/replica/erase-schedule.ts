@@ -1,7 +1,8 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { WakeUp } from '../../../lib/async/wake-up.js';
 import { SCANS_INTERVAL_MS } from '../../../partition/erasure/erasure-job.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
-import { type Clock, sleep } from '../../../ports/clock.js';
+import { type Clock, within } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { LogErasure } from '../../../ports/partition-log.js';
 import { groupOf } from '../group-ids.js';
@@ -32,6 +33,7 @@ export class EraseSchedule implements LogErasure {
   private readonly stopping = new AbortController();
   /** For each log, the snapshots that were in flight when erasure first tried to drop its entries. */
   private readonly awaited = new WeakMap<DroppableLog, ReadonlySet<unknown>>();
+  private readonly wakeUp = new WakeUp();
   private running: Promise<void> | undefined;
 
   constructor(options: EraseScheduleOptions) {
@@ -42,8 +44,14 @@ export class EraseSchedule implements LogErasure {
     this.running = this.clearSlotsRegularly();
   }
 
+  /** Clears the discarded slots now. Call it when a request waits for that. */
+  hurry(): void {
+    this.wakeUp.ring();
+  }
+
   async stop(): Promise<void> {
     this.stopping.abort();
+    this.wakeUp.ring();
     await this.running;
   }
 
@@ -81,8 +89,9 @@ export class EraseSchedule implements LogErasure {
     const { clock, withinMs } = this.options;
     const { signal } = this.stopping;
     for (let delayMs = withinMs / 2; ; ) {
-      await sleep(clock, delayMs, signal);
+      await within(clock, delayMs, this.wakeUp.rung());
       if (signal.aborted) return;
+      this.wakeUp.reset();
       const nextRoundAtMs = clock.monotonicMs() + withinMs / 2;
       const waitsForScans = await this.clearSlots();
       const untilRoundMs = Math.max(0, nextRoundAtMs - clock.monotonicMs());

@@ -76,8 +76,10 @@ export class Snapshots {
     const work = this.fetchOne(replica, fromNodeId)
       .catch((thrown: unknown) => {
         if (this.stopping.signal.aborted) return;
-        const reason = RingfoldError.from(thrown).message;
-        this.options.logger.warn({ group, from: fromNodeId }, `fetching a snapshot failed: ${reason}`);
+        const { code, message } = RingfoldError.from(thrown);
+        // A sender that is busy with other copies only makes this one wait.
+        const level = code === 'RESOURCE_EXHAUSTED' ? 'debug' : 'warn';
+        this.options.logger[level]({ group, from: fromNodeId }, `fetching a snapshot failed: ${message}`);
       })
       .finally(() => {
         this.fetching.delete(group);
