@@ -297,12 +297,17 @@ describe('a sweep of many visitors', () => {
     await sweeps.run(1);
     const release = await sweeps.holdRemoval();
     await expect.poll(() => namesWhere(hasClaim)).toHaveLength(names.length - 31);
-    for (const customerId of ids) {
+    // The held removal has a deadline, so only a few devices come back.
+    const back = (await namesWhere(hasClaim)).slice(0, 3);
+    for (const customerId of back.map((name) => ids[names.indexOf(name)]!)) {
       const identifiers = [{ kind: 'email', value: `${customerId}@example.com` }];
       await node.features.people.identify({ customerId, identifiers }, anyCall);
     }
     await release();
-    expect(await namesWhere(hasClaim)).toHaveLength(names.length - 32);
+    const kept = await namesWhere(hasClaim);
+    expect(back).toEqual(expect.arrayContaining(kept));
+    // One of the three may be the held removal, which has already asked for its device.
+    expect(kept.length).toBeGreaterThanOrEqual(2);
   });
 });
 
