@@ -38,7 +38,7 @@ const ROUNDS = 8;
 const BYTES_PER = {
   removedStream: 80,
   appendId: 70,
-  removedPerson: 2600,
+  removedPerson: 3000,
   membership: 400,
   definition: 400,
   election: 20,
