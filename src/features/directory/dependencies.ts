@@ -2,6 +2,7 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
+import type { ListedPerson } from '../../core/shop/person-directory.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
@@ -32,7 +33,11 @@ export interface DirectoryParts {
   readonly logger: Logger;
   readonly limits: DirectoryLimits;
   /** Lets the owners scan their partitions. Without a source, all customers are listed and read one by one. */
-  readonly scan?: { readonly source: IdSource | undefined };
+  readonly scan?: {
+    readonly source: IdSource | undefined;
+    /** A person's ids and figures, if its streams are short. Otherwise its row must be read. */
+    rowAtHand(customerId: string, context: CallContext): Promise<ListedPerson | undefined>;
+  };
 }
 
 /** The directory's dependencies, together with the calls of one request's caller. */

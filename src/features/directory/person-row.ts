@@ -9,7 +9,7 @@ import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Reading } from '../reading/reading.js';
-import { consentedContact, purposesBehind } from '../segments/consented-contact.js';
+import { consentedContact, lastWithdrawalMs, purposesBehind } from '../segments/consented-contact.js';
 import type { Predicate } from '../segments/predicate.js';
 import { type CallerParts, hasPersons } from './dependencies.js';
 import { netSalesInState } from './net-sales.js';
@@ -44,7 +44,10 @@ export async function readRow(
       state: await ownStateOf(calls, customer.customerId, context),
     }));
     const linked = { ...person, customers: await Promise.all(customers) };
-    return { ...row, ...(await consentedContact(row, linked, purposes, context)) };
+    const withdrawals = {
+      lastWithdrawalMs: (id: string, purpose: string) => lastWithdrawalMs(id, purpose, context),
+    };
+    return { ...row, ...(await consentedContact(row, linked, purposes, withdrawals)) };
   } catch (thrown) {
     const { code } = RingfoldError.from(thrown);
     if (code !== 'FOLD_FAILED' && code !== 'REQUEST_TOO_LARGE' && code !== 'MODEL_OUTDATED') throw thrown;

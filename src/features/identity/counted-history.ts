@@ -10,11 +10,11 @@ import {
   withStatedTimes,
 } from '../../core/shop/order-times.js';
 import { NOTE_EVENT, type SaleEvent } from '../../core/shop/sales/report.js';
-import type { SalesView } from '../../core/shop/sales/sales-view.js';
+import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { utf8Bytes } from '../../lib/binary/bytes.js';
+import { LedgerLoader } from '../ledger-loader.js';
 import { isUnconfirmedProfile, type MergeContext, outlineOf, uncountedEvents } from './merge-events.js';
 import type { MergedHistory } from './merged-history.js';
-import { visitSales } from './person-sales.js';
 
 type Place = Pick<RecordedEvent, 'customerId' | 'revision'>;
 type Adjustment = Pick<RecordedEvent, 'type' | 'version' | 'data'>;
@@ -32,9 +32,11 @@ export class ByEvent<Value> {
   }
 }
 
-/** The events that a person's state is folded from. */
-export class CountedHistory {
-  readonly history: MergedHistory;
+/** A function to call with each event of the history, in order. Undefined is a moment to let other calls run. */
+type Pass = ((stored: RecordedEvent) => void) | undefined;
+
+/** Which events of a merged history count for the person. Until `decide` has run, none is skipped or adjusted. */
+export class CountedEvents {
   readonly #skipped = new ByEvent<true>();
   readonly #voided = new ByEvent<true>();
   readonly #adjustments = new ByEvent<Adjustment[]>();
@@ -42,28 +44,27 @@ export class CountedHistory {
   /** An event for the fold that states the times of the person's orders. It follows the stored event at its place. */
   readonly #timeRepair = new ByEvent<RecordedEvent>();
 
-  /** Creates a history in which no event is skipped or adjusted. */
-  constructor(history: MergedHistory) {
-    this.history = history;
-  }
-
   /**
-   * Creates the history of the aggregate `customer`, which skips such events as duplicate sales and unconfirmed profile
-   * changes.
+   * Finds the events of the aggregate `customer` that do not count, such as duplicate sales and unconfirmed profile
+   * changes. It yields the passes that it needs, so that the history may be in memory or in pages.
+   * @throws REQUEST_TOO_LARGE
    */
-  static async ofCustomers(history: MergedHistory, aggregate: Aggregate, mergeContext: MergeContext) {
-    const counted = new CountedHistory(history);
+  *decide(aggregate: Aggregate, mergeContext: MergeContext): Generator<Pass, void, void> {
     const outlines: FoldedEvent[] = [];
-    const addOutline = (event: RecordedEvent) => {
-      if (isUnconfirmedProfile(event, mergeContext)) counted.#skipped.set(event, true);
-      counted.#hasVoids ||= event.type === 'order-voided';
+    const loader = new LedgerLoader('outlines');
+    yield (event) => {
+      if (isUnconfirmedProfile(event, mergeContext)) this.#skipped.set(event, true);
+      this.#hasVoids ||= event.type === 'order-voided';
       const outline = outlineOf(event);
       if (outline !== undefined) outlines.push(outline);
+      loader.add([event]);
     };
-    await visitSales(history, (view) => counted.#addSale(view, aggregate), addOutline, 'exceptions');
-    for (const event of uncountedEvents(outlines, mergeContext)) counted.#skipped.set(event, true);
-    if (counted.#hasVoids && hasBuiltInFields(aggregate)) await counted.#repairOrderTimes();
-    return counted;
+    for (const view of viewsOf(loader.ledger, 'exceptions')) {
+      this.#addSale(view, aggregate);
+      yield undefined;
+    }
+    for (const event of uncountedEvents(outlines, mergeContext)) this.#skipped.set(event, true);
+    if (this.#hasVoids && hasBuiltInFields(aggregate)) yield* this.#repairOrderTimes();
   }
 
   /**
@@ -87,18 +88,18 @@ export class CountedHistory {
     return this.#voided.get(stored) ? events.filter((event) => event !== stored) : events;
   }
 
-  /** Visits the counted events in order, and lets other calls run in between. */
-  visit(onEvent: (event: RecordedEvent, stored: RecordedEvent) => void): Promise<void> {
-    return this.history.visit((stored) => {
+  /** Returns a function that takes a stored event, and visits the events that count for it. */
+  visitorOf(onEvent: (event: RecordedEvent, stored: RecordedEvent) => void): (stored: RecordedEvent) => void {
+    return (stored) => {
       for (const event of this.eventsFor(stored)) onEvent(event, stored);
-    });
+    };
   }
 
   /** A stream states only the times of its own orders, so the person's times are stated after the last change to them. */
-  async #repairOrderTimes(): Promise<void> {
+  *#repairOrderTimes(): Generator<Pass, void, void> {
     let [folded, right] = [NO_ORDERS, NO_ORDERS];
     let last: RecordedEvent | undefined;
-    await this.visit((event, stored) => {
+    yield this.visitorOf((event, stored) => {
       const { type, occurredAtMs } = event;
       const next = timesAfter(folded, {
         type,
@@ -124,6 +125,30 @@ export class CountedHistory {
       if (adjustment !== undefined)
         this.#adjustments.set(event, [...(this.#adjustments.get(event) ?? []), adjustment]);
     }
+  }
+}
+
+/** The events that a person's state is folded from. */
+export class CountedHistory extends CountedEvents {
+  readonly history: MergedHistory;
+
+  constructor(history: MergedHistory) {
+    super();
+    this.history = history;
+  }
+
+  static async ofCustomers(history: MergedHistory, aggregate: Aggregate, mergeContext: MergeContext) {
+    const counted = new CountedHistory(history);
+    for (const pass of counted.decide(aggregate, mergeContext)) {
+      if (pass !== undefined) await history.visit(pass);
+      else if (history.slices.isOver) await history.slices.next();
+    }
+    return counted;
+  }
+
+  /** Visits the counted events in order, and lets other calls run in between. */
+  visit(onEvent: (event: RecordedEvent, stored: RecordedEvent) => void): Promise<void> {
+    return this.history.visit(this.visitorOf(onEvent));
   }
 }
 

@@ -47,12 +47,16 @@ export class CustomerIdentities {
 
   /** Returns the person of `start`, nearest customers first. */
   walk(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
-    return this.follow(start, () => true, context);
+    return followLinks(start, (id) => this.read(id, context));
   }
 
   /** Like `walk`, but it follows no links to anonymous customers, because those lead to nobody else. */
   walkKnown(start: CustomerIdentity, context: CallContext): Promise<CustomerIdentity[]> {
-    return this.follow(start, ({ isAnonymous }) => !isAnonymous, context);
+    return followLinks(
+      start,
+      (id) => this.read(id, context),
+      ({ isAnonymous }) => !isAnonymous,
+    );
   }
 
   /** Whether the customer has events or was identified. */
@@ -89,25 +93,6 @@ export class CustomerIdentities {
     return await this.read(customerId, context);
   }
 
-  private async follow(
-    start: CustomerIdentity,
-    isWanted: (half: LinkHalf) => boolean,
-    context: CallContext,
-  ): Promise<CustomerIdentity[]> {
-    const customers = new Map([[start.customerId, start]]);
-    for (let level = [start]; level.length > 0; ) {
-      const halves = level.flatMap(({ links }) => links.filter(isWanted));
-      const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !customers.has(id)));
-      if (customers.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
-      const candidates = await Promise.all([...ids].map((id) => this.read(id, context)));
-      level = candidates.filter((candidate) =>
-        candidate.links.some(({ customerId }) => areLinked(candidate, customers.get(customerId))),
-      );
-      for (const customer of level) customers.set(customer.customerId, customer);
-    }
-    return [...customers.values()];
-  }
-
   statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<Presence> {
     return this.#readings.glance(context, (reading) => reading.presence(customerId, aggregateType));
   }
@@ -129,7 +114,27 @@ export class CustomerIdentities {
   }
 }
 
-function identityOf(customerId: string, found: Revised<IdentityState> | undefined): CustomerIdentity {
+/** Returns the customers that whole links join to `start`, nearest first. */
+export async function followLinks(
+  start: CustomerIdentity,
+  read: (customerId: string) => Promise<CustomerIdentity>,
+  isWanted: (half: LinkHalf) => boolean = () => true,
+): Promise<CustomerIdentity[]> {
+  const customers = new Map([[start.customerId, start]]);
+  for (let level = [start]; level.length > 0; ) {
+    const halves = level.flatMap(({ links }) => links.filter(isWanted));
+    const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !customers.has(id)));
+    if (customers.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
+    const candidates = await Promise.all([...ids].map((id) => read(id)));
+    level = candidates.filter((candidate) =>
+      candidate.links.some(({ customerId }) => areLinked(candidate, customers.get(customerId))),
+    );
+    for (const customer of level) customers.set(customer.customerId, customer);
+  }
+  return [...customers.values()];
+}
+
+export function identityOf(customerId: string, found: Revised<IdentityState> | undefined): CustomerIdentity {
   const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
     found?.state ?? identity.initial;
   return {

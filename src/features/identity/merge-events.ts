@@ -4,6 +4,9 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { entryKindOf } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import type { CustomerIdentity } from './customer-identities.js';
+import { unconfirmedDeviceIds } from './link-evidence.js';
+import { isKnown } from './person-graph.js';
 
 /**
  * The version of the merge rules. Raise it when the same events give a person another state or other orders. Segments
@@ -17,6 +20,15 @@ export const MERGE_VERSION = 2;
  */
 export function isMerged({ type, merge, retain }: Aggregate): boolean {
   return retain === undefined && (merge === true || type === 'customer' || type === 'activity');
+}
+
+/**
+ * Whether a single stream's state is the person's state. With a second known customer, closing the first would not
+ * close the person.
+ * @param holderIds the customers that have events
+ */
+export function isOneHistory(customers: readonly CustomerIdentity[], holderIds: readonly string[]): boolean {
+  return holderIds.length === 1 && customers.every((one) => !isKnown(one) || one.customerId === holderIds[0]);
 }
 
 /**
@@ -49,7 +61,7 @@ interface MergedEvent extends FoldedEvent {
  * event of another customer, its time must be compared. The returned function takes the events of one history in order.
  * @param earlier each customer's latest event, if a fold continues
  */
-export function comparableTimes(earlier: readonly Occurrence[] = []): (event: FoldedEvent) => FoldedEvent {
+export function comparableTimes(earlier: readonly Occurrence[] = []) {
   let latest: Occurrence | undefined;
   let latestOfOthersMs = Number.NEGATIVE_INFINITY;
   const isBehindOthers = (event: Occurrence) => {
@@ -61,7 +73,8 @@ export function comparableTimes(earlier: readonly Occurrence[] = []): (event: Fo
     return occurredAtMs < othersMs;
   };
   for (const event of earlier) isBehindOthers(event);
-  return (event) => (isBehindOthers(event) && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event);
+  return <Event extends Occurrence & { readonly isTimeGiven?: boolean | undefined }>(event: Event): Event =>
+    isBehindOthers(event) && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event;
 }
 
 type Occurrence = Pick<FoldedEvent, 'customerId' | 'occurredAtMs'>;
@@ -86,6 +99,22 @@ export interface MergeContext {
   readonly isClosed: boolean;
   /** The devices that only a browser has linked. */
   readonly unconfirmedIds: ReadonlySet<string>;
+}
+
+/** @param closedIds the customers whose own states are closed */
+export function mergeContextOf(
+  customers: readonly CustomerIdentity[],
+  closedIds: readonly string[],
+): MergeContext {
+  return {
+    customerIds: new Set(customers.map(({ customerId }) => customerId)),
+    isClosed: isClosed(customers, closedIds),
+    unconfirmedIds: new Set(unconfirmedDeviceIds(customers)),
+  };
+}
+
+export function isClosed(customers: readonly CustomerIdentity[], closedIds: readonly string[]): boolean {
+  return customers.filter(isKnown).every(({ customerId }) => closedIds.includes(customerId));
 }
 
 const PROFILE_EVENTS = [

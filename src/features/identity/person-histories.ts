@@ -11,8 +11,6 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
-import { hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { ACTIVITY } from '../../core/model/check-event.js';
 import { eventsBehind } from '../../core/model/explain-value.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
@@ -27,14 +25,12 @@ import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
 import type { Reading } from '../reading/reading.js';
-import { combinedActivity } from './combined-activity.js';
+import { combinedActivity, isBuiltInActivity } from './combined-activity.js';
 import { CountedHistory } from './counted-history.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { unconfirmedDeviceIds } from './link-evidence.js';
-import { comparableTimes, isMerged } from './merge-events.js';
+import { comparableTimes, isClosed, isMerged, isOneHistory, mergeContextOf } from './merge-events.js';
 import { type HistoryRequest, MergedHistory, sizeOf } from './merged-history.js';
 import { canContinue, foldPerson, type PersonFold } from './person-fold.js';
-import { isKnown } from './person-graph.js';
 import type { LinkedCustomers } from './person-reading.js';
 import { sharedOrderIds, visitViews } from './person-sales.js';
 import type { IdentityServices } from './services.js';
@@ -116,7 +112,7 @@ export class PersonHistories {
       });
     };
     const heads = await reading.heads(customers, CUSTOMER);
-    if (isOneHistory(customers, heads)) return await fold(heads.keys());
+    if (isOneHistory(customers, [...heads.keys()])) return await fold(heads.keys());
     const closedIds: string[] = [];
     for (const id of heads.keys()) if ((await fold([id])).closed) closedIds.push(id);
     return await fold(heads.keys(), (history) => countedOf(history, customers, closedIds, builtInPart));
@@ -160,7 +156,7 @@ export class PersonHistories {
     const found = await lookUp(customers, aggregate, reading);
     if (
       found.size === 0 ||
-      (isOneHistory(customers, found) && (customers.length === 1 || isMerged(aggregate)))
+      (isOneHistory(customers, [...found.keys()]) && (customers.length === 1 || isMerged(aggregate)))
     ) {
       const [customerId = request.customerId] = found.keys();
       return await reading.explain({ ...request, customerId });
@@ -241,7 +237,7 @@ export class PersonHistories {
     const found = await lookUp(customers, aggregate, reading, asOf);
     const [first] = found.values();
     if (first === undefined) return { basis, state: NO_BYTES, stateVersion };
-    if (customers.length === 1 || (isMerged(aggregate) && isOneHistory(customers, found)))
+    if (customers.length === 1 || (isMerged(aggregate) && isOneHistory(customers, [...found.keys()])))
       return { basis, state: unshared(first.state), stateVersion: first.stateVersion };
     const combined = isMerged(aggregate) ? combinedState(found, aggregate) : undefined;
     if (combined !== undefined) return { basis, ...combined };
@@ -354,17 +350,9 @@ function upTo(found: ReadonlyMap<string, Found>, { type }: Aggregate): HistoryRe
   return { customers: ranges, aggregateType: type };
 }
 
-/**
- * Whether a single stream's state is the person's state. With a second known customer, closing the first would not
- * close the person.
- */
-function isOneHistory(customers: readonly CustomerIdentity[], found: ReadonlyMap<string, unknown>): boolean {
-  return found.size === 1 && customers.filter(isKnown).every(({ customerId }) => found.has(customerId));
-}
-
 function combinedState(found: ReadonlyMap<string, Found>, aggregate: Aggregate): PersonState | undefined {
-  const { type, stateVersion } = aggregate;
-  if (type !== ACTIVITY || hasAuthorCode(aggregate)) return undefined;
+  const { stateVersion } = aggregate;
+  if (!isBuiltInActivity(aggregate)) return undefined;
   const lookups = [...found.values()];
   if (lookups.some((lookup) => lookup.stateVersion !== stateVersion)) return undefined;
   const combined = combinedActivity(lookups.map(({ state }) => parseJsonBytes(state) as ActivityState));
@@ -378,15 +366,7 @@ async function countedOf(
   aggregate: Aggregate,
 ) {
   if (aggregate.type !== 'customer') return new CountedHistory(history);
-  return await CountedHistory.ofCustomers(history, aggregate, {
-    customerIds: new Set(customers.map(({ customerId }) => customerId)),
-    isClosed: isClosed(customers, closedIds),
-    unconfirmedIds: new Set(unconfirmedDeviceIds(customers)),
-  });
-}
-
-function isClosed(customers: readonly CustomerIdentity[], closedIds: readonly string[]): boolean {
-  return customers.filter(isKnown).every(({ customerId }) => closedIds.includes(customerId));
+  return await CountedHistory.ofCustomers(history, aggregate, mergeContextOf(customers, closedIds));
 }
 
 function closedIdsOf(found: ReadonlyMap<string, Found>, { type }: Aggregate): string[] {

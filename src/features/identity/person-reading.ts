@@ -69,6 +69,11 @@ export class LinkedCustomers {
   }
 }
 
+export interface FirstStream {
+  readonly customerId: string;
+  readonly aggregateType: string;
+}
+
 export interface StoredPerson {
   /** The customer that was asked for comes first, then the nearest ones. */
   readonly walked: CustomerIdentity[];
@@ -76,7 +81,7 @@ export interface StoredPerson {
   /** Whether one of the customers has events or was identified. */
   readonly exists: boolean;
   /** The first stream of the first customer that has events. A person without one is in no segment. */
-  readonly firstStream: { readonly customerId: string; readonly aggregateType: string } | undefined;
+  readonly firstStream: FirstStream | undefined;
 }
 
 export interface PersonReading extends PresumedPerson {
@@ -199,7 +204,7 @@ export async function firstStreamOf(
   { aggregates }: Model,
   customers: readonly CustomerIdentity[],
   hasEvents: (customerId: string, aggregateType: string) => Promise<boolean>,
-): Promise<StoredPerson['firstStream']> {
+): Promise<FirstStream | undefined> {
   for (const { customerId } of customers)
     for (const { type: aggregateType } of aggregates)
       if (await hasEvents(customerId, aggregateType)) return { customerId, aggregateType };

@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { orderKey } from '../../core/shop/sales/payment-references.js';
 import { textOf } from '../../core/shop/sales/sale-data.js';
-import { type SalesView, viewsOf, type WantedSales } from '../../core/shop/sales/sales-view.js';
+import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader } from '../ledger-loader.js';
@@ -13,31 +13,11 @@ export async function visitViews(
   { ledger }: LedgerLoader,
   slice: TimeSlice,
   onView: (view: SalesView) => void,
-  wanted?: WantedSales,
 ): Promise<void> {
-  for (const view of viewsOf(ledger, wanted)) {
+  for (const view of viewsOf(ledger)) {
     onView(view);
     if (slice.isOver) await slice.next();
   }
-}
-
-/**
- * Visits the sales of a history, for a caller that needs its events too.
- * @param onEvent gets every event first, which saves a second reading
- * @throws REQUEST_TOO_LARGE
- */
-export async function visitSales(
-  history: MergedHistory,
-  onView: (view: SalesView) => void,
-  onEvent: (event: RecordedEvent) => void,
-  wanted?: WantedSales,
-): Promise<void> {
-  const loader = new LedgerLoader('outlines');
-  await history.visit((event) => {
-    onEvent(event);
-    loader.add([event]);
-  });
-  await visitViews(loader, history.slices, onView, wanted);
 }
 
 /** Returns the ids of the orders that both these customers and others have, as these customers spell them. */
@@ -56,6 +36,11 @@ export async function sharedOrderIds(
     const ofBoth = orders.filter(({ holderIds }) => holderIds.some(isOwn) && !holderIds.every(isOwn));
     shared.push(...new Set(ofBoth.flatMap(({ id }) => id ?? [])));
   };
-  await visitSales(history, addShared, addSpelling);
+  const loader = new LedgerLoader('outlines');
+  await history.visit((event) => {
+    addSpelling(event);
+    loader.add([event]);
+  });
+  await visitViews(loader, history.slices, addShared);
   return shared.map((id) => spellings.get(orderKey(id)) ?? id);
 }

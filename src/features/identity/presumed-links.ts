@@ -9,7 +9,7 @@ import { SAME_ADDRESS } from './email-customer-ids.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 import { obstacleTo } from './links.js';
 import { isKnown, reachableFrom } from './person-graph.js';
-import { disprovedLinksOf, endDisprovedLinks, type Pair } from './provisional-links.js';
+import { disprovedLinksOf, endDisprovedLinks, type Pair, provisionalLinksOf } from './provisional-links.js';
 import type { IdentityServices } from './services.js';
 
 export interface PresumedPerson {
@@ -56,6 +56,19 @@ export async function withPresumedLinks(
     }
   }
   return { customers: [...person.values()], addresses, disproved };
+}
+
+/**
+ * Whether presumed links neither add a customer nor take one away. It makes calls only for a person with an email
+ * address or a provisional link.
+ */
+export function isOnlyAsStored(
+  services: IdentityServices,
+  walked: CustomerIdentity[],
+  context: CallContext,
+): boolean | Promise<boolean> {
+  if (!hasUnmatchedAddress(walked) && provisionalLinksOf(walked).length === 0) return true;
+  return withPresumedLinks(services, walked, context).then(isAsStored);
 }
 
 /** Returns the customers that are still connected to the first one once these links are left out. */

@@ -1,3 +1,4 @@
+import { newestShape } from '../../core/model/upcast.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
@@ -17,6 +18,8 @@ export interface IdentityEnvironment extends ReadingsEnvironment {
   readonly readCopies?: ReadCopies;
   readonly random: Random;
   readonly logger?: Logger;
+  /** Whether rows must be fetched from a database server. Default: no. */
+  isStoreRemote?(): boolean;
 }
 
 /** What the calls about people share on one node. */
@@ -36,6 +39,8 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
   const ownAddresses = new OwnAddresses({ calls, model, streams, updates });
   return {
     model,
+    newest: newestShape(model),
+    isStoreRemote: environment.isStoreRemote ?? (() => false),
     catalog,
     clock,
     random,

@@ -232,6 +232,11 @@ export class Reading extends InnerContext {
     return new Reading(this, this.#attempt);
   }
 
+  /** The streams that this part has used. */
+  get dependencies(): Dependency[] {
+    return Array.from(this.#pins, (pin) => pin.dependency);
+  }
+
   /** Caches a result of the streams that this part has used. */
   keep<Value>({ key, bytesOf }: Derivation<Value>, value: Value): void {
     const { cache, streams } = this.#attempt;
@@ -239,7 +244,7 @@ export class Reading extends InnerContext {
     if (streams.interruption !== undefined) return;
     const sizeBytes = bytesOf(value);
     if (sizeBytes === undefined) cache.delete(key);
-    else cache.set(key, { value, dependencies: Array.from(this.#pins, (pin) => pin.dependency) }, sizeBytes);
+    else cache.set(key, { value, dependencies: this.dependencies }, sizeBytes);
   }
 
   /**

@@ -33,21 +33,38 @@ function mayLack({ events, types }: ActivityState, type: string): boolean {
   );
 }
 
-/** Summarizes the events of one type. Returns undefined if there are none. */
-export async function entryOf(
-  type: string,
-  batches: AsyncIterable<readonly ActivityEvent[]>,
-): Promise<EventTypeActivity | undefined> {
-  let events = 0;
-  let firstAtMs = Number.POSITIVE_INFINITY;
-  let last: ActivityEvent | undefined;
-  for await (const batch of batches)
-    for (const event of batch) {
-      if (event.type !== type) continue;
-      events++;
-      firstAtMs = Math.min(firstAtMs, event.occurredAtMs);
-      // A stream is read backwards, so the newer of two simultaneous events stays.
-      if (last === undefined || event.occurredAtMs > last.occurredAtMs) last = event;
+/** Summarizes the events of one type. */
+export class ActivitySummary {
+  readonly #type: string;
+  #eventCount = 0;
+  #firstAtMs = Number.POSITIVE_INFINITY;
+  #last: ActivityEvent | undefined;
+
+  constructor(type: string) {
+    this.#type = type;
+  }
+
+  /** @param events of any types, each stream's newest first */
+  add(events: readonly ActivityEvent[]): this {
+    for (const event of events) {
+      if (event.type !== this.#type) continue;
+      this.#eventCount++;
+      this.#firstAtMs = Math.min(this.#firstAtMs, event.occurredAtMs);
+      // The newer of two simultaneous events stays.
+      if (this.#last === undefined || event.occurredAtMs > this.#last.occurredAtMs) this.#last = event;
     }
-  return last && { events, firstAtMs, lastAtMs: last.occurredAtMs, lastData: keptData(last.parsedData()) };
+    return this;
+  }
+
+  /** Undefined if there were no events of the type. */
+  get entry(): EventTypeActivity | undefined {
+    if (this.#last === undefined) return undefined;
+    const lastData = keptData(this.#last.parsedData());
+    return {
+      events: this.#eventCount,
+      firstAtMs: this.#firstAtMs,
+      lastAtMs: this.#last.occurredAtMs,
+      lastData,
+    };
+  }
 }

@@ -4,6 +4,7 @@ import { type FieldKind, fieldKindOf } from '../../core/model/field-kinds.js';
 import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
 import type { Comparison } from '../../core/shop/segments.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
+import { flatMap } from '../../lib/collections/flat-map.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { momentText } from '../../lib/time/moment.js';
 import { crossingsOf, isRelative, type RelativeTime } from './time-operands.js';
@@ -36,7 +37,7 @@ export function isBound(operator: string): operator is keyof typeof BOUNDS {
 export function valuesAt(value: unknown, path: ValuePath, depth = 0): unknown[] {
   if (value === undefined || value === null) return [];
   if (depth === path.length) return [value];
-  if (Array.isArray(value)) return value.flatMap((item) => valuesAt(item, path, depth));
+  if (Array.isArray(value)) return flatMap(value, (item) => valuesAt(item, path, depth));
   return valuesAt(fieldOf(value, path[depth]!), path, depth + 1);
 }
 
@@ -82,7 +83,11 @@ export class Matcher {
    * may equal `ne`.
    */
   holds(values: readonly unknown[], nowMs: number): boolean {
-    const items = values.flat().map((item) => this.#read(item));
+    const items: Value[] = [];
+    for (const value of values) {
+      if (Array.isArray(value)) for (const item of value) items.push(this.#read(item));
+      else items.push(this.#read(value));
+    }
     for (const { operator, operands } of this.clauses) {
       const operand = operands[0]!;
       if (operator === 'exists' && operand.raw !== items.length > 0) return false;
@@ -143,20 +148,50 @@ export const NO_MATCH = Symbol('no match');
  * Returns the data with only the list items that pass the filters, or NO_MATCH. Filters on the same list thus concern
  * the same item, and a sum adds only the matching items.
  */
-export function matchingPart(value: unknown, filters: readonly Filter[], nowMs: number, depth = 0): unknown {
+export function matchingPart(value: unknown, filters: readonly Filter[], nowMs: number): unknown {
+  let tree = TREES.get(filters);
+  if (tree === undefined) {
+    tree = treeOf(filters, 0);
+    TREES.set(filters, tree);
+  }
+  return partIn(value, tree, nowMs);
+}
+
+/** Filters, arranged by their paths. */
+interface FilterTree {
+  readonly matchers: readonly Matcher[];
+  readonly fields: readonly (readonly [name: string, tree: FilterTree])[];
+}
+
+const TREES = new WeakMap<readonly Filter[], FilterTree>();
+
+function treeOf(filters: readonly Filter[], depth: number): FilterTree {
   const deeper = filters.filter(({ path }) => path.length > depth);
-  for (const { path, matcher } of filters)
-    if (path.length === depth && !matcher.holds(valuesAt(value, []), nowMs)) return NO_MATCH;
-  if (deeper.length === 0) return value;
+  return {
+    matchers: filters.filter(({ path }) => path.length === depth).map(({ matcher }) => matcher),
+    fields: Array.from(
+      groupBy(deeper, ({ path }) => path[depth]!),
+      ([name, own]) => [name, treeOf(own, depth + 1)],
+    ),
+  };
+}
+
+function partIn(value: unknown, tree: FilterTree, nowMs: number): unknown {
+  for (const matcher of tree.matchers) if (!matcher.holds(valuesAt(value, []), nowMs)) return NO_MATCH;
+  return tree.fields.length === 0 ? value : partOfFields(value, tree, nowMs);
+}
+
+function partOfFields(value: unknown, tree: FilterTree, nowMs: number): unknown {
   if (Array.isArray(value)) {
-    const items = value
-      .map((item) => matchingPart(item, deeper, nowMs, depth))
-      .filter((item) => item !== NO_MATCH);
+    const items = value.map((item) => partOfFields(item, tree, nowMs)).filter((item) => item !== NO_MATCH);
     return items.length > 0 ? items : NO_MATCH;
   }
-  const fields = [...groupBy(deeper, ({ path }) => path[depth]!)].map(
-    ([field, own]) => [field, matchingPart(fieldOf(value, field), own, nowMs, depth + 1)] as const,
-  );
-  if (fields.some(([, part]) => part === NO_MATCH)) return NO_MATCH;
-  return { ...Object(value), ...Object.fromEntries(fields) };
+  let whole = value;
+  for (const [name, own] of tree.fields) {
+    const field = fieldOf(value, name);
+    const part = partIn(field, own, nowMs);
+    if (part === NO_MATCH) return NO_MATCH;
+    if (part !== field) whole = { ...Object(whole), [name]: part };
+  }
+  return whole;
 }

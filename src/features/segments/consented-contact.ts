@@ -1,5 +1,6 @@
 /** Chooses the addresses for a list that rests on a consent. docs/reference/segments.md states the rule. */
 import { CUSTOMER } from '../../core/access/caller.js';
+import type { RecordedEvent } from '../../core/customer-store.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
@@ -29,6 +30,11 @@ interface LinkedCustomer {
 interface LinkedPerson {
   readonly customers: readonly LinkedCustomer[];
   readonly links: readonly Link[];
+}
+
+export interface Withdrawals {
+  /** When a customer last withdrew a consent. Minus infinity: never. */
+  lastWithdrawalMs(customerId: string, purpose: string): number | Promise<number>;
 }
 
 type Channel = 'email' | 'phone';
@@ -90,10 +96,10 @@ export async function consentedContact(
   person: Contact,
   linked: LinkedPerson,
   purposes: readonly string[],
-  reading: Reading,
+  withdrawals: Withdrawals,
 ): Promise<Contact> {
   const givers = new Map<string, LinkedCustomer[]>();
-  for (const purpose of purposes) givers.set(purpose, await giversOf(purpose, linked.customers, reading));
+  for (const purpose of purposes) givers.set(purpose, await giversOf(purpose, linked.customers, withdrawals));
   const email = choose('email', person, linked, givers);
   const phone = choose('phone', person, linked, givers);
   // Use the name that belongs to the chosen address. The link may be wrong, and a message must not greet its reader
@@ -129,7 +135,7 @@ function choose(
 async function giversOf(
   purpose: string,
   customers: readonly LinkedCustomer[],
-  reading: Reading,
+  withdrawals: Withdrawals,
 ): Promise<LinkedCustomer[]> {
   const consentOf = ({ state }: LinkedCustomer) => valueAt(state, ['consents', purpose]);
   const timeMs = (customer: LinkedCustomer, field: string) =>
@@ -139,20 +145,26 @@ async function giversOf(
   let withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
   // Search the events too, because a state forgets a withdrawal when its customer consents again.
   for (const later of givers.filter((one) => timeMs(one, 'givenAtMs') > firstGivenMs))
-    withdrawnAtMs = Math.max(withdrawnAtMs, await lastWithdrawalMs(later.customerId, purpose, reading));
+    withdrawnAtMs = Math.max(withdrawnAtMs, await withdrawals.lastWithdrawalMs(later.customerId, purpose));
   return givers.filter((one) => timeMs(one, 'givenAtMs') >= withdrawnAtMs);
 }
 
-function lastWithdrawalMs(customerId: string, purpose: string, reading: Reading): Promise<number> {
+export function lastWithdrawalMs(customerId: string, purpose: string, reading: Reading): Promise<number> {
   const how = { key: JSON.stringify(['withdrawal', customerId, purpose]), bytesOf: () => 0 };
   return reading.derive(how, async (part) => {
     let lastMs = Number.NEGATIVE_INFINITY;
     for await (const { events } of part.events({ customerId, aggregateType: CUSTOMER }))
-      for (const { type, data, occurredAtMs } of events)
-        if (type === 'consent-withdrawn' && Object(parseJsonBytes(data)).purpose === purpose)
-          lastMs = Math.max(lastMs, occurredAtMs);
+      lastMs = Math.max(lastMs, lastWithdrawalIn(events, purpose));
     return lastMs;
   });
+}
+
+export function lastWithdrawalIn(events: readonly RecordedEvent[], purpose: string): number {
+  let lastMs = Number.NEGATIVE_INFINITY;
+  for (const { type, data, occurredAtMs } of events)
+    if (type === 'consent-withdrawn' && Object(parseJsonBytes(data)).purpose === purpose)
+      lastMs = Math.max(lastMs, occurredAtMs);
+  return lastMs;
 }
 
 function heldBy({ customerId, identifiers }: LinkedCustomer, channel: Channel): string[] {

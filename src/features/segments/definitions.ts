@@ -20,6 +20,7 @@ import { type ReservedStreams, unchanged } from '../reserved-streams.js';
 import { DEFINITIONS_ID, type StoredDefinition, segmentDefinitions } from './aggregates.js';
 import { canMatch, isAdditive } from './cached-verdicts.js';
 import { evaluate, type Facts } from './evaluate.js';
+import { MatchTally } from './event-matches.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { type Fit, fitOf, initialPathsOf } from './model-compatibility.js';
 import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
@@ -41,6 +42,8 @@ export interface Definitions {
   readonly segments: readonly Definition[];
   /** The single conditions in all segments. */
   readonly leaves: readonly LeafPredicate[];
+  /** The aggregates that they read. */
+  readonly aggregateTypes: ReadonlySet<string>;
   /** The aggregates whose new events can be applied to a cached verdict without a full evaluation. */
   readonly additiveTypes: ReadonlySet<string>;
   /** Changes when the same events and conditions may give other answers. */
@@ -53,6 +56,7 @@ const NO_DEFINITIONS: Definitions = {
   revision: -1,
   segments: [],
   leaves: [],
+  aggregateTypes: new Set(),
   additiveTypes: new Set(),
   modelFingerprint: '',
   isRelevant: () => false,
@@ -242,9 +246,10 @@ export class DefinitionStore {
       predicate instanceof RingfoldError ? [] : predicate,
     );
     const leaves = predicates.flatMap(leavesOf);
+    const aggregateTypes = new Set(leaves.map(({ aggregate }) => aggregate.type));
     const additiveTypes = new Set(leaves.filter(isAdditive).map(({ aggregate }) => aggregate.type));
-    const isRelevant = await relevanceOf(predicates, model);
-    this.latest = { revision, segments, leaves, additiveTypes, modelFingerprint, isRelevant };
+    const isRelevant = relevanceOf(predicates, model);
+    this.latest = { revision, segments, leaves, aggregateTypes, additiveTypes, modelFingerprint, isRelevant };
     this.version = { revision, stateVersion, sessionToken };
     this.featureLevel = featureLevel;
     for (const listener of this.listeners) listener();
@@ -274,18 +279,16 @@ function checkName(name: string): void {
 
 const NO_FACTS: Omit<Facts, 'isKnown'> = {
   nowMs: 0,
-  states: async ({ initial }) => [initial],
-  async *events() {},
-  orders: async () => [],
+  states: ({ initial }) => [initial],
+  activity: () => undefined,
+  matches: (predicate) => new MatchTally(predicate, 0),
+  orders: () => [],
 };
 
-async function relevanceOf(
-  predicates: readonly Predicate[],
-  model: Model,
-): Promise<Definitions['isRelevant']> {
+function relevanceOf(predicates: readonly Predicate[], model: Model): Definitions['isRelevant'] {
   for (const predicate of predicates)
     for (const isKnown of [false, true]) {
-      const { holds, untilMs } = await evaluate(predicate, { ...NO_FACTS, isKnown });
+      const { holds, untilMs } = evaluate(predicate, { ...NO_FACTS, isKnown });
       // This segment can match a person without data, now or later. So any first event can create a member.
       if (holds || Number.isFinite(untilMs)) return () => true;
     }

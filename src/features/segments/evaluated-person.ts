@@ -1,25 +1,27 @@
 import { readPerson, storedPerson } from '../identity/person-reading.js';
 import { isAsStored } from '../identity/presumed-links.js';
+import { withFacts } from '../reading/missing-fact.js';
 import type { Reading } from '../reading/reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
 import { decide, unknownIfFailed, workingPartsOf } from './partial-predicate.js';
-import { type FactSources, PersonFacts } from './person-facts.js';
+import type { FactSources } from './person-facts.js';
 import type { PartialPredicate, Predicate } from './predicate.js';
+import { ReadingFacts } from './reading-facts.js';
 
 /** A person whose segments a caller asks for. */
 export class EvaluatedPerson {
   /** The facts of the customers that stored links join. */
-  readonly facts: PersonFacts;
+  readonly facts: ReadingFacts;
   /** A person without events is in no segment. */
   readonly hasEvents: boolean;
-  readonly #readPresumed: () => Promise<PersonFacts | undefined>;
-  #presumed: Promise<PersonFacts | undefined> | undefined;
+  readonly #readPresumed: () => Promise<ReadingFacts | undefined>;
+  #presumed: Promise<ReadingFacts | undefined> | undefined;
 
   private constructor(
-    facts: PersonFacts,
+    facts: ReadingFacts,
     hasEvents: boolean,
-    readPresumed: () => Promise<PersonFacts | undefined>,
+    readPresumed: () => Promise<ReadingFacts | undefined>,
   ) {
     this.facts = facts;
     this.hasEvents = hasEvents;
@@ -30,10 +32,10 @@ export class EvaluatedPerson {
     const { person, firstStream } = await storedPerson(sources.services, customerId, reading);
     const readPresumed = async () => {
       const whole = await readPerson(sources.services, person.personId, reading);
-      return isAsStored(whole) ? undefined : new PersonFacts(sources, whole.person, reading);
+      return isAsStored(whole) ? undefined : new ReadingFacts(sources, whole.person, reading);
     };
     return new EvaluatedPerson(
-      new PersonFacts(sources, person, reading),
+      new ReadingFacts(sources, person, reading),
       firstStream !== undefined,
       readPresumed,
     );
@@ -45,14 +47,14 @@ export class EvaluatedPerson {
    */
   async verdict(
     predicate: Predicate,
-    view: (facts: PersonFacts) => Facts = (facts) => facts,
+    view: (facts: ReadingFacts) => Facts = (facts) => facts,
   ): Promise<Verdict | undefined> {
     if (!this.hasEvents) return undefined;
-    const verdict = await evaluate(predicate, view(this.facts));
+    const verdict = await verdictOn(predicate, view(this.facts));
     if (!verdict.holds || !namesConsent(predicate)) return verdict;
     this.#presumed ??= this.#readPresumed();
     const presumed = await this.#presumed;
-    return presumed === undefined ? verdict : await evaluate(predicate, view(presumed));
+    return presumed === undefined ? verdict : await verdictOn(predicate, view(presumed));
   }
 
   /** As `verdict`, for a condition with failing parts. Undefined if the working parts do not decide it. */
@@ -66,4 +68,8 @@ export class EvaluatedPerson {
     );
     return holdsIfLinked && holds;
   }
+}
+
+function verdictOn(predicate: Predicate, facts: Facts): Promise<Verdict> {
+  return withFacts(() => evaluate(predicate, facts));
 }

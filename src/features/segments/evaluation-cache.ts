@@ -2,6 +2,7 @@
 import { segmentEvents } from '../../core/model/segment-events.js';
 import type { Derivation, Reading } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
+import type { Dependency } from '../reading/result-cache.js';
 import { type KnownVerdict, standsAt, VERDICT_BYTES, withEvents } from './cached-verdicts.js';
 import type { Definitions } from './definitions.js';
 import { isDataFailure } from './person-facts.js';
@@ -80,14 +81,14 @@ export async function validEvaluation(
   return cachedEvaluation;
 }
 
-/** @param facts has used the person's links and the streams of the verdicts, but not `$segments` */
+/** @param dependencies the person's links and the streams of the verdicts, but not `$segments` */
 export function cacheEvaluation(
   { cache }: Readings,
   cachedEvaluation: CachedEvaluation,
-  facts: Reading,
+  dependencies: readonly Dependency[],
 ): void {
   const [personId = '', ...otherIds] = cachedEvaluation.revisions.keys();
-  facts.keep({ key: evaluationKey(personId), bytesOf }, cachedEvaluation);
+  cache.set(evaluationKey(personId), { value: cachedEvaluation, dependencies }, bytesOf(cachedEvaluation));
   cache.delete(personKey(personId));
   for (const id of otherIds) cache.set(personKey(id), { value: personId, dependencies: [] }, 0);
 }

@@ -1,8 +1,9 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { EventReference } from '../../core/shop/segments.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import { type Decimal, negated } from '../../lib/numbers/decimal.js';
+import { type Decimal, nearestNumber, negated } from '../../lib/numbers/decimal.js';
 import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
+import { SEGMENT_LIMITS } from './limits.js';
 import type { EventPredicate } from './predicate.js';
 import { numberIn } from './value-coercion.js';
 import { adderOf, NEVER, type Term, upcoming } from './verdict-expiry.js';
@@ -32,6 +33,57 @@ export interface Matches {
 
 /** Returns true if it needs no further matches. */
 export type OnMatches = (matches: Matches) => boolean;
+
+/** Adds up a condition's matches, batch by batch, and says when further ones cannot change the result. */
+export class MatchTally {
+  readonly all: EventMatches;
+  /** Empty unless the verdict is explained. */
+  latestEvents: readonly EventReference[] = [];
+  readonly #predicate: EventPredicate;
+  readonly #nowMs: number;
+  readonly #isExplained: boolean;
+  #count = 0;
+
+  constructor(predicate: EventPredicate, nowMs: number, isExplained = false) {
+    this.all = new EventMatches(predicate, nowMs);
+    this.#predicate = predicate;
+    this.#nowMs = nowMs;
+    this.#isExplained = isExplained;
+  }
+
+  /** Returns true if it needs no further events. */
+  add(events: readonly FactEvent[]): boolean {
+    const found: FactEvent[] = [];
+    const matches = new EventMatches(this.#predicate, this.#nowMs).add(events, found);
+    if (this.#isExplained && found.length > 0) this.latestEvents = latest([...this.latestEvents, ...found]);
+    return this.include(matches);
+  }
+
+  /** As `add`, for the matches of events that are not read again. */
+  include(matches: Matches): boolean {
+    const { sum, matcher } = this.#predicate;
+    this.all.include(matches);
+    const isLowerBound =
+      sum === undefined && matcher.clauses.every(({ operator }) => operator.startsWith('gt'));
+    if (this.#isExplained || !isLowerBound) return false;
+    for (const { amount } of matches.terms) this.#count += nearestNumber(amount);
+    return matcher.holds([this.#count], this.#nowMs);
+  }
+}
+
+/** Returns the events that an explanation lists. */
+export function latest(events: readonly EventReference[]): readonly EventReference[] {
+  return events
+    .toSorted((one, other) => other.occurredAtMs - one.occurredAtMs || other.revision - one.revision)
+    .slice(0, SEGMENT_LIMITS.listedEventsMax)
+    .map(({ customerId, aggregateType, revision, type, occurredAtMs }) => ({
+      customerId,
+      aggregateType,
+      revision,
+      type,
+      occurredAtMs,
+    }));
+}
 
 /** Collects the terms that have not ended. With a relative time in `where`, an event can begin and cease to match. */
 export class EventMatches implements Matches {

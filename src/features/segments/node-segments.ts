@@ -8,38 +8,29 @@
  */
 
 import type { RequestOf, ResponseOf } from '../../api/calls.js';
-import { withoutFoldDetails } from '../../api/masks.js';
-import type { Segment, SegmentMember } from '../../api/segment-calls.js';
-import { CUSTOMER } from '../../core/access/caller.js';
+import type { Segment } from '../../api/segment-calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
-import { segmentEvents } from '../../core/model/segment-events.js';
-import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
-import type { CustomerState } from '../../core/shop/customer-state.js';
 import type { SegmentProgress, Viewed } from '../../core/shop/segments.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { ageText } from '../../lib/time/duration.js';
 import type { Catalog } from '../../ports/engine.js';
-import { isAddressId } from '../identity/identifiers.js';
-import { linksOf } from '../identity/person-graph.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
 import { DEFINITIONS_ID, failureKey, memberKey, membersIndex, segmentDefinitions } from './aggregates.js';
 import { checkPredicate } from './check-predicate.js';
-import { type Contact, consentedContact, contactIn, purposesBehind } from './consented-contact.js';
 import { type Definition, isInEffect } from './definitions.js';
 import { DefinitionsLease } from './definitions-lease.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { isDataFailure, type PersonFacts } from './person-facts.js';
+import { MemberList } from './member-list.js';
 import { personSegments } from './person-segments.js';
 import { asksIfKnown, nearest, type Predicate, parsePredicate } from './predicate.js';
 import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
 import type { ReconcileParts } from './reconcile-memberships.js';
-import { isAnsweredTo, refusalOf } from './rights.js';
+import { isAnsweredTo, refusalOf, withoutDetails } from './rights.js';
 import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
@@ -145,8 +136,9 @@ export class NodeSegments {
     const segment = await this.named(request);
     const predicate = predicateOf(segment);
     const context = new InnerContext(caller);
+    const list = new MemberList(this.parts, request, predicate, context);
     if (request.customerId !== undefined) {
-      const member = await this.#personAsMember(request.customerId, request, predicate, context);
+      const member = await list.personOf(request.customerId);
       return { members: member === undefined ? [] : [member], nextPageToken: '' };
     }
     const tokenPrefix = `${segment.revision}.`;
@@ -171,8 +163,7 @@ export class NodeSegments {
       { limit, pageToken: pageToken.slice(tokenPrefix.length) },
       context,
     );
-    const check = ({ customerId }: { customerId: string }) =>
-      this.member(customerId, request, predicate, context);
+    const check = ({ customerId }: { customerId: string }) => list.memberAt(customerId);
     const members = await inTimeSlices(this.parts, customers, check, context);
     const traitsBytes = Buffer.byteLength(JSON.stringify(members.map((member) => member?.traits)));
     // The index gives a token only for the end of a page, so a shorter page must be read again.
@@ -203,7 +194,12 @@ export class NodeSegments {
       const segments = all.filter((segment) => isAnsweredTo(viewer, segment));
       if (segments.length === 0) return { names: [], staleSegments: [], hasStaleDefinitions };
       const person = await readPerson();
-      const { names, staleSegments } = await personSegments(this.parts.services, person, segments, viewer);
+      const { names, staleSegments } = await personSegments(
+        this.parts.services.model,
+        person,
+        segments,
+        viewer,
+      );
       return { names, staleSegments, hasStaleDefinitions };
     });
   }
@@ -307,60 +303,6 @@ export class NodeSegments {
     return this.parts.services.streams.calls.find(request, context);
   }
 
-  /**
-   * Describes the member for a customer from the index. Returns undefined if the person no longer meets the condition,
-   * or is listed under an earlier one of its customers.
-   */
-  private member(
-    customerId: string,
-    { name, viewer }: SegmentName,
-    predicate: Predicate,
-    context: CallContext,
-  ) {
-    const { readings, streams } = this.parts.services;
-    return readings.run(context, async (reading) => {
-      const person = await EvaluatedPerson.read(this.parts, customerId, reading);
-      // Leave out a person who cannot be evaluated. The segment's `problem` reports such persons.
-      const verdict = await person
-        .verdict(predicate)
-        .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
-      if (!verdict?.holds) return undefined;
-      const customerIds = person.facts.customers.map((customer) => customer.customerId);
-      for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
-        if ((await streams.get(earlierId, segmentEvents, reading))?.state.own.includes(name))
-          return undefined;
-      const { phone: _, ...member } = await this.#describe(person.facts, { viewer }, predicate);
-      return member;
-    });
-  }
-
-  /** Describes one person, if it is a member. Unlike a list, this fails if the person cannot be evaluated. */
-  #personAsMember(customerId: string, request: Viewed, predicate: Predicate, context: CallContext) {
-    return this.parts.services.readings.run(context, async (reading) => {
-      const person = await EvaluatedPerson.read(this.parts, customerId, reading);
-      const verdict = await withoutDetails(request, () => person.verdict(predicate));
-      return verdict?.holds ? await this.#describe(person.facts, request, predicate) : undefined;
-    });
-  }
-
-  async #describe(facts: PersonFacts, { viewer }: Viewed, predicate: Predicate) {
-    const customerIds = facts.customers.map((customer) => customer.customerId);
-    const aggregate = this.parts.services.model.aggregates.find(({ type }) => type === CUSTOMER);
-    const [state] =
-      aggregate && viewer?.seesAllOf(CUSTOMER) !== false ? await facts.states(aggregate).catch(noState) : [];
-    const builtIn =
-      aggregate && hasBuiltInFields(aggregate) ? (state as CustomerState | undefined) : undefined;
-    const contact = builtIn ? await contactOf(predicate, builtIn, facts) : contactIn(state);
-    return {
-      personId: customerIds[0]!,
-      customerIds,
-      name: contact.name ?? '',
-      email: contact.email ?? '',
-      phone: contact.phone,
-      traits: builtIn?.profile.traits,
-    } satisfies SegmentMember;
-  }
-
   private async failureText(name: string, count: number, context: CallContext): Promise<string> {
     const { customers } =
       count === 0
@@ -383,30 +325,6 @@ function lagText(behindMs: number): string {
   );
 }
 
-async function contactOf(predicate: Predicate, state: CustomerState, facts: PersonFacts): Promise<Contact> {
-  // An imported payer may have its address only as its id.
-  const ids = facts.customers.map(({ customerId }) => customerId);
-  const contact = {
-    ...contactIn(state),
-    ...(state.profile.email === undefined && !hasDeletedEmail(state) && { email: ids.find(isAddressId) }),
-  };
-  const purposes = facts.customers.length > 1 ? purposesBehind(predicate, state) : [];
-  if (purposes.length === 0) return contact;
-  const customers = facts.customers.map(async ({ customerId, kind, identifiers }) => ({
-    customerId,
-    kind,
-    identifiers,
-    state: await facts.ownState(customerId, CUSTOMER),
-  }));
-  const linked = { customers: await Promise.all(customers).catch(noState), links: linksOf(facts.customers) };
-  return await consentedContact(contact, linked, purposes, facts.reading);
-}
-
-function noState(thrown: unknown): never[] {
-  if (isDataFailure(thrown)) return [];
-  throw thrown;
-}
-
 function allow({ viewer }: Viewed, predicate: Definition['predicate']): void {
   const refusal = refusalOf(viewer, predicate);
   if (refusal !== undefined) throw refusal;
@@ -423,9 +341,4 @@ function predicateForRights({ viewer }: Viewed, { predicate, parsed }: Definitio
 function predicateOf({ predicate }: Definition): Predicate {
   if (predicate instanceof RingfoldError) throw predicate;
   return predicate;
-}
-
-/** Hides the details of a fold's failure from a masked caller, because they may quote masked data. */
-async function withoutDetails<Result>({ viewer }: Viewed, run: () => Promise<Result>): Promise<Result> {
-  return viewer?.rights.masked ? await withoutFoldDetails(run) : await run();
 }

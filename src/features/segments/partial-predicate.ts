@@ -1,9 +1,11 @@
 /** Evaluates a condition of which some parts fail, in Kleene's three-valued logic. `undefined` is the unknown result. */
 import { isExtension } from '../../core/model/built-in-versions.js';
 import { customer } from '../../core/shop/customer.js';
-import { evaluate } from './evaluate.js';
-import { isEvaluationFailure, type PersonFacts } from './person-facts.js';
+import { withFacts } from '../reading/missing-fact.js';
+import { evaluate, type Facts } from './evaluate.js';
+import { isEvaluationFailure } from './person-facts.js';
 import type { PartialPredicate, Predicate, SinglePredicate, UnfitPredicate } from './predicate.js';
+import type { ReadingFacts } from './reading-facts.js';
 
 export function workingPartsOf(predicate: PartialPredicate): Predicate[] {
   return singlePartsOf(predicate).filter((part) => part.kind !== 'unfit');
@@ -18,7 +20,7 @@ function singlePartsOf(predicate: PartialPredicate): SinglePredicate[] {
 }
 
 /** Whether the condition holds. Undefined if that depends on a part that is unfit, or that fails on these facts. */
-export async function decide(predicate: PartialPredicate, facts: PersonFacts): Promise<boolean | undefined> {
+export async function decide(predicate: PartialPredicate, facts: ReadingFacts): Promise<boolean | undefined> {
   if (predicate.kind === 'unfit') return undefined;
   if (!('parts' in predicate)) return await decideSingle(predicate, facts);
   if (predicate.kind === 'not') {
@@ -36,11 +38,11 @@ export async function decide(predicate: PartialPredicate, facts: PersonFacts): P
   return isUnknown ? undefined : !decisive;
 }
 
-async function decideSingle(predicate: Predicate, facts: PersonFacts): Promise<boolean | undefined> {
-  let verdict = await evaluate(predicate, facts).catch(unknownIfFailed);
+async function decideSingle(predicate: Predicate, facts: ReadingFacts): Promise<boolean | undefined> {
+  const verdictOn = (some: Facts) => withFacts(() => evaluate(predicate, some)).catch(unknownIfFailed);
+  let verdict = await verdictOn(facts);
   // A mistake in an extension must not hide a withdrawal of consent.
-  if (readsBuiltInFieldOfExtension(predicate))
-    verdict ??= await evaluate(predicate, facts.withoutExtension()).catch(unknownIfFailed);
+  if (readsBuiltInFieldOfExtension(predicate)) verdict ??= await verdictOn(facts.withoutExtension());
   return verdict?.holds;
 }
 

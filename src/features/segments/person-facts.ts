@@ -1,27 +1,22 @@
-import { eventCountOf, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
-import type { GetRequest, RecordedEvent } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+/** What the two loaders give of a person: the facts of conditions, and those of the job and of exports. */
+import type { RecordedEvent } from '../../core/customer-store.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import type { ValuePath } from '../../core/model/json-value.js';
-import { possiblyCountedAs } from '../../core/shop/sales/candidate-events.js';
+import type { MembershipState } from '../../core/model/segment-events.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
-import { batchesOf } from '../../lib/async/batches.js';
-import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
-import { ByEvent, type CountedHistory } from '../identity/counted-history.js';
+import { ByEvent } from '../identity/counted-history.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
-import { groupsOf, isKnown, linksOf } from '../identity/person-graph.js';
+import { groupsOf, linksOf } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
-import { firstStreamOf, LinkedCustomers, type StoredPerson } from '../identity/person-reading.js';
+import type { FirstStream } from '../identity/person-reading.js';
 import type { IdentityServices } from '../identity/services.js';
-import type { Reading } from '../reading/reading.js';
-import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
-import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './cached-verdicts.js';
+import { MissingFact } from '../reading/missing-fact.js';
+import type { Revised } from '../reserved-streams.js';
+import type { KnownVerdict } from './cached-verdicts.js';
+import type { Withdrawals } from './consented-contact.js';
 import type { Definitions } from './definitions.js';
-import type { FactEvent, FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
-import { EventMatches, factEvent, type OnMatches } from './event-matches.js';
-import type { EventPredicate } from './predicate.js';
-import { ReadBudget } from './read-budget.js';
+import type { FactOrder, Facts, Leaf } from './evaluate.js';
 
 export interface FactSources {
   readonly services: IdentityServices;
@@ -29,382 +24,62 @@ export interface FactSources {
   readonly definitions: { readonly latest: Pick<Definitions, 'leaves' | 'additiveTypes'> };
 }
 
-/** This many of a stream's latest events are read once and shared by all conditions. Most streams are no longer. */
-const KEPT_EVENTS_MAX = LATEST_EVENTS_MAX;
-const ALL_EVENTS = Number.POSITIVE_INFINITY;
-
-const NONE: readonly never[] = [];
-
-/** The cached verdicts of single conditions on one aggregate. They are freed together with their definitions. */
-interface Verdicts {
-  readonly basis: string;
-  readonly byLeaf: WeakMap<Leaf, KnownVerdict>;
-}
-
-/** Errors that belong to one person's data. Trying again at once does not help. */
-export function isDataFailure(thrown: unknown): boolean {
-  return ['REQUEST_TOO_LARGE', 'FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code);
-}
-
-/** Errors that fail one segment for one person. The owner of one of its customers may also lack an aggregate. */
-export function isEvaluationFailure(thrown: unknown): boolean {
-  return isDataFailure(thrown) || RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE';
-}
-
-/** A person's states and events in a reading, each loaded when a condition asks for it. They have the shapes of this node's model. */
-export class PersonFacts implements Facts {
+/** Each method may throw `MissingFact`. States and events have the shapes of this node's model. */
+export interface PersonFacts extends Facts, Withdrawals {
+  /** The first gives the person its id. */
   readonly customers: readonly CustomerIdentity[];
-  readonly nowMs: number;
-  /** The limit on events read. It is shared with the facts of earlier times that `at` returns. */
-  readonly budget: ReadBudget;
-  private readonly sources: FactSources;
-  readonly reading: Reading;
   /** The single conditions that evaluations of these facts have used. */
-  readonly verdicts = new Map<Leaf, KnownVerdict>();
-  private readonly asOf: GetRequest['asOf'];
-  private readonly loaded = new Map<string, unknown>();
-  readonly #person: LinkedCustomers;
-
-  /** @param past gives the facts of an earlier time, from the events that were recorded by then */
-  constructor(
-    sources: FactSources,
-    person: LinkedCustomers,
-    reading: Reading,
-    past?: { timeMs: number; budget: ReadBudget },
-  ) {
-    this.sources = sources;
-    this.#person = person;
-    this.customers = person.customers;
-    this.reading = reading;
-    this.nowMs = past?.timeMs ?? sources.services.clock.nowMs();
-    this.asOf = past && { kind: 'time', timeMs: past.timeMs };
-    this.budget = past?.budget ?? new ReadBudget(sources.services.clock, reading);
-  }
-
-  get isKnown(): boolean {
-    return this.customers.some(isKnown);
-  }
-
-  at(timeMs: number): PersonFacts {
-    const { sources, reading, budget } = this;
-    return this.once(
-      `at ${timeMs}`,
-      () => new PersonFacts(sources, this.#person, reading, { timeMs, budget }),
-    );
-  }
-
-  /** As `at`, for each of the persons that later links have joined into this one. */
-  personsAt(timeMs: number): PersonFacts[] {
-    const { sources, customers, reading, budget } = this;
-    return this.once(`persons at ${timeMs}`, () => {
-      const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
-      const persons = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
-      if (persons.length === 1) return [this.at(timeMs)];
-      return persons.map(
-        (some) => new PersonFacts(sources, new LinkedCustomers(some), reading, { timeMs, budget }),
-      );
-    });
-  }
-
-  async remembered(leaf: Leaf, evaluate: () => Promise<Verdict>): Promise<Verdict> {
-    this.budget.beginCondition();
-    if (this.asOf !== undefined || this.#person.cacheKey === undefined) return await evaluate();
-    const { nowMs } = this;
-    const { byLeaf } = await this.#verdictsOn(leaf.aggregate);
-    const known = byLeaf.get(leaf);
-    if (known === undefined || !standsAt(known, nowMs)) {
-      const verdict = await evaluate();
-      const found = knownVerdict(leaf, verdict, nowMs);
-      byLeaf.set(leaf, found);
-      this.verdicts.set(leaf, found);
-      return verdict;
-    }
-    this.verdicts.set(leaf, known);
-    const { kind, text } = leaf;
-    return {
-      kind,
-      text,
-      holds: known.holds,
-      untilMs: known.untilMs,
-      value: undefined,
-      events: NONE,
-      parts: NONE,
-    };
-  }
-
+  readonly verdicts: ReadonlyMap<Leaf, KnownVerdict>;
   /**
-   * Returns the cached verdicts for one aggregate. They are cached by aggregate, because a condition reads no other
-   * streams.
+   * The facts of an earlier time, from the events that were recorded by then.
+   * @param customers some of the person's. Default: all.
    */
-  #verdictsOn({ type }: Aggregate): Promise<Verdicts> {
-    return this.once(`verdicts ${type}`, () => {
-      const person = this.#person;
-      const { leaves, additiveTypes } = this.sources.definitions.latest;
-      const add = ({ basis, byLeaf: earlier }: Verdicts, events: readonly RecordedEvent[]): Verdicts => {
-        const byLeaf = new WeakMap<Leaf, KnownVerdict>();
-        for (const leaf of leaves) {
-          const known = earlier.has(leaf) && withEvents(leaf, earlier.get(leaf)!, events, this.nowMs);
-          if (known) byLeaf.set(leaf, known);
-        }
-        return { basis, byLeaf };
-      };
-      const how = person.derivation<Verdicts>(`verdicts ${type}`, () => leaves.length * VERDICT_BYTES);
-      return this.reading.derive({ growth: { aggregateTypes: additiveTypes, add }, ...how }, async (part) => {
-        await part.heads(this.customers, type);
-        return { basis: person.basis, byLeaf: new WeakMap() };
-      });
-    });
-  }
-
-  /** The same facts, for a verdict with all its reasons. */
-  explained(): Facts {
-    return { ...this.#uncached(), eventsBehind: (aggregate, path) => this.explain(aggregate, path) };
-  }
-
-  /** The facts for a condition on a built-in field of an extended customer. They need none of the extension's folds. */
-  withoutExtension(): Facts {
-    const fold = async () => [await this.sources.histories.builtInState(this.customers, this.reading)];
-    return { ...this.#uncached(), states: () => this.once('built-in state', fold) };
-  }
-
-  #uncached(): Facts {
-    return {
-      nowMs: this.nowMs,
-      isKnown: this.isKnown,
-      states: (aggregate) => this.states(aggregate),
-      events: (aggregate, afterMs) => this.events(aggregate, afterMs),
-      orders: () => this.orders(),
-    };
-  }
-
+  at(timeMs: number, customers?: readonly CustomerIdentity[]): PersonFacts;
   /** The first stream of the first customer that had events at the time of these facts. */
-  async firstStream(): Promise<StoredPerson['firstStream']> {
-    const { reading, asOf } = this;
-    const hadEvents = async (customerId: string, aggregateType: string) => {
-      if ((await reading.presence(customerId, aggregateType)) !== 'found') return false;
-      if (asOf === undefined) return true;
-      const found = await reading
-        .state(customerId, aggregateType, asOf)
-        .catch((thrown) => (isDataFailure(thrown) ? undefined : Promise.reject(thrown)));
-      return found === undefined || found.status === 'found';
-    };
-    return await firstStreamOf(this.sources.services.model, this.customers, hadEvents);
-  }
-
-  states(aggregate: Aggregate): Promise<readonly unknown[]> {
-    return this.once(`state ${aggregate.type}`, async () => {
-      const { reading } = this;
-      const asOf = await this.#asOfFor(aggregate.type);
-      const { state, ownStates } = await this.sources.histories.state(this.#person, aggregate, reading, asOf);
-      const states = [state, ...(ownStates?.values() ?? [])].filter(({ length }) => length > 0);
-      return states.length === 0 ? [aggregate.initial] : states.map((one) => parseJsonBytes(one));
-    });
-  }
-
-  /**
-   * Returns the `asOf` for a lookup. Undefined if no stream has changed since then, so that the current state is
-   * reused.
-   */
-  async #asOfFor(aggregateType: string): Promise<GetRequest['asOf']> {
-    if (this.asOf === undefined) return undefined;
-    const heads = await this.reading.heads(this.customers, aggregateType);
-    return [...heads.values()].some(({ lastRecordedAtMs }) => lastRecordedAtMs > this.nowMs)
-      ? this.asOf
-      : undefined;
-  }
-
-  /** Returns one customer's own state, or undefined if it has no events of the aggregate. */
-  async ownState(customerId: string, aggregateType: string): Promise<unknown> {
-    const found = await this.reading.state(customerId, aggregateType, this.asOf);
-    return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
-  }
-
-  async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
-    const merged =
-      aggregate.type === 'customer' && this.customers.length > 1 && (await this.counted(aggregate));
-    if (merged) {
-      let isFirst = true;
-      for await (const page of merged.history.pages('backwards')) {
-        const counting = page.flatMap((stored) => merged.unvoidedEventsFor(stored));
-        for (const batch of batchesOf(counting, KEPT_EVENTS_MAX)) {
-          if (!isFirst) await this.budget.spend(batch.length);
-          isFirst = false;
-          yield batch.reverse().map(factEvent);
-        }
-      }
-      return;
-    }
-    let voided: ByEvent<true> | undefined;
-    for (const customerId of await this.holdersOf(aggregate))
-      for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs)) {
-        // Load the ledger only on meeting `order-voided`. Events come newest first, so that precedes the voided order.
-        if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
-          ({ voided } = await this.sales());
-        yield events.filter((event) => !voided?.get(event)).map(factEvent);
-      }
-  }
-
-  async visitMatches(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean> {
-    const { aggregate, withinMs } = predicate;
-    const { nowMs } = this;
-    if (this.customers.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(predicate)))
-      return true;
-    if (this.asOf !== undefined || (await this.dependsOnOtherEvents(predicate))) return false;
-    for (const customerId of await this.holdersOf(aggregate))
-      for await (const events of this.recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
-        if (onMatches(new EventMatches(predicate, nowMs).add(events.map(factEvent)))) return true;
-        if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
-        // The cache gives the rest of a long stream.
-        const rest = this.before(events.at(-1)!);
-        if (await visitCachedMatches(predicate, nowMs, rest, this.reading, onMatches)) return true;
-        break;
-      }
-    return true;
-  }
-
-  async orders(): Promise<readonly FactOrder[]> {
-    return (await this.sales()).orders;
-  }
-
-  /** A stream's events, newest first. The last batch may have some from before `afterMs`. */
-  async *recordedAfter(
-    customerId: string,
-    aggregateType: string,
-    afterMs: number,
-  ): AsyncIterable<readonly RecordedEvent[]> {
-    const head = await this.reading.head(customerId, aggregateType);
-    if (head === undefined || head.lastRecordedAtMs <= afterMs) return;
-    const latest = await this.latestEvents(customerId, aggregateType);
-    const isRecorded = ({ recordedAtMs }: RecordedEvent) =>
-      this.asOf === undefined || recordedAtMs <= this.nowMs;
-    yield latest.filter(isRecorded);
-    if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!, afterMs)) return;
-    for await (const events of this.read(
-      customerId,
-      aggregateType,
-      ALL_EVENTS,
-      latest.at(-1)!.revision - 1,
-    )) {
-      await this.budget.spend(events.length);
-      yield events.filter(isRecorded);
-      if (events.length === 0 || isEnd(events.at(-1)!, afterMs)) return;
-    }
-  }
-
-  /** Returns the ids of the customers that have events of the aggregate. */
-  protected async holdersOf({ type }: Aggregate): Promise<Iterable<string>> {
-    return (await this.reading.heads(this.customers, type)).keys();
-  }
-
-  private latestEvents(customerId: string, aggregateType: string) {
-    return this.once(`events ${aggregateType} ${customerId}`, async () => {
-      const events: RecordedEvent[] = [];
-      for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
-      await this.budget.spend(events.length);
-      return events;
-    });
-  }
-
-  /** False if no stored event in the window can count for the predicate, so the histories need not be merged. */
-  async #mayMatch({ aggregate, type, withinMs }: EventPredicate): Promise<boolean> {
-    const afterMs = this.nowMs - withinMs;
-    const isInWindow = (event: RecordedEvent) => Math.min(event.occurredAtMs, event.recordedAtMs) > afterMs;
-    const answers = this.customers.map(async ({ customerId }) => {
-      // As in a merge, a stream that cannot be folded fails the person.
-      if ((await this.reading.state(customerId, aggregate.type, this.asOf)).status !== 'found') return false;
-      const latest = await this.latestEvents(customerId, aggregate.type);
-      if (latest.length === KEPT_EVENTS_MAX && !isEnd(latest.at(-1)!, afterMs)) return true;
-      return possiblyCountedAs(type, latest).some(isInWindow);
-    });
-    return (await Promise.all(answers)).includes(true);
-  }
-
-  /**
-   * Whether other events can change whether an event matches. A later event can void an order, and another customer's
-   * event can make one a copy.
-   */
-  private async dependsOnOtherEvents({ aggregate, type }: EventPredicate): Promise<boolean> {
-    if (aggregate.type !== 'customer') return false;
-    return (
-      type === 'order-placed' || (this.customers.length > 1 && (await this.counted(aggregate)) !== undefined)
-    );
-  }
-
-  private before({ customerId, aggregateType, revision }: RecordedEvent): MatchedStream {
-    return {
-      customerId,
-      lastRevision: revision - 1,
-      readBackwards: (fromRevision, limit) =>
-        this.charged(this.read(customerId, aggregateType, limit, fromRevision)),
-    };
-  }
-
-  private async *charged(batches: AsyncIterable<readonly RecordedEvent[]>) {
-    for await (const events of batches) {
-      await this.budget.spend(events.length);
-      yield events.map(factEvent);
-    }
-  }
-
-  private async *read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
-    const request = { customerId, aggregateType, limit, fromRevision, direction: 'backwards' } as const;
-    for await (const { events } of this.reading.events(request)) yield events;
-  }
-
-  /** The events without the copies of orders and payments. Undefined if there can be none. */
-  private counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
-    return this.once('counted', async () => {
-      const counted = await this.sources.histories.counted(
-        this.customers,
-        aggregate,
-        this.reading,
-        this.asOf,
-      );
-      await this.budget.spend(counted?.history.eventCount ?? 0);
-      return counted;
-    });
-  }
-
-  private sales() {
-    return this.once('sales', async () => {
-      const { customers, reading } = this;
-      const { histories } = this.sources;
-      const orders: FactOrder[] = [];
-      const voided = new ByEvent<true>();
-      const add = (view: SalesView) => {
-        for (const order of view.orders) orders.push(factOrder(order));
-        for (const event of view.voided) voided.set(event, true);
-      };
-      const heads = await reading.heads(customers, 'customer');
-      const asOf = await this.#asOfFor('customer');
-      await this.budget.spend(eventCountOf(heads.values()));
-      await histories.inTurn(heads, () => histories.visitSales(customers, add, reading, asOf));
-      return { orders, voided };
-    });
-  }
-
-  /**
-   * Returns the events behind a value of the state. If they are too many, or the person has no single state, it returns
-   * none, so that the value can still be shown.
-   */
-  private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
-    const request = { customerId: this.customers[0]!.customerId, aggregateType, path };
-    try {
-      return (await this.sources.histories.explain(this.customers, request, this.reading)).events;
-    } catch (thrown) {
-      if (RingfoldError.from(thrown).retryable) throw thrown;
-      return [];
-    }
-  }
-
-  private once<Value>(key: string, load: () => Value): Value {
-    if (!this.loaded.has(key)) this.loaded.set(key, load());
-    return this.loaded.get(key) as Value;
-  }
+  firstStream(): FirstStream | undefined;
+  search<Found>(search: Search<Found>): Found;
+  /** For each customer: its `$segments` stream. */
+  memberships(): readonly (Revised<MembershipState> | undefined)[];
+  /** For each customer: its own state, or undefined if it has no events of the aggregate. */
+  ownStates(aggregate: Aggregate): readonly unknown[];
 }
 
-function isEnd(oldest: RecordedEvent, afterMs: number): boolean {
-  return oldest.recordedAtMs <= afterMs || oldest.revision === 0;
+/** A walk through one stream's events, newest first. */
+export interface Search<Found> {
+  /** Searches with the same name, stream and time share their result. */
+  readonly name: string;
+  readonly customerId: string;
+  readonly aggregateType: string;
+  /** The walk ends before the first event that was recorded by this time. */
+  readonly afterMs: number;
+  readonly found: Found;
+  /** Adds the event to `found`. Returns true to end the walk. */
+  visit(event: RecordedEvent, found: Found): boolean;
+}
+
+/** Continues a search with the next events, newest first. Returns true if it has ended. */
+export function searchIn<Found>(events: readonly RecordedEvent[], search: Search<Found>): boolean {
+  return events.some((event) => event.recordedAtMs <= search.afterMs || search.visit(event, search.found));
+}
+
+/** As `facts.at`, for each of the persons that later links have joined into this one. */
+export function personsAt(facts: PersonFacts, timeMs: number): PersonFacts[] {
+  const { customers } = facts;
+  if (customers.length === 1) return [facts.at(timeMs)];
+  const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
+  const persons = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
+  return persons.length === 1 ? [facts.at(timeMs)] : persons.map((some) => facts.at(timeMs, some));
+}
+
+/** What conditions need of a person's ledger. */
+export class SaleFacts {
+  readonly orders: FactOrder[] = [];
+  readonly voided = new ByEvent<true>();
+
+  add({ orders, voided }: SalesView): void {
+    for (const order of orders) this.orders.push(factOrder(order));
+    for (const event of voided) this.voided.set(event, true);
+  }
 }
 
 function factOrder({ currency, netSalesMinor, placedAtMs, cancelledAtMs, placement }: OrderSums): FactOrder {
@@ -417,4 +92,18 @@ function factOrder({ currency, netSalesMinor, placedAtMs, cancelledAtMs, placeme
     atMs,
     placement: { customerId, aggregateType: 'customer', revision, type, occurredAtMs },
   };
+}
+
+/** Errors that belong to one person's data. Trying again at once does not help. */
+export function isDataFailure(thrown: unknown): boolean {
+  return hasCode(thrown, ['REQUEST_TOO_LARGE', 'FOLD_FAILED', 'MODEL_OUTDATED']);
+}
+
+/** Errors that fail one segment for one person. The owner of one of its customers may also lack an aggregate. */
+export function isEvaluationFailure(thrown: unknown): boolean {
+  return isDataFailure(thrown) || hasCode(thrown, ['UNKNOWN_AGGREGATE']);
+}
+
+function hasCode(thrown: unknown, codes: readonly ErrorCode[]): boolean {
+  return !(thrown instanceof MissingFact) && codes.includes(RingfoldError.from(thrown).code);
 }

@@ -3,7 +3,7 @@ import type { Caller } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import type { IdentityServices } from '../identity/services.js';
+import { withFacts } from '../reading/missing-fact.js';
 import type { Definition } from './definitions.js';
 import type { EvaluatedPerson } from './evaluated-person.js';
 import { unfitPartsOf, unknownIfFailed } from './partial-predicate.js';
@@ -16,14 +16,13 @@ export interface PersonSegments {
 }
 
 export async function personSegments(
-  services: IdentityServices,
+  model: Model,
   person: EvaluatedPerson,
   segments: readonly Definition[],
   viewer: Caller | undefined,
 ): Promise<PersonSegments> {
-  const { model } = services;
   const wasMember = async (segment: Definition) =>
-    seesRecordedMembership(viewer, segment, model) && (await isRecordedMember(services, person, segment));
+    seesRecordedMembership(viewer, segment, model) && (await isRecordedMember(person, segment));
   const names: string[] = [];
   const staleSegments: string[] = [];
   for (const segment of segments) {
@@ -44,13 +43,10 @@ function namesLostAggregate({ partial }: Definition, { aggregates }: Model): boo
 }
 
 async function isRecordedMember(
-  { streams }: IdentityServices,
   { facts }: EvaluatedPerson,
   { name, createdRevision }: Definition,
 ): Promise<boolean> {
-  const found = await Promise.all(
-    facts.customers.map(({ customerId }) => streams.get(customerId, segmentEvents, facts.reading)),
-  );
+  const found = await withFacts(() => facts.memberships());
   // After an unlink or a removal, the stream that has entered may be gone from the person, so `shared` counts too.
   return found.some((one) => {
     const { own, shared, revision } = one?.state ?? segmentEvents.initial;

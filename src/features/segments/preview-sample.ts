@@ -11,10 +11,12 @@ import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { LinkedCustomers, storedPerson } from '../identity/person-reading.js';
+import { withFacts } from '../reading/missing-fact.js';
 import { evaluate } from './evaluate.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { type FactSources, isDataFailure, PersonFacts } from './person-facts.js';
+import { type FactSources, isDataFailure } from './person-facts.js';
 import type { Predicate } from './predicate.js';
+import { ReadingFacts } from './reading-facts.js';
 
 const BATCH_CUSTOMERS = 200;
 /** Persons that one call evaluates at once. Other calls get their turn in between. */
@@ -45,9 +47,8 @@ export async function preview(
     sources.services.readings.glance(context, async (reading) => {
       const { person, firstStream } = await storedPerson(sources.services, customerId, reading);
       if (firstStream?.customerId !== customerId) return false;
-      return (
-        await evaluate(predicate, new PersonFacts(sources, new LinkedCustomers(person.customers), reading))
-      ).holds;
+      const facts = new ReadingFacts(sources, new LinkedCustomers(person.customers), reading);
+      return await withFacts(() => evaluate(predicate, facts).holds);
     });
   const { clock } = sources.services;
   const startMs = clock.monotonicMs();

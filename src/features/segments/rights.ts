@@ -1,4 +1,5 @@
 /** A condition reveals whatever it compares, so a caller may use only conditions on data that it may read. */
+import { withoutFoldDetails } from '../../api/masks.js';
 import { ALL } from '../../core/access/account.js';
 import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -7,6 +8,7 @@ import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js'
 import type { Model } from '../../core/model/model.js';
 import { pathText } from '../../core/model/path-text.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
+import type { Viewed } from '../../core/shop/segments.js';
 import type { Fit } from './model-compatibility.js';
 import { unfitPartsOf, workingPartsOf } from './partial-predicate.js';
 import { asksIfKnown, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
@@ -76,4 +78,12 @@ function touches(path: ValuePath, masks: readonly MaskPath[]): boolean {
     ...paths.filter(([first]) => first === '*').map((one) => one.slice(1)),
   ];
   return path.reduce((paths, field) => pathsWithin(inItems(paths), field), masks).length > 0;
+}
+
+/** Hides the details of a fold's failure from a masked caller, because they may quote masked data. */
+export async function withoutDetails<Result>(
+  { viewer }: Viewed,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  return viewer?.rights.masked ? await withoutFoldDetails(run) : await run();
 }

@@ -33,6 +33,7 @@ export function adderOf({ isLiteral }: Matcher): typeof addDecimals {
 
 /** Compares the present total, and finds the first time at which the result is the opposite. */
 export function compareTotal(terms: readonly Term[], matcher: Matcher, nowMs: number) {
+  if (terms.length === 0) return { holds: matcher.holds([0], nowMs), value: 0, untilMs: NEVER };
   const add = adderOf(matcher);
   // A rounded sum depends on the order of its terms.
   const sorted = terms.toSorted((one, other) => other.untilMs - one.untilMs || other.atMs - one.atMs);

@@ -1,40 +1,31 @@
 /** Reads all customers of a partition in the order of their rows. It neither uses nor fills a cache. */
 import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
+import type { CustomerAtHand } from '../../core/customer-at-hand.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { KeyRange } from '../../core/key-range.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
-import type { StateOf } from '../../core/model/aggregate-definition.js';
-import { hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { parsedEvent } from '../../core/model/folded-event.js';
-import type { ScannedCustomer, ScannedState } from '../../core/scanned-customer.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
-import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import type { Scheduler } from '../../ports/scheduler.js';
 import type { PartitionScope, Row } from '../partition-scope.js';
 import { customerAddress, hashOf, parseCustomerKey, parseStreamKey } from '../rows/keys.js';
 import { isListed } from '../views/read-keys.js';
 import { recordedEvent } from './recorded-event.js';
-import { encodeState } from './stream-fold.js';
 
 const PAGE_CUSTOMERS = 256;
 /** A page ends early once it has read this much. */
 const PAGE_BYTES_MAX = 2 * 1024 * 1024;
 const ROWS_PER_READ = 256;
 /**
- * The scan folds a stream only within these two limits, which takes about a millisecond. A longer stream is left to a
+ * The scan keeps a stream only within these two limits, so that its fold takes about a millisecond. A longer stream is left to a
  * lookup, which starts from a stored state.
  */
 const STREAM_EVENTS_MAX = 256;
 const STREAM_BYTES_MAX = 128 * 1024;
-/** A user's fold may be slow whatever the stream's size. After this time it is left to a lookup, which can yield. */
-const AUTHOR_FOLD_MS_MAX = 10;
 
 export interface ScannedPage {
   /**
-   * The same customers as `listCustomers` finds. Take each one out when you use it: it keeps its events and states, and the
+   * The same customers as `listCustomers` finds. Take each one out when you use it: it keeps its events, and the
    * garbage collector would copy those of the whole page.
    */
-  readonly customers: ScannedCustomer[];
+  readonly customers: CustomerAtHand[];
   /** The page has all customers before this hash. */
   readonly nextHash: number;
 }
@@ -44,7 +35,7 @@ export async function scanCustomers(scope: PartitionScope, range: KeyRange): Pro
   if (range.start >= range.end) return { customers: [], nextHash: range.end };
   await scope.readIndex();
   const { rows, end } = await customerRows(scope, range);
-  const customers = rows.filter(isListed).map((row) => new CustomerCommits(row, scope.clock.scheduler));
+  const customers = rows.filter(isListed).map((row) => new CustomerCommits(row));
   const nextHash = customers.length === 0 ? end : await readCommits(scope, customers, end);
   return { customers: customers.filter(({ hash }) => hash < nextHash), nextHash };
 }
@@ -97,7 +88,7 @@ async function readCommits(scope: PartitionScope, customers: readonly CustomerCo
 }
 
 /** Commits are decoded on demand, because most questions concern one of a customer's streams. */
-class CustomerCommits implements ScannedCustomer {
+class CustomerCommits implements CustomerAtHand {
   readonly customerId: string;
   readonly hash: number;
   readonly streams: readonly StreamHead[];
@@ -106,13 +97,9 @@ class CustomerCommits implements ScannedCustomer {
     readonly commits: { firstRevision: number; row: Uint8Array }[];
     sizeBytes: number;
     events?: readonly RecordedEvent[];
-    folded?: ScannedState<unknown> | undefined;
   }[];
 
-  readonly #scheduler: Scheduler;
-
-  constructor({ key, value }: Row, scheduler: Scheduler) {
-    this.#scheduler = scheduler;
+  constructor({ key, value }: Row) {
     this.customerId = parseCustomerKey(key)!.customerId;
     this.hash = hashOf(key);
     this.streams = decodeCustomerRecord(value).streams;
@@ -146,34 +133,7 @@ class CustomerCommits implements ScannedCustomer {
     return stream.events;
   }
 
-  folded<Defined extends Aggregate>(aggregate: Defined) {
-    const events = this.events(aggregate.type);
-    if (events === undefined) return undefined;
-    const stream = this.#shortStream(aggregate.type);
-    if (stream === undefined) return { state: aggregate.initial as StateOf<Defined>, revision: undefined };
-    stream.folded ??= this.#fold(aggregate, events);
-    return stream.folded as ScannedState<StateOf<Defined>> | undefined;
-  }
-
   #shortStream(aggregateType: string) {
     return this.#short.find(({ head }) => head.aggregateType === aggregateType);
-  }
-
-  #fold(aggregate: Aggregate, events: readonly RecordedEvent[]): ScannedState<unknown> | undefined {
-    try {
-      let state = aggregate.initial;
-      const endsAtMs = hasAuthorCode(aggregate) ? this.#scheduler.workMs() + AUTHOR_FOLD_MS_MAX : undefined;
-      for (const event of events) {
-        if (endsAtMs !== undefined && this.#scheduler.workMs() >= endsAtMs) return undefined;
-        state = aggregate.fold(state, parsedEvent(event));
-      }
-      // Encode the state as a lookup does, because a user's fold may set fields to undefined or exceed the size limit.
-      if (hasAuthorCode(aggregate))
-        state = parseJsonBytes(encodeState(state, aggregate.type, this.customerId));
-      return { state, revision: events.length - 1 };
-    } catch {
-      // The caller falls back to an ordinary lookup, which reports the failure.
-      return undefined;
-    }
   }
 }

@@ -4,9 +4,10 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { IdSource } from '../../features/directory/dependencies.js';
-import { scannedFigures } from '../../features/directory/scanned-figures.js';
+import { fetchedRow, scannedFigures } from '../../features/directory/figures-at-hand.js';
 import type { Figures } from '../../features/directory/sort-order.js';
 import type { IdentityServices } from '../../features/identity/services.js';
+import { areReady } from '../../lib/async/reply.js';
 import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { scanCustomers } from '../../partition/read/customer-scan.js';
@@ -73,6 +74,10 @@ export class PersonScan {
     return (pageToken, context) => this.#page(pageToken, context);
   }
 
+  rowAtHand(customerId: string, context: CallContext) {
+    return fetchedRow(this.#parts, customerId, context);
+  }
+
   /** Reads the next page. Its token lists the remaining hash ranges, and never leaves this node. */
   async #page(pageToken: string, context: CallContext) {
     const { map } = this.#engine.ownership;
@@ -120,12 +125,15 @@ export class PersonScan {
     const slice = new TimeSlice(this.#parts.clock, 'personCount', context);
     while (customers.length > 0) {
       const wave = customers.splice(0, CUSTOMERS_AT_ONCE);
-      const found = await slice.map(wave, (customer) => scannedFigures(this.#parts, customer, context));
-      for (const [at, figures] of found.entries()) {
+      const found: ReturnType<typeof scannedFigures>[] = [];
+      for (const customer of wave) {
+        found.push(scannedFigures(this.#parts, customer, context));
+        if (slice.isOver) await slice.next();
+      }
+      for (const [at, figures] of (areReady(found) ? found : await Promise.all(found)).entries()) {
         if (figures === undefined) answer.ids.push(wave[at]!.customerId);
         else answer.figures.push(figures);
       }
-      if (slice.isOver) await slice.next();
     }
     return answer;
   }

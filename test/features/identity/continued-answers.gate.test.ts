@@ -15,12 +15,13 @@ import { comparableTimes } from '../../../src/features/identity/merge-events.js'
 import { PersonHistories } from '../../../src/features/identity/person-histories.js';
 import { LinkedCustomers, storedPerson } from '../../../src/features/identity/person-reading.js';
 import { identityServices } from '../../../src/features/identity/services.js';
+import { withFacts } from '../../../src/features/reading/missing-fact.js';
 import type { Reading } from '../../../src/features/reading/reading.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import { featureCalls } from '../../../src/features/reserved-streams.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
-import { PersonFacts } from '../../../src/features/segments/person-facts.js';
 import { type Predicate, parsePredicate } from '../../../src/features/segments/predicate.js';
+import { ReadingFacts } from '../../../src/features/segments/reading-facts.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
@@ -242,17 +243,17 @@ async function verdictsOf(
   reading: Reading,
 ) {
   trial.nowMs -= lagMs;
-  const remembering = new PersonFacts(trial, person, reading);
-  const facts = new PersonFacts(trial, new LinkedCustomers(person.customers), reading);
-  const explained = new PersonFacts(trial, person, reading).explained();
+  const remembering = new ReadingFacts(trial, person, reading);
+  const facts = new ReadingFacts(trial, new LinkedCustomers(person.customers), reading);
+  const explained = new ReadingFacts(trial, person, reading).explained();
   trial.nowMs += lagMs;
   const verdicts = [];
   for (const predicate of predicates)
     verdicts.push({
       predicate,
-      uncached: await evaluate(predicate, explained),
-      cached: await evaluate(predicate, facts),
-      remembered: await evaluate(predicate, remembering),
+      uncached: await withFacts(() => evaluate(predicate, explained)),
+      cached: await withFacts(() => evaluate(predicate, facts)),
+      remembered: await withFacts(() => evaluate(predicate, remembering)),
     });
   return verdicts;
 }
@@ -307,14 +308,14 @@ it('counts the events that replace those lost during an evaluation', async () =>
   await trial.append('ana', 100);
   const countAfter = (interrupt: () => Promise<unknown>) =>
     trial.services.readings.run(anyCall, async (reading) => {
-      const facts = new PersonFacts(
+      const facts = new ReadingFacts(
         trial,
         (await storedPerson(trial.services, 'ana', reading)).person,
         reading,
       );
-      await collect(facts.recordedAfter('ana', 'trail', trial.nowMs));
+      await reading.head('ana', 'trail');
       await interrupt();
-      return (await evaluate(predicate, facts)).value;
+      return (await withFacts(() => evaluate(predicate, facts))).value;
     });
   let restored: Promise<unknown> | undefined;
   expect(await countAfter(() => (restored ??= restore(trial, 'ana')))).toBe(20);

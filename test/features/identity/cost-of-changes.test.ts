@@ -4,9 +4,10 @@ import { createModel, customer } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import type { Condition } from '../../../src/core/shop/segments.js';
 import { storedPerson } from '../../../src/features/identity/person-reading.js';
+import { withFacts } from '../../../src/features/reading/missing-fact.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
-import { PersonFacts } from '../../../src/features/segments/person-facts.js';
 import { parsePredicate } from '../../../src/features/segments/predicate.js';
+import { ReadingFacts } from '../../../src/features/segments/reading-facts.js';
 import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
 import { anyCall } from '../../support/open-node.js';
 import { onDay } from '../../support/people.js';
@@ -56,9 +57,10 @@ async function openPerson(aggregateType: string) {
     async verdict(condition: Condition) {
       readEvents = 0;
       const predicate = parsePredicate(JSON.stringify(condition), model);
-      const verdict = await services.readings.run(anyCall, (reading) =>
-        evaluate(predicate, new PersonFacts(sources, person, reading)),
-      );
+      const verdict = await services.readings.run(anyCall, (reading) => {
+        const facts = new ReadingFacts(sources, person, reading);
+        return withFacts(() => evaluate(predicate, facts));
+      });
       return { ...verdict, readEvents };
     },
   };

@@ -28,10 +28,10 @@ const drawnEvents = fc.array(
   { maxLength: 4 },
 );
 
-it('new events keep a verdict only if it is still right', async () => {
+it('new events keep a verdict only if it is still right', () => {
   let keptCount = 0;
   const steps = fc.array(fc.tuple(between(0, 2), drawnEvents), { minLength: 2, maxLength: 4 });
-  const law = fc.asyncProperty(conditions, steps, async (parts, drawn) => {
+  const law = fc.property(conditions, steps, (parts, drawn) => {
     const condition = Object.assign({ did: 'seen', aggregate: 'activity' }, ...parts);
     const leaf = parsePredicate(JSON.stringify(condition), builtInModel) as LeafPredicate;
     const seen: { atMs: number; data: unknown }[] = [];
@@ -46,12 +46,12 @@ it('new events keep a verdict only if it is still right', async () => {
       seen.push(...added);
       known &&= withEvents(leaf, known, added.map(recorded), nowMs);
       if (known !== undefined && added.length > 0) keptCount++;
-      known ??= knownVerdict(leaf, await evaluate(leaf, factsAt(nowMs, {}, seen)), nowMs);
+      known ??= knownVerdict(leaf, evaluate(leaf, factsAt(nowMs, {}, seen)), nowMs);
       for (let atMs = nowMs; atMs < Math.min(known.untilMs, nowMs + 8 * HOUR_MS); atMs += HOUR_MS / 2)
-        expect((await evaluate(leaf, factsAt(atMs, {}, seen))).holds).toBe(known.holds);
+        expect(evaluate(leaf, factsAt(atMs, {}, seen)).holds).toBe(known.holds);
     }
   });
-  await fc.assert(law, { numRuns: 600, seed: 1 });
+  fc.assert(law, { numRuns: 600, seed: 1 });
   expect(keptCount).toBeGreaterThan(150);
 });
 

@@ -7,10 +7,12 @@ import { createModel, customer, defineAggregate } from '../../../src/core/model/
 import { activity } from '../../../src/core/shop/activity.js';
 import { checkSalesPredicate } from '../../../src/features/segments/check-paths.js';
 import { checkPredicate } from '../../../src/features/segments/check-predicate.js';
-import { evaluate, type FactEvent, type Facts } from '../../../src/features/segments/evaluate.js';
+import { evaluate, type Facts } from '../../../src/features/segments/evaluate.js';
+import type { FactEvent } from '../../../src/features/segments/event-matches.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { parsePredicate, type SalesPredicate } from '../../../src/features/segments/predicate.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
+import { factsWith } from './facts.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;
@@ -119,8 +121,14 @@ describe('a condition is refused', () => {
   });
 });
 
-function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): Facts {
-  const recorded = orders.map(
+type Order = [daysAgo: number, data?: object];
+
+function factsOf(state: object, ...orders: Order[]): Facts {
+  return factsWith(NOW_MS, state, [ordersOf(...orders)]);
+}
+
+function ordersOf(...orders: Order[]): FactEvent[] {
+  return orders.map(
     ([daysAgo, data], revision): FactEvent => ({
       customerId: 'ana',
       aggregateType: 'customer',
@@ -131,15 +139,6 @@ function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): 
       recordedAtMs: NOW_MS,
     }),
   );
-  return {
-    nowMs: NOW_MS,
-    states: async () => [state],
-    isKnown: true,
-    orders: async () => [],
-    async *events() {
-      yield recorded;
-    },
-  };
 }
 
 describe('a comparison', () => {
@@ -158,11 +157,11 @@ describe('a comparison', () => {
     ['tags', { ne: 'new' }, false],
     ['closed', { exists: false }, true],
     ['spend.EUR.paidMinor', { lt: 1 }, true],
-  ])('of %s with %o is %s', async (path, comparison, holds) => {
-    expect((await evaluate(parse({ state: path, ...comparison }), factsOf(state))).holds).toBe(holds);
+  ])('of %s with %o is %s', (path, comparison, holds) => {
+    expect(evaluate(parse({ state: path, ...comparison }), factsOf(state)).holds).toBe(holds);
   });
 
-  it('of events is about one item at a time, and sums only the matching items', async () => {
+  it('of events is about one item at a time, and sums only the matching items', () => {
     const facts = factsOf({}, [
       1,
       {
@@ -173,8 +172,8 @@ describe('a comparison', () => {
       },
     ]);
     const did = (more: object) => evaluate(parse({ did: 'order-placed', ...more }), facts);
-    expect((await did({ where: { 'items.sku': 'a', 'items.quantity': { gt: 1 } } })).holds).toBe(false);
-    expect((await did({ where: { 'items.sku': ['a', 'c'] }, sum: 'items.quantity', gt: 0 })).value).toBe(1);
+    expect(did({ where: { 'items.sku': 'a', 'items.quantity': { gt: 1 } } }).holds).toBe(false);
+    expect(did({ where: { 'items.sku': ['a', 'c'] }, sum: 'items.quantity', gt: 0 }).value).toBe(1);
   });
 });
 
@@ -183,8 +182,8 @@ it.each<[object, boolean, number]>([
   [{ gte: 2 }, true, 8],
   [{ eq: 2 }, false, 1],
   [{ gte: 4 }, false, Number.POSITIVE_INFINITY],
-])('a window with %o knows when time alone changes it', async (comparison, holds, days) => {
-  const verdict = await evaluate(
+])('a window with %o knows when time alone changes it', (comparison, holds, days) => {
+  const verdict = evaluate(
     parse({ did: 'order-placed', within: '10d', ...comparison }),
     factsOf({}, [10], [9], [2], [-5]),
   );
@@ -237,24 +236,23 @@ it.each([
   expect(parse({ state: 'closed', exists }).text).toBe(text);
 });
 
-it('an evaluation reads no further once the answer is known', async () => {
-  const facts = factsOf({}, [1]);
-  const events: Facts['events'] = async function* (...given) {
-    yield* facts.events(...given);
+it('an evaluation reads no further once the answer is known', () => {
+  function* batches() {
+    yield ordersOf([1]);
     throw new Error('read too far');
-  };
+  }
   const predicate = parse({ any: [{ did: 'order-placed' }, { did: 'tagged' }] });
-  expect((await evaluate(predicate, { ...facts, events })).holds).toBe(true);
+  expect(evaluate(predicate, factsWith(NOW_MS, {}, batches())).holds).toBe(true);
 });
 
-it('net sales count the orders of one currency until they leave the window', async () => {
+it('net sales count the orders of one currency until they leave the window', () => {
   const order = (daysAgo: number, currency: string) => ({
     currency,
     netSalesMinor: 100,
     atMs: NOW_MS - daysAgo * DAY_MS,
   });
-  const orders = async () => [order(1, 'EUR'), order(2, 'USD'), order(20, 'EUR'), order(31, 'EUR')];
-  const verdict = await evaluate(parse({ netSales: 'EUR', within: '30d', gt: 100 }), {
+  const orders = () => [order(1, 'EUR'), order(2, 'USD'), order(20, 'EUR'), order(31, 'EUR')];
+  const verdict = evaluate(parse({ netSales: 'EUR', within: '30d', gt: 100 }), {
     ...factsOf({}),
     orders,
   });

@@ -1,4 +1,6 @@
-import type { FactEvent, Facts } from '../../../src/features/segments/evaluate.js';
+import { ActivitySummary } from '../../../src/features/segments/activity-type-overflow.js';
+import type { Facts } from '../../../src/features/segments/evaluate.js';
+import { type FactEvent, MatchTally } from '../../../src/features/segments/event-matches.js';
 
 /** A person with one state, and events of the type `seen`, each in a batch of its own. */
 export function factsAt(
@@ -17,13 +19,25 @@ export function factsAt(
       parsedData: () => data,
     }),
   );
+  return factsWith(
+    nowMs,
+    state,
+    events.map((event) => [event]),
+  );
+}
+
+/** A person with one state. A condition reads the batches of events until it has enough, unless it is explained. */
+export function factsWith(nowMs: number, state: unknown, batches: Iterable<readonly FactEvent[]>): Facts {
   return {
     nowMs,
-    states: async () => [state],
+    states: () => [state],
     isKnown: true,
-    orders: async () => [],
-    async *events() {
-      for (const event of events) yield [event];
+    orders: () => [],
+    activity: (_, type) => new ActivitySummary(type).add([...batches].flat()).entry,
+    matches(predicate) {
+      const tally = new MatchTally(predicate, nowMs, this.eventsBehind !== undefined);
+      for (const batch of batches) if (tally.add(batch)) break;
+      return tally;
     },
   };
 }

@@ -89,16 +89,16 @@ function passes(values: Drawn[], clauses: Clause[], nowMs: number): boolean {
   return others.length === 0 || values.some((value) => others.every((clause) => fits(value, clause)));
 }
 
-async function expectAgreement(condition: object, facts: Facts, oracle: (nowMs: number) => boolean) {
+function expectAgreement(condition: object, facts: Facts, oracle: (nowMs: number) => boolean) {
   const predicate = parsePredicate(JSON.stringify(condition), builtInModel);
   const holds = oracle(facts.nowMs);
   const untilMs = CLOCK.find((ms) => ms > facts.nowMs && oracle(ms) !== holds) ?? Number.POSITIVE_INFINITY;
-  expect(await evaluate(predicate, { ...facts, eventsBehind: async () => [] })).toMatchObject({
+  expect(evaluate(predicate, { ...facts, eventsBehind: () => [] })).toMatchObject({
     holds,
     untilMs,
   });
   // An unexplained verdict may stop reading, and then ends too early.
-  const quick = await evaluate(predicate, facts);
+  const quick = evaluate(predicate, facts);
   expect([quick.holds, quick.untilMs > facts.nowMs, quick.untilMs <= untilMs]).toEqual([holds, true, true]);
 }
 
@@ -109,7 +109,7 @@ it.each([
   ['numbers', amount, clausesOf(amount)],
 ])('a state with %s has the verdict of the oracle, until the same time', (_, value, comparison) =>
   fc.assert(
-    fc.asyncProperty(fc.array(value, { maxLength: 3 }), comparison, present, (values, clauses, nowMs) =>
+    fc.property(fc.array(value, { maxLength: 3 }), comparison, present, (values, clauses, nowMs) =>
       expectAgreement(
         { state: 'x', ...json(clauses) },
         factsAt(nowMs, { x: values.map(({ written }) => written) }),
@@ -133,7 +133,7 @@ it('counts and sums of events have the verdict of the oracle, until the same tim
     windowSteps: fc.option(between(4, 20), { nil: undefined, freq: 2 }),
     nowMs: present,
   });
-  const property = fc.asyncProperty(trial, ({ events, where, total, isSum, windowSteps, nowMs }) => {
+  const property = fc.property(trial, ({ events, where, total, isSum, windowSteps, nowMs }) => {
     const centsAt = (ms: number) =>
       events
         .filter(({ atMs }) => windowSteps === undefined || ms - atMs < windowSteps * STEP_MS)

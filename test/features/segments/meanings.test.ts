@@ -82,15 +82,15 @@ it.each<[field: string, value: unknown, Comparison, holds: boolean, heldBefore: 
   ['phone', 'Pixel 9', { eq: 'Galaxy 9' }, false, false],
   ['tags', ['Straße'], { eq: 'STRASSE', contains: 'strasse' }, true, false],
   ['tags', ['1.0'], { eq: '1' }, false, false],
-])('%s: %j with %j is %s, and %s before the upgrade', async (field, value, comparison, holds, heldBefore) => {
+])('%s: %j with %j is %s, and %s before the upgrade', (field, value, comparison, holds, heldBefore) => {
   const data = { [field]: value };
   const facts = factsAt(NOW_MS, data, [{ atMs: NOW_MS, data }]);
   for (const condition of [
     { state: field, ...comparison },
     { ...seen, where: { [field]: comparison } },
   ]) {
-    expect((await evaluate(parse(condition), facts)).holds).toBe(holds);
-    expect((await evaluate(parse(condition, OLDER), facts)).holds).toBe(heldBefore);
+    expect(evaluate(parse(condition), facts).holds).toBe(holds);
+    expect(evaluate(parse(condition, OLDER), facts).holds).toBe(heldBefore);
   }
 });
 
@@ -98,18 +98,18 @@ it.each([
   [[0.7, 0.1], 0.7 + 0.1],
   [['0.70', 0.1, 'free', null], 0.1],
   [[1e21, 0.8, 1e-7, -1e-7, -1e21], 0],
-])('the sum of %j is exactly 0.8, and %d before the upgrade', async (prices, before) => {
+])('the sum of %j is exactly 0.8, and %d before the upgrade', (prices, before) => {
   const facts = factsAt(
     NOW_MS,
     {},
     prices.map((price) => ({ atMs: NOW_MS, data: { price } })),
   );
   const condition = { ...seen, sum: 'price', eq: 0.8 };
-  expect(await evaluate(parse(condition), facts)).toMatchObject({ holds: true, value: 0.8 });
-  expect(await evaluate(parse(condition, OLDER), facts)).toMatchObject({ holds: false, value: before });
+  expect(evaluate(parse(condition), facts)).toMatchObject({ holds: true, value: 0.8 });
+  expect(evaluate(parse(condition, OLDER), facts)).toMatchObject({ holds: false, value: before });
 });
 
-it('a verdict on very many times ends before the ones that it has not examined', async () => {
+it('a verdict on very many times ends before the ones that it has not examined', () => {
   const { crossingsMax } = SEGMENT_LIMITS;
   const data = { due: Array.from({ length: 2 * crossingsMax }, (_, at) => NOW_MS + 1 + at) };
   const facts = factsAt(NOW_MS, data, [{ atMs: NOW_MS, data }]);
@@ -117,7 +117,7 @@ it('a verdict on very many times ends before the ones that it has not examined',
     { state: 'due', gt: 'now' },
     { ...seen, where: { due: { gt: 'now' } } },
   ])
-    expect((await evaluate(parse(condition), facts)).untilMs).toBe(NOW_MS + 1 + crossingsMax);
+    expect(evaluate(parse(condition), facts).untilMs).toBe(NOW_MS + 1 + crossingsMax);
 });
 
 describe('an explanation', () => {
@@ -137,8 +137,8 @@ describe('an explanation', () => {
     [NOW_MS, 'today', '2026-11-27T12:00:00.000Z'],
     [UNDATED_AT_MS, 'today', 'date unknown'],
     [NOW_MS, 5, NOW_MS],
-  ])('shows %d, compared with %j, as %j', async (atMs, gte, shown) => {
-    expect((await evaluate(parse({ state: 'atMs', gte }), factsAt(NOW_MS, { atMs }))).value).toBe(shown);
+  ])('shows %d, compared with %j, as %j', (atMs, gte, shown) => {
+    expect(evaluate(parse({ state: 'atMs', gte }), factsAt(NOW_MS, { atMs })).value).toBe(shown);
   });
 });
 

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import type { Backfill } from '../../../core/shop/segment-trigger.js';
 import type { Definition, Definitions } from '../../../features/segments/definitions.js';
-import type { MembershipTimes } from '../../../features/segments/reconcile-memberships.js';
+import type { MembershipTimes } from '../../../features/segments/membership-plan.js';
 import type { Build, Gap, Progress } from './segments-checkpoint.js';
 
 /** A partition learns of a definition within this time, unless it has no leader. */

@@ -1,27 +1,34 @@
-import type { CallContext, RecordedEvent } from '../../../core/customer-store.js';
+import type { CustomerAtHand } from '../../../core/customer-at-hand.js';
+import type {
+  CallContext,
+  ExpectedRevision,
+  RecordedEvent,
+  StreamGuard,
+} from '../../../core/customer-store.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import { segmentEvents } from '../../../core/model/segment-events.js';
-import type { ScannedCustomer } from '../../../core/scanned-customer.js';
 import type { Trigger } from '../../../core/shop/segment-trigger.js';
-import { scannedIdentity } from '../../../features/identity/scanned-identity.js';
-import type { Reading } from '../../../features/reading/reading.js';
+import { headOf } from '../../../core/stream/records.js';
+import { reservedAtHand } from '../../../features/identity/fold-at-hand.js';
+import { PersonAtHand } from '../../../features/identity/person-at-hand.js';
+import { unchanged } from '../../../features/reserved-streams.js';
 import type { Definitions } from '../../../features/segments/definitions.js';
-import {
-  type Home,
-  type PlannedAppend,
-  planScanned,
-  type ReconcileParts,
-  type RoutedParts,
-} from '../../../features/segments/reconcile-memberships.js';
-import { ScannedFacts } from '../../../features/segments/scanned-facts.js';
+import { FactsAtHand } from '../../../features/segments/facts-at-hand.js';
+import { MembershipPlan, type SegmentEvent } from '../../../features/segments/membership-plan.js';
+import type { Home, ReconcileParts } from '../../../features/segments/reconcile-memberships.js';
 import type { PartitionScope } from '../../../partition/partition-scope.js';
 import { scanCustomers } from '../../../partition/read/customer-scan.js';
 import { EVALUATION_MS_MAX, type Evaluations } from './evaluations.js';
 
-/** Customers evaluated at a time. Most need no further read, and those with a long stream wait for theirs together. */
-const PLANS_AT_ONCE = 8;
 /** The build remembers this many of its own appends, so that they trigger no second evaluation. Further ones do. */
 const REMEMBERED_APPENDS_MAX = 2048;
+
+/** An append to a customer's `$segments`. */
+interface PlannedAppend {
+  readonly events: readonly SegmentEvent[];
+  readonly expected: ExpectedRevision;
+  readonly guards: StreamGuard[];
+}
 
 /** What an append rests on, besides the streams that its guards cover. */
 interface Basis {
@@ -31,11 +38,11 @@ interface Basis {
 }
 
 /**
- * Evaluates the pages of a partition's build from a scan. A customer gets an ordinary evaluation instead if it has links,
- * if it has changed since the scan, or if anything fails.
+ * Evaluates the pages of a partition's build from a scan. A customer gets an ordinary evaluation instead if it has links or
+ * a long stream, if it has changed since the scan, or if anything fails.
  */
 export class ScannedBuild {
-  readonly #parts: RoutedParts;
+  readonly #parts: ReconcileParts;
   readonly #scope: PartitionScope;
   readonly #home: Home;
   readonly #evaluations: Evaluations;
@@ -43,7 +50,7 @@ export class ScannedBuild {
   readonly #appends = new Map<string, { basis: Basis; appendId: Uint8Array; eventsLeft: number }>();
 
   constructor(parts: ReconcileParts, scope: PartitionScope, home: Home, evaluations: Evaluations) {
-    this.#parts = { ...parts, homeOf: () => home };
+    this.#parts = parts;
     this.#scope = scope;
     this.#home = home;
     this.#evaluations = evaluations;
@@ -58,13 +65,10 @@ export class ScannedBuild {
     const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };
     const planned = new Map<string, PlannedAppend>();
     const leftIds: string[] = [];
-    while (customers.length > 0) {
-      const wave = customers.splice(0, PLANS_AT_ONCE);
-      const plans = await slice.map(wave, (customer) => this.#plan(customer, trigger, context));
-      for (const [at, plan] of plans.entries()) {
-        if (plan === undefined) leftIds.push(wave[at]!.customerId);
-        else if (plan.events.length > 0) planned.set(wave[at]!.customerId, plan);
-      }
+    for (let customer = customers.pop(); customer !== undefined; customer = customers.pop()) {
+      const plan = this.#plan(customer, basis.definitions, trigger);
+      if (plan === undefined) leftIds.push(customer.customerId);
+      else if (plan !== 'unchanged') planned.set(customer.customerId, plan);
       if (slice.isOver) await this.#scope.nextSlice();
     }
 
@@ -91,14 +95,45 @@ export class ScannedBuild {
     );
   }
 
-  #plan(customer: ScannedCustomer, trigger: Trigger, context: CallContext) {
-    const identity = scannedIdentity(customer);
+  /** Undefined if the customer needs an ordinary evaluation, which also reports any failure. */
+  #plan(
+    customer: CustomerAtHand,
+    definitions: Definitions,
+    trigger: Trigger,
+  ): PlannedAppend | 'unchanged' | undefined {
+    const { services } = this.#parts;
+    const { clock, model } = services;
     // A pending evaluation may know the cause of a change, such as a removal.
-    if (identity === undefined || this.#evaluations.has(customer.customerId)) return undefined;
-    const parts = this.#parts;
-    const plan = (reading: Reading) =>
-      planScanned(parts, new ScannedFacts(parts, customer, identity, reading), trigger, context);
-    return parts.services.readings.glance(context, plan).catch(() => undefined);
+    if (this.#evaluations.has(customer.customerId)) return undefined;
+    try {
+      const person = PersonAtHand.ifAlone(services, customer);
+      if (person === undefined) return undefined;
+      const facts = new FactsAtHand(person, clock.nowMs(), () => [
+        reservedAtHand(clock, customer, segmentEvents),
+      ]);
+      const buildOf = this.#home.admit(definitions);
+      const plan = new MembershipPlan({
+        definitions,
+        facts,
+        firstStream: facts.firstStream(),
+        trigger,
+        buildOf,
+      });
+      if (!plan.decide().hasChanges) return 'unchanged';
+      const stream = plan.streams[0]!;
+      // The append fails if any stream that a condition can read has changed since the scan.
+      const guards = model.aggregates.map(({ type }) => ({
+        aggregateType: type,
+        expected: unchanged({ revision: headOf(customer, type)?.lastRevision }),
+      }));
+      return {
+        events: plan.eventsOf(stream),
+        expected: unchanged(stream),
+        guards: [...stream.guards, ...guards],
+      };
+    } catch {
+      return undefined;
+    }
   }
 
   async #append(
