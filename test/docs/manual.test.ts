@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { deadLinks, deadMentions, reachableFrom, sourceTree, type Tree } from './links.js';
 
 const TEXT_FILE =
@@ -13,6 +14,7 @@ const CHECKERS = [
   'test/docs/markdown.ts',
 ];
 
+const CHANGELOG = 'CHANGELOG.md';
 const UPGRADE_GUIDE = 'docs/guides/upgrade.md';
 /** They record which version was decided on, measured or stored. */
 const RECORDS = /^(?:docs\/internals\/(?:decisions\/|performance\.md)|bench\/RESULTS\.md|test\/)/;
@@ -53,11 +55,29 @@ describe('the manual', () => {
     expect(names).toEqual([]);
   });
 
-  it('has numbers of feature levels and commit hashes only in the upgrade guide', () => {
-    expect(versionsIn(tree.get(UPGRADE_GUIDE)!())).toEqual(expect.arrayContaining(['level 8', '03cb2bc3']));
-    const others = pages.filter((page) => page !== UPGRADE_GUIDE && !RECORDS.test(page));
+  it('has numbers of feature levels and commit hashes only in the changelog and the upgrade guide', () => {
+    expect(versionsIn(tree.get(CHANGELOG)!())).toEqual(expect.arrayContaining(['level 8', '03cb2bc3']));
+    const others = pages.filter(
+      (page) => page !== CHANGELOG && page !== UPGRADE_GUIDE && !RECORDS.test(page),
+    );
     const found = others.flatMap((page) => versionsIn(tree.get(page)!()).map((text) => `${page}: ${text}`));
-    expect(found, `move these to ${UPGRADE_GUIDE}`).toEqual([]);
+    expect(found, `move these to ${CHANGELOG}`).toEqual([]);
+  });
+
+  it('has the steps from each feature level once, under the release that raises it', () => {
+    const releases = tree.get(CHANGELOG)!().split(/^## /m).slice(1);
+    const levels = releases.flatMap((text) => /^Feature level (\d+)/m.exec(text)?.[1] ?? []).map(Number);
+    expect(levels).toHaveLength(releases.length);
+    expect([levels[0], levels.at(-1)]).toEqual([FEATURE_LEVEL, 1]);
+
+    for (const [index, level] of levels.slice(0, -1).entries()) {
+      const previous = levels[index + 1]!;
+      if (previous === level) continue;
+      const heading = `Upgrade from level ${level - 1}${previous < level - 1 ? ' or earlier' : ''}`;
+      expect(releases[index]!.match(/(?<=^### )Upgrade from .*(?=\n.)/gm)).toEqual([heading]);
+      const anchor = heading.toLowerCase().replaceAll(' ', '-');
+      expect(tree.get(UPGRADE_GUIDE)!()).toContain(`${CHANGELOG}#${anchor})`);
+    }
   });
 
   it('can be reached from the README, every page of it', () => {

@@ -22,7 +22,7 @@ export const parseMarkdown = (markdown: string) => parser.parse(markdown, {});
 /** The pages whose every block is tested, as paths from the root of the repository. */
 export function testedPages(): string[] {
   const guides = existsSync(join(ROOT, 'docs/guides')) ? readdirSync(join(ROOT, 'docs/guides')) : [];
-  const pages = ['docs/tutorial.md', ...guides.sort().map((name) => `docs/guides/${name}`)];
+  const pages = ['CHANGELOG.md', 'docs/tutorial.md', ...guides.sort().map((name) => `docs/guides/${name}`)];
   return pages.filter((page) => page.endsWith('.md') && existsSync(join(ROOT, page)));
 }
 

@@ -42,7 +42,7 @@ class PageRun {
     // The reader of the tutorial creates the project.
     if (this.page !== 'docs/tutorial.md')
       this.expectSuccess(1, 'enter_project', await this.shell.run('enter_project'));
-    const setup = join(ROOT, 'test', this.page.replace(/\.md$/, '.setup.sh'));
+    const setup = join(ROOT, 'test/docs', this.page.replace(/^(?:docs\/)?(.*)\.md$/, '$1.setup.sh'));
     if (existsSync(setup)) this.expectSuccess(1, setup, await this.shell.run(`source ${quoted(setup)}`));
     for (const block of this.blocks) await this.runBlock(block);
     await this.checkTypes();

@@ -37,6 +37,7 @@ const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'proto/': ['test/clients/', 'test/compat/'],
   'examples/': ['test/docs/'],
   'README.md': ['test/docs/'],
+  'CHANGELOG.md': ['test/docs/'],
   Dockerfile: ['test/deploy/'],
   'docker-compose.yml': ['test/deploy/'],
   'scripts/compose-': ['test/deploy/compose'],
