@@ -11,7 +11,7 @@ import { checkRequestSize } from './wire/checks.js';
 
 const v1 = ringfold.v1;
 
-/** @limit grpc Calls in progress on one `Exchange` stream. Further calls get `RESOURCE_EXHAUSTED`. */
+/** Calls in progress on one `Exchange` stream. Past this limit, further calls get `RESOURCE_EXHAUSTED`. */
 export const EXCHANGE_CALLS_MAX = 8_192;
 
 export type CallMessage = ringfold.v1.ExchangeCall;

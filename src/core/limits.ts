@@ -2,9 +2,9 @@
 export const LIMITS = {
   /** @limit common Size of a customer id, in UTF-8. `INVALID_ARGUMENT`. An empty id is refused too. */
   customerIdBytesMax: 256,
-  /** @limit model Size of an aggregate type. `INVALID_MODEL`. */
+  /** Size of an aggregate type. Past this limit, the error is `INVALID_MODEL`. */
   aggregateTypeBytesMax: 64,
-  /** @limit model Size of an event type. `INVALID_MODEL`. */
+  /** Size of an event type. Past this limit, the error is `INVALID_MODEL`. */
   eventTypeBytesMax: 128,
   /** @limit common Size of a request. `REQUEST_TOO_LARGE`. An event or a value must fit into one request. */
   requestBytesMax: 1024 * 1024,
@@ -36,9 +36,9 @@ export const LIMITS = {
    * @limit common Values per customer. `REQUEST_TOO_LARGE`. Delete some, or combine several into one.
    */
   valuesPerCustomerMax: 256,
-  /** @limit write Size of a value's name. `INVALID_ARGUMENT`. */
+  /** Size of a value's name. Past this limit, the error is `INVALID_ARGUMENT`. */
   valueNameBytesMax: 128,
-  /** @limit write Time to live of a value. `INVALID_ARGUMENT`. A value without one never expires. */
+  /** Time to live of a value. Past this limit, the error is `INVALID_ARGUMENT`. A value without one never expires. */
   valueTtlMsMax: 315_360_000_000,
   /**
    * @limit common Size of the values in one answer. `REQUEST_TOO_LARGE`. Ask for some by name, or for the names only.
@@ -55,17 +55,22 @@ export const LIMITS = {
    */
   stateBytesMax: 4 * 1024 * 1024,
   /**
+   * Events that `why` or `explain` examines. Past this limit, the error is `REQUEST_TOO_LARGE`. Ask at an earlier
+   * revision.
    * An explanation holds all events of the stream in memory.
-   * @limit read Events that `why` or `explain` examines. `REQUEST_TOO_LARGE`. Ask at an earlier revision.
    */
   explainedEventsMax: 50_000,
   /**
-   * @limit read Size of the events that `why` or `explain` examines. `REQUEST_TOO_LARGE`. Ask at an earlier revision.
+   * Size of the events that `why` or `explain` examines. Past this limit, the error is `REQUEST_TOO_LARGE`. Ask at an
+   * earlier revision.
    */
   explainedBytesMax: 12 * 1024 * 1024,
-  /** @limit read Folds that `why` or `explain` runs. `REQUEST_TOO_LARGE`. Ask about a smaller part of the state. */
+  /**
+   * Folds that `why` or `explain` runs. Past this limit, the error is `REQUEST_TOO_LARGE`. Ask about a smaller part
+   * of the state.
+   */
   explanationFoldsMax: 10_000_000,
-  /** @limit write Size of the replacement in a redaction, as JSON. `REQUEST_TOO_LARGE`. */
+  /** Size of the replacement in a redaction, as JSON. Past this limit, the error is `REQUEST_TOO_LARGE`. */
   replacementBytesMax: 16 * 1024,
   /**
    * Redactions are stored in the customer's tombstone, which is read and written whole.
@@ -73,12 +78,13 @@ export const LIMITS = {
    * ones). `REQUEST_TOO_LARGE`.
    */
   redactionsBytesMax: 256 * 1024,
-  /** @limit write Customers in one `awaitErasure`. `REQUEST_TOO_LARGE`. Ask for several receipts. */
+  /** Customers in one `awaitErasure`. Past this limit, the error is `REQUEST_TOO_LARGE`. Ask for several receipts. */
   erasedCustomersMax: 100_000,
   /** @limit cluster Partitions. No further partition is split. */
   partitionCountMax: 4096,
   /**
-   * @limit read Aggregate types, or event types, in the filter of a subscription or consumer. The filter is refused.
+   * Aggregate types, or event types, in the filter of a subscription or consumer. Past this limit, the filter is
+   * refused.
    */
   filterValuesMax: 256,
   /**
@@ -98,11 +104,11 @@ export const LIMITS = {
    * the event out, and `ringfold status` reports it. A consumer's event fails with `REQUEST_TOO_LARGE`.
    */
   totalBytesMax: 64 * 1024,
-  /** @limit consumer Size of a consumer's name. `INVALID_ARGUMENT`. */
+  /** Size of a consumer's name. Past this limit, the error is `INVALID_ARGUMENT`. */
   consumerNameBytesMax: 64,
   /**
-   * @limit consumer Consumers in a chain, each reacting to an event that the previous one wrote. The chain is treated
-   * as a loop, and the handler result is refused.
+   * Consumers in a chain, each reacting to an event that the previous one wrote. Past this limit, the chain is
+   * treated as a loop, and the handler result is refused.
    */
   consumerChainMax: 16,
   /**
@@ -110,29 +116,30 @@ export const LIMITS = {
    * `REQUEST_TOO_LARGE`.
    */
   consumerWritesMax: 100,
-  /** @limit consumer Size of the events and values in one handler result. The event fails with `REQUEST_TOO_LARGE`. */
+  /** Size of the events and values in one handler result. Past this limit, the event fails with `REQUEST_TOO_LARGE`. */
   consumerWritesBytesMax: 256 * 1024,
-  /** @limit consumer Timers in one handler result. The event fails with `REQUEST_TOO_LARGE`. */
+  /** Timers in one handler result. Past this limit, the event fails with `REQUEST_TOO_LARGE`. */
   consumerTimersMax: 32,
   /** @limit consumer Processes in a row that die while handling the same event. The event counts as failed. */
   consumerLossesMax: 3,
   /** Length of a handler's stored error message. Past this limit, the message is truncated. */
   consumerMessageLengthMax: 1000,
-  /** @limit consumer Events that one process handles at a time, per node. Further events wait. */
+  /** Events that one process handles at a time, per node. Past this limit, further events wait. */
   consumerCapacityMax: 1000,
-  /** @limit model Longest `timeoutMs` of a stage. `INVALID_MODEL`. */
+  /** Longest `timeoutMs` of a stage. Past this limit, the error is `INVALID_MODEL`. */
   stageTimeoutMsMax: 60_000,
   /**
-   * @limit model Size of the data that an `enrich` stage adds to an event, as JSON. The append fails with
+   * Size of the data that an `enrich` stage adds to an event, as JSON. Past this limit, the append fails with
    * `STAGE_FAILED`.
    */
   enrichedBytesMax: 16 * 1024,
   /**
-   * @limit write Events per node that are passing through stages, or waiting for events that are. `RESOURCE_EXHAUSTED`.
+   * Events per node that are passing through stages, or waiting for events that are. Past this limit, the error is
+   * `RESOURCE_EXHAUSTED`.
    */
   intakeEventsMax: 10_000,
   /**
-   * @limit read Customers, or totals of a projection, in one page. The Node.js client and the command line fetch
+   * Customers, or totals of a projection, in one page. Past this limit, the Node.js client and the command line fetch
    * further pages.
    */
   pageItemsMax: 1000,

@@ -18,7 +18,7 @@ export interface AdmissionLimits {
 export const CONTROL_LIMITS: AdmissionLimits = {
   /** @limit control Calls per second. `RESOURCE_EXHAUSTED`. After a quiet second, this many can arrive at once. */
   callsPerSecondMax: 100,
-  /** @limit control Calls in progress. `RESOURCE_EXHAUSTED`. */
+  /** Calls in progress. Past this limit, the error is `RESOURCE_EXHAUSTED`. */
   callsAtOnceMax: 32,
   /**
    * @limit control Open `WatchTopology` and `WatchMembers` streams. `RESOURCE_EXHAUSTED`. Each client process that

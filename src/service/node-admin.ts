@@ -56,7 +56,7 @@ export interface NodeAdminOptions {
 /** Nodes pass the operator's calls to each other under these names. */
 const DESCRIBE_METHOD = 'DescribeNode';
 const SNAPSHOT_METHOD = 'Snapshot';
-/** @limit control Partition snapshots that a node serves at a time. `RESOURCE_EXHAUSTED`. */
+/** Partition snapshots that a node serves at a time. Past this limit, the error is `RESOURCE_EXHAUSTED`. */
 const SNAPSHOTS_AT_ONCE_MAX = 4;
 const SNAPSHOT_RETRY_AFTER_MS = 1000;
 

@@ -16,7 +16,10 @@ export function areTooMany(items: unknown): boolean {
   return items.length > ORDER_ITEMS_MAX || utf8Bytes(JSON.stringify(items)).length > ITEMS_BYTES_MAX;
 }
 
-/** @limit tracking Parts of a text that a mapping splits with `forEach`, such as a customer's tags. A webhook is rejected as `invalid-message`, and an import has a bad line. */
+/**
+ * Parts of a text that a mapping splits with `forEach`, such as a customer's tags. Past this limit, a webhook is
+ * rejected as `invalid-message`, and an import has a bad line.
+ */
 const PARTS_MAX = 5000;
 
 /** Splits cells into their distinct parts, each of which becomes an event. @throws BadLine if there are too many */

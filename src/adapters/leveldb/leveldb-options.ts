@@ -22,7 +22,8 @@ export type LevelDbSettings = Readonly<Required<LevelDbOptions>>;
 const MIB = 1024 * 1024;
 
 /**
- * @limit node Growth of LevelDB's MANIFEST beyond twice its size at the last open. The node reopens LevelDB, and no call fails.
+ * Growth of LevelDB's MANIFEST beyond twice its size at the last open. Past this limit, the node reopens LevelDB, and
+ * no call fails.
  */
 const MANIFEST_GROWTH_BYTES_MAX = 8 * 1024 * 1024;
 

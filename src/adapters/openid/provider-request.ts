@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { CustomFetchOptions } from 'openid-client';
 import { WebRoute } from '../../lib/network/web-route.js';
 
-/** @limit access Time for the sign-in provider to answer one request. Status 503. */
+/** Time for the sign-in provider to answer one request. Past this limit, the status is 503. */
 const PROVIDER_ANSWER_MS_MAX = 5000;
 /** Metadata, keys and claims take a few KiB. */
 const PROVIDER_ANSWER_BYTES_MAX = 4 * 2 ** 20;

@@ -5,7 +5,7 @@ import { PORT_RANGES_TRIED_MAX, PORTS_APART, PORTS_OF_A_NODE } from '../output/n
 import type { ProgramParts } from '../program-dependencies.js';
 import { hasStore, isRemoved, makeDirectory, memberIdOf, nodeNumbersIn } from './node-directory.js';
 
-/** @limit command Nodes of `ringfold cluster`. The option or the key is refused. */
+/** Nodes of `ringfold cluster`. Past this limit, the option or the key is refused. */
 export const NODES_MAX = 12;
 /** Each added node takes a new number, and with it the next ports. */
 const NUMBER_MAX = 999;

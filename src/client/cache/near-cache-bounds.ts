@@ -5,11 +5,11 @@ export type NearCacheBounds = Required<NearCacheOptions>;
 
 const MAX_STALENESS_MS_DEFAULT = 1_000;
 /**
+ * Shortest `maxStalenessMs` of a near cache. Past this limit, `connect` refuses the option.
  * A shorter time could not be honoured, because a round trip to a node takes about as long.
- * @limit client Shortest `maxStalenessMs` of a near cache. `connect` refuses the option.
  */
 const STALENESS_MS_MIN = 10;
-/** @limit client Longest `maxStalenessMs` of a near cache. `connect` refuses the option. */
+/** Longest `maxStalenessMs` of a near cache. Past this limit, `connect` refuses the option. */
 const STALENESS_MS_MAX = 3_600_000;
 const SIZE_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 

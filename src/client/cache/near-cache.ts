@@ -12,8 +12,8 @@ import type { Lookup, NearCacheStatistics } from '../types.js';
 import type { NearCacheBounds } from './near-cache-bounds.js';
 
 /**
+ * States in a near cache. Past this limit, the oldest unused states are evicted.
  * Counts cached and requested states. Equals the number that a node watches for one stream.
- * @limit client States in a near cache. The oldest unused states are evicted.
  */
 export const NEAR_CACHE_STATES_MAX = 65_536;
 /** The approximate memory of an entry and the maps that refer to it, without the state itself. */

@@ -23,8 +23,8 @@ const STRING_OPTIONS = [
   'tls',
 ];
 /**
- * @limit client Addresses passed to `connect`. `connect` refuses them. A few are enough, because the client discovers
- * the other nodes.
+ * Addresses passed to `connect`. Past this limit, `connect` refuses them. A few are enough, because the client
+ * discovers the other nodes.
  */
 const SEEDS_MAX = 100;
 

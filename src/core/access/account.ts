@@ -6,15 +6,19 @@ export const ALL = '*';
 export const ACCESS_LIMITS = {
   /** @limit access Accounts. `INVALID_ARGUMENT`. Revoke one first. */
   accountsMax: 256,
-  /** @limit access Size of an account name. `INVALID_ARGUMENT`. */
+  /** Size of an account name. Past this limit, the error is `INVALID_ARGUMENT`. */
   accountNameBytesMax: 64,
   /**
-   * @limit access Total size of the names in an account's rights. `INVALID_ARGUMENT`. Grant `'*'`, or use two accounts.
+   * Total size of the names in an account's rights. Past this limit, the error is `INVALID_ARGUMENT`. Grant `'*'`, or
+   * use two accounts.
    */
   rightsBytesMax: 2048,
-  /** @limit access Valid tokens per account. `INVALID_ARGUMENT`. Wait for one to expire, or rotate with `--grace 0`. */
+  /**
+   * Valid tokens per account. Past this limit, the error is `INVALID_ARGUMENT`. Wait for one to expire, or rotate
+   * with `--grace 0`.
+   */
   tokensMax: 4,
-  /** @limit access Size of the certificate common name of an account. `INVALID_ARGUMENT`. */
+  /** Size of the certificate common name of an account. Past this limit, the error is `INVALID_ARGUMENT`. */
   commonNameBytesMax: 256,
 } as const;
 

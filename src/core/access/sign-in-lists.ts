@@ -6,8 +6,8 @@ import { invalidArgument, RingfoldError } from '../errors.js';
 import { type Account, type ListedPeople, PEOPLE_KINDS, type PeopleEntry } from './account.js';
 
 /**
- * @limit access Total size of the addresses, groups and domains that an account lists. `INVALID_ARGUMENT`. List a
- * group instead of its members.
+ * Total size of the addresses, groups and domains that an account lists. Past this limit, the error is
+ * `INVALID_ARGUMENT`. List a group instead of its members.
  */
 export const PEOPLE_BYTES_MAX = 2048;
 /** The length of the longest email address (RFC 5321, section 4.5.3.1.3, without the angle brackets). */

@@ -15,7 +15,7 @@ export const CLUSTER_LIMITS = {
   clusterIdBytesMax: 64,
   /** Size of a node id. Past this limit, the id is refused. */
   nodeIdBytesMax: 64,
-  /** @limit cluster Size of a zone name. The node does not start. */
+  /** Size of a zone name. Past this limit, the node does not start. */
   zoneBytesMax: 64,
   /** The longest DNS name, a colon and a port. */
   addressBytesMax: 261,

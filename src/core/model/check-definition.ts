@@ -24,7 +24,7 @@ import { checkedMasks, type Masks } from './mask.js';
 const SNAPSHOT_EVERY_DEFAULT = 8;
 const SNAPSHOT_EVERY_MAX = 10_000;
 
-/** @limit model Shortest `retain: { maxAgeMs }`. `INVALID_MODEL`. */
+/** Shortest `retain: { maxAgeMs }`. Past this limit, the error is `INVALID_MODEL`. */
 const RETAIN_AGE_MS_MIN = 60_000;
 const RETAIN_HINT = 'retain must be { maxCount } or { maxAgeMs }';
 

@@ -90,7 +90,7 @@ export interface Note {
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const CUSTOMER_STATE_LIMITS = {
-  /** @limit shop Consents in one report. `INVALID_ARGUMENT`. */
+  /** Consents in one report. Past this limit, the error is `INVALID_ARGUMENT`. */
   consentsMax: 32,
   /**
    * @limit common Consent purposes of a person. A consent to a further one counts as not given, with the warning

@@ -4,7 +4,7 @@
  */
 import { invalidArgument } from '../errors.js';
 
-/** @limit tracking Addresses whose webhooks one key takes. `INVALID_ARGUMENT`. */
+/** Addresses whose webhooks one key takes. Past this limit, the error is `INVALID_ARGUMENT`. */
 export const SITES_MAX = 32;
 /** @limit tracking Characters of a site's address. The rest is ignored. */
 export const SITE_LENGTH_MAX = 300;

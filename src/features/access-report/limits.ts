@@ -1,9 +1,12 @@
 import { RingfoldError } from '../../core/errors.js';
 
-/** @limit people Events in an access report. `REQUEST_TOO_LARGE`. Export the person as JSON Lines. */
+/** Events in an access report. Past this limit, the error is `REQUEST_TOO_LARGE`. Export the person as JSON Lines. */
 export const REPORT_EVENTS_MAX = 20_000;
 
-/** @limit people Size of an access report, and of the data in it. `REQUEST_TOO_LARGE`. Export the person as JSON Lines. */
+/**
+ * Size of an access report, and of the data in it. Past this limit, the error is `REQUEST_TOO_LARGE`. Export the
+ * person as JSON Lines.
+ */
 export const REPORT_BYTES_MAX = 12 * 1024 * 1024;
 
 export function tooLarge(excess: string): RingfoldError {

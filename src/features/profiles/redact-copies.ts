@@ -54,7 +54,10 @@ interface ValueInEvent extends Field {
   readonly isRestated?: boolean;
 }
 
-/** @limit shop Copies of a profile's value that one redaction reaches. `REQUEST_TOO_LARGE`. Remove the stream `activity` first. */
+/**
+ * Copies of a profile's value that one redaction reaches. Past this limit, the error is `REQUEST_TOO_LARGE`. Remove
+ * the stream `activity` first.
+ */
 const COPIES_MAX = 1000;
 const CONTACT_EVENTS = ['registered', ...CONTACT_FIELDS.map((field) => `${field}-changed`)];
 

@@ -11,9 +11,9 @@ export const TRACKING_LIMITS = {
    * @limit tracking Size of a request's body if a server key is in its `Authorization` header. Status 413.
    */
   serverBodyBytesMax: 5 * 1024 * 1024,
-  /** @limit tracking Messages in a batch of a browser key. Status 413. */
+  /** Messages in a batch of a browser key. Past this limit, the status is 413. */
   batchMessagesMax: 2500,
-  /** @limit tracking Messages in a batch of a server key. Status 413. */
+  /** Messages in a batch of a server key. Past this limit, the status is 413. */
   serverBatchMessagesMax: 20_000,
   /** Broken values that the warning of a message names. The others are mended too. */
   namedFaultsMax: 10,
@@ -54,7 +54,7 @@ export const TRACKING_LIMITS = {
    * awaited.
    */
   faultMessagesMax: 100,
-  /** @limit tracking Write keys. `INVALID_ARGUMENT`. Revoke one first. */
+  /** Write keys. Past this limit, the error is `INVALID_ARGUMENT`. Revoke one first. */
   keysMax: 100,
   /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */
   keyAgeMsMax: 1000,

@@ -1,11 +1,18 @@
 export const WEBHOOK_LIMITS = {
   /** @limit tracking Size of a webhook's body. Status 413, and the delivery is listed as refused. */
   bodyBytesMax: 2 * 1024 * 1024,
-  /** @limit tracking Objects in a list of a webhook, with those of the lists inside them. It is rejected as `invalid-message`. */
+  /**
+   * Objects in a list of a webhook, with those of the lists inside them. Past this limit, it is rejected as
+   * `invalid-message`.
+   */
   payloadRowsMax: 20_000,
-  /** @limit tracking Different field names in a webhook, counted by their paths. It is rejected as `invalid-message`. */
+  /**
+   * Different field names in a webhook, counted by their paths. Past this limit, it is rejected as `invalid-message`.
+   */
   payloadColumnsMax: 10_000,
-  /** @limit tracking Objects in a webhook's longest list, times its field names. It is rejected as `invalid-message`. */
+  /**
+   * Objects in a webhook's longest list, times its field names. Past this limit, it is rejected as `invalid-message`.
+   */
   payloadCellsMax: 2_000_000,
   /**
    * Shopify waits five seconds for the answer.
@@ -29,7 +36,7 @@ export const WEBHOOK_LIMITS = {
   waitingMsMax: 24 * 60 * 60_000,
   /** Time for a key to record its site. Past this limit, the webhook is stored, and the next one tries again. */
   siteLearningMsMax: 2000,
-  /** @limit tracking Size of a webhook key's mapping. `INVALID_ARGUMENT`. */
+  /** Size of a webhook key's mapping. Past this limit, the error is `INVALID_ARGUMENT`. */
   mappingBytesMax: 16 * 1024,
   /** Time for which a node caches a file in `--webhook-secrets`. Past this limit, it reads the file again. */
   secretAgeMsMax: 1000,

@@ -57,8 +57,9 @@ export function hasLongNumber(text: string): boolean {
 }
 
 /**
+ * Nesting depth of JSON in a body, a command's argument or a configuration file. Past this limit, the status is 400,
+ * or an error of the command.
  * `JSON.stringify` and other recursive code run out of stack at a few thousand levels.
- * @limit http Nesting depth of JSON in a body, a command's argument or a configuration file. Status 400, or an error of the command.
  */
 const INPUT_DEPTH_MAX = 1000;
 

@@ -31,7 +31,7 @@ const PARKED_PER_STREAM_MAX = 100;
 const REFUSALS_PER_STREAM_MAX = 100;
 /** @limit consumer Pending timers per stream. The event fails with `REQUEST_TOO_LARGE`. */
 const TIMERS_PER_STREAM_MAX = 256;
-/** @limit consumer Size of the timers and parked writes per stream. The event fails with `REQUEST_TOO_LARGE`. */
+/** Size of the timers and parked writes per stream. Past this limit, the event fails with `REQUEST_TOO_LARGE`. */
 const KEPT_PER_STREAM_BYTES_MAX = 512 * 1024;
 /** The estimated size of a write's ids and names. */
 const PARKED_WRITE_OVERHEAD_BYTES = 512;

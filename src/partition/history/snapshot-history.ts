@@ -54,8 +54,8 @@ const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
 const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
 /**
+ * Time for which the caller reads nothing from a snapshot. Past this limit, the snapshot ends with `UNAVAILABLE`.
  * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
- * @limit control Time for which the caller reads nothing from a snapshot. The snapshot ends with `UNAVAILABLE`.
  */
 const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 

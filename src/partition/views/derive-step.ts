@@ -54,8 +54,8 @@ export interface DeriveContext {
 }
 
 /**
- * @limit model CPU time of an index or projection function for one event. `ringfold status` reports the function as
- * slow.
+ * CPU time of an index or projection function for one event. Past this limit, `ringfold status` reports the function
+ * as slow.
  */
 const DERIVE_MS_MAX = 50;
 /** Reading the CPU time costs more than most functions, so one reading serves for this long. */

@@ -126,9 +126,9 @@ async function outcomeOf<Request, Result>(
 }
 
 /**
- * Keeps the answer below the 4 MiB that gRPC clients accept by default. The first state is always included.
- * @limit grpc Size of the states in one `BatchGet` answer. The remaining lookups get `RESOURCE_EXHAUSTED`, and
+ * Size of the states in one `BatchGet` answer. Past this limit, the remaining lookups get `RESOURCE_EXHAUSTED`, and
  * `getMany` retries them.
+ * Keeps the answer below the 4 MiB that gRPC clients accept by default. The first state is always included.
  */
 const BATCH_GET_STATE_BYTES_MAX = 3 * 1024 * 1024;
 /** Concurrent lookups of one batch. Each may hold a state that turns out not to fit. */

@@ -26,14 +26,14 @@ import { buildAnswer } from './exchange-answer.js';
 
 /** The most calls that start in one step of the scheduler. The first step's answers leave while the next calls start. */
 const CALLS_PER_STEP_MAX = 16;
-/** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
+/** Unread answers that pause an `Exchange` stream. Past this limit, the node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /**
+ * Unread answers on one `Exchange` stream. Past this limit, lookups get `RESOURCE_EXHAUSTED` instead of their states.
  * Applies to calls that were read before the stream paused. The client retries the refused lookups.
- * @limit grpc Unread answers on one `Exchange` stream. Lookups get `RESOURCE_EXHAUSTED` instead of their states.
  */
 export const UNTAKEN_BYTES_MAX = 32 * 1024 * 1024;
-/** @limit grpc Size of the calls in progress on one `Exchange` stream. The node stops reading calls from it. */
+/** Size of the calls in progress on one `Exchange` stream. Past this limit, the node stops reading calls from it. */
 const WORKING_BYTES_MAX = 16 * 1024 * 1024;
 /** A stream that holds more is paused while the node is short of memory. */
 const BUSY_BYTES = 256 * 1024;

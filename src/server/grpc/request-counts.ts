@@ -10,11 +10,13 @@ import { checkEventCount } from '../../codec/wire/append.js';
 import { checkItemCount } from '../../codec/wire/checks.js';
 import { RingfoldError } from '../../core/errors.js';
 
-/** @limit grpc Items in any other list of a request. `REQUEST_TOO_LARGE`. */
+/** Items in a list that has no limit of its own. Past this limit, the error is `REQUEST_TOO_LARGE`. */
 const LIST_ITEMS_MAX = 16_384;
 /** Calls, or cancellations, in one `Exchange` message. Past this limit, the stream ends with `REQUEST_TOO_LARGE`. */
 export const EXCHANGE_MESSAGE_CALLS_MAX = 65_536;
-/** @limit grpc List items and nested messages in one message, over all levels. `REQUEST_TOO_LARGE`. */
+/**
+ * List items and nested messages in one message, over all levels. Past this limit, the error is `REQUEST_TOO_LARGE`.
+ */
 const MESSAGE_PARTS_MAX = 262_144;
 /** Messages up to this size are not checked, because they are cheap to decode whatever they hold. */
 const UNCOUNTED_BYTES_MAX = 2 * LIST_ITEMS_MAX;

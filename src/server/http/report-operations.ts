@@ -11,7 +11,7 @@ import { problemOf } from './problem.js';
 import * as schemas from './report-schemas.js';
 import { CUSTOMER, PAGE } from './shared-parameters.js';
 
-/** @limit http Reports in one request. Status 413. */
+/** Reports in one request. Past this limit, the status is 413. */
 const REPORTS_MAX = 100;
 
 /** Reports of sales, and the orders that follow from them. */

@@ -19,7 +19,7 @@ export interface LocalMomentsOptions {
   stopping: AbortSignal;
 }
 
-/** @limit backup Backups that read from one node at a time. `RESOURCE_EXHAUSTED`. */
+/** Backups that read from one node at a time. Past this limit, the error is `RESOURCE_EXHAUSTED`. */
 const MOMENTS_MAX = 8;
 /**
  * Time that a node waits to hear from a running backup. Past this limit, the node ends the backup.

@@ -16,11 +16,13 @@ export interface NodeStateWatchesOptions {
   watchesPerStreamMax?: number;
 }
 
-/** @limit node States in near caches that a node watches. The oldest are evicted, and their clients are notified. */
+/**
+ * States in near caches that a node watches. Past this limit, the oldest are evicted, and their clients are notified.
+ */
 export const WATCHES_MAX = 262_144;
 /**
- * @limit grpc States in near caches that a node watches for one `Exchange` stream. The oldest are evicted, and the
- * client is notified.
+ * States in near caches that a node watches for one `Exchange` stream. Past this limit, the oldest are evicted, and
+ * the client is notified.
  */
 export const WATCHES_PER_STREAM_MAX = 65_536;
 /**
@@ -28,7 +30,10 @@ export const WATCHES_PER_STREAM_MAX = 65_536;
  * A stream has one epoch per partition, plus lost epochs that it has not heard about yet.
  */
 export const CONFIRM_EPOCHS_MAX = 4 * LIMITS.partitionCountMax;
-/** @limit grpc `confirm` calls in progress on one `Exchange` stream. `RESOURCE_EXHAUSTED`. A client needs only one. */
+/**
+ * `confirm` calls in progress on one `Exchange` stream. Past this limit, the error is `RESOURCE_EXHAUSTED`. A client
+ * needs only one.
+ */
 export const CONFIRMS_AT_ONCE_MAX = 4;
 const RETRY_CONFIRM_MS = 50;
 

@@ -5,7 +5,7 @@ import { parseExtraHeaders } from './extra-headers.js';
 import type { Message } from './messages.js';
 import { parseSigningKeys, signatureHeaders } from './signature.js';
 
-/** @limit consumer Time that `ringfold forward` waits for a receiver's status. The attempt fails. */
+/** Time that `ringfold forward` waits for a receiver's status. Past this limit, the attempt fails. */
 const STATUS_MS_MAX = 15_000;
 /**
  * Time that `ringfold forward` reads the body of an answer. Past this limit, it closes the connection; the status

@@ -3,8 +3,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
 
 /**
- * @limit import Distinct lines without an append id. `REQUEST_TOO_LARGE`. Give each line an `appendId`. Each counted
- * line takes about 20 bytes of memory.
+ * Distinct lines without an append id. Past this limit, the error is `REQUEST_TOO_LARGE`. Give each line an
+ * `appendId`. Each counted line takes about 20 bytes of memory.
  */
 const CONTENTS_MAX = 100_000_000;
 const SEGMENT_COUNT = 256;

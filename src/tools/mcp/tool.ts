@@ -1,13 +1,16 @@
 import { z } from 'zod';
 import type { CallOptions, Client } from '../../client/types.js';
 
-/** @limit command Items on one page of `ringfold mcp`. The answer names the next page. */
+/** Items on one page of `ringfold mcp`. Past this limit, the answer names the next page. */
 export const PAGE_ITEMS_MAX = 20;
-/** @limit command Characters of one item on a page of `ringfold mcp`. Its lists are shortened, or it is marked as too large. */
+/**
+ * Characters of one item on a page of `ringfold mcp`. Past this limit, its lists are shortened, or it is marked as
+ * too large.
+ */
 export const ITEM_LENGTH_MAX = 1500;
 /** @limit command Characters of a state or an explanation in `ringfold mcp`. Its lists are shortened, or it is marked as too large. */
 export const STATE_LENGTH_MAX = 12_000;
-/** @limit command Pages of a timeline or a list in `ringfold mcp`. The call is refused; use `ringfold export`. */
+/** Pages of a timeline or a list in `ringfold mcp`. Past this limit, the call is refused; use `ringfold export`. */
 const PAGES_MAX = 100;
 
 export const pageNumber = z.int().min(1).max(PAGES_MAX).default(1);

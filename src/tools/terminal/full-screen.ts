@@ -9,7 +9,10 @@ const ERASE_LINE = '\u001b[2K';
 
 /** For a terminal that does not report its height. */
 const DEFAULT_ROWS = 24;
-/** @limit command Keys that wait for an earlier key's action in `ringfold cluster`. Further keys are ignored, except Ctrl-C. */
+/**
+ * Keys that wait for an earlier key's action in `ringfold cluster`. Past this limit, further keys are ignored, except
+ * Ctrl-C.
+ */
 const WAITING_KEYS_MAX = 64;
 
 export interface ScreenSize {

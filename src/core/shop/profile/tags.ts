@@ -16,8 +16,8 @@ import { redactedAtMs } from './redaction-times.js';
 export const TAG_EVENTS = ['tagged', 'untagged'];
 
 /**
- * @limit shop Tags in one statement. A webhook's further tags are left out, with the warning `too-many-tags`. A
- * list's row with more counts as undated for its tags.
+ * @limit shop Tags in one webhook, or in one row of a list. A webhook's further tags are left out, with the warning
+ * `too-many-tags`. A list's row with more counts as undated for its tags.
  */
 export const STATED_TAGS_MAX = 250;
 

@@ -29,9 +29,9 @@ export interface SnapshotsOptions {
   bytesPerSecond: number;
 }
 
-/** @limit cluster Replicas that a node receives at a time. Further copies wait. */
+/** Replicas that a node receives at a time. Past this limit, further copies wait. */
 const FETCHED_AT_ONCE_MAX = 4;
-/** @limit cluster Replicas that a node sends at a time. Further copies wait. */
+/** Replicas that a node sends at a time. Past this limit, further copies wait. */
 const SENT_AT_ONCE_MAX = 4;
 /** @limit cluster Time to copy a replica. The copy starts again. */
 const FETCH_TIMEOUT_MS = 3_600_000;

@@ -5,7 +5,7 @@ import type { VendorName } from '../../../core/shop/vendors.js';
 import { VENDORS } from '../../../core/shop/vendors.js';
 import { type Delivery, headerOf } from './delivery.js';
 
-/** @limit tracking Difference between the time in a signature of Stripe and the node's clock. HTTP 401. */
+/** Difference between the time in a signature of Stripe and the node's clock. Past this limit, the status is 401. */
 const SIGNATURE_AGE_MS_MAX = 300_000;
 const PING_BYTES_MAX = 32;
 

@@ -17,8 +17,8 @@ export interface StoredVersion {
 }
 
 /**
- * @limit import Corrections of one event by `--on-change correct`. `RESOURCE_EXHAUSTED`. Append an event for the
- * difference instead.
+ * Corrections of one event by `--on-change correct`. Past this limit, the error is `RESOURCE_EXHAUSTED`. Append an
+ * event for the difference instead.
  */
 const CORRECTIONS_MAX = 1000;
 

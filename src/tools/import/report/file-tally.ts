@@ -10,7 +10,7 @@ import { type FileSales, OrderBalances } from './order-balances.js';
 const REASONS_MAX = 20;
 const OTHER_REASONS = 'for other reasons';
 /**
- * @limit import Events with a key that are checked for repeats within the file. The summary warns that it does not
+ * Events with a key that are checked for repeats within the file. Past this limit, the summary warns that it does not
  * count further repeats. Each key takes about 20 bytes of memory.
  */
 const KEYS_MAX = 10_000_000;

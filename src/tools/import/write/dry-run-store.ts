@@ -44,7 +44,7 @@ const NOTHING = {
 };
 
 /**
- * @limit import Memory for the events that `--dry-run` would write. The dry run warns that its counts can be too
+ * Memory for the events that `--dry-run` would write. Past this limit, the dry run warns that its counts can be too
  * high.
  */
 const PLANNED_BYTES_MAX = 128 * 1024 * 1024;

@@ -1,11 +1,11 @@
 import { RingfoldError } from '../../../../core/errors.js';
 import { Spool } from './spool.js';
 
-/** @limit import Rows of one order. The order is refused. */
+/** Rows of one order. Past this limit, the order is refused. */
 export const ROWS_OF_RECORD_MAX = 10_000;
 /**
- * @limit import Records in a file whose related rows are not adjacent. `INVALID_ARGUMENT`. Sort the file: a sorted file
- * can have any number.
+ * Records in a file whose related rows are not adjacent. Past this limit, the error is `INVALID_ARGUMENT`. Sort the
+ * file: a sorted file can have any number.
  */
 const GATHERED_RECORDS_MAX = 2_000_000;
 

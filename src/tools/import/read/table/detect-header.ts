@@ -9,7 +9,7 @@ import { type TableRecord, TableRecords } from './table-records.js';
 const SEPARATORS = [',', ';', '\t', '|'] as const;
 /** How many lines are searched for the header. Titles, dates and filters may come before it. */
 const LINES_ABOVE_MAX = 50;
-/** @limit import Columns of a table. The file is refused. */
+/** Columns of a table. Past this limit, the file is refused. */
 const COLUMNS_MAX = 16_384;
 /** Excel reads this line and takes the separator from it. */
 const SEPARATOR_LINE = /^"?sep=(.)"?$/i;

@@ -7,9 +7,9 @@ import { NOT_CALCULATED } from '../../../../sources/cells.js';
 import { workbookError } from './archive.js';
 
 /**
+ * Cells of a workbook, counted as rows times columns. Past this limit, the file is refused. Delete stray cells, or
+ * save the sheet as CSV.
  * The library fills the whole rectangle, however few of its cells have values.
- * @limit import Cells of a workbook, counted as rows times columns. The file is refused. Delete stray cells, or save
- * the sheet as CSV.
  */
 const CELLS_MAX = 50_000_000;
 const ROWS_MAX = 1_048_576;
