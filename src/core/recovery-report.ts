@@ -49,11 +49,14 @@ export interface Losses {
   consumerStates: number;
   /** Records of removed streams. */
   tombstones: number;
-  /** Acknowledged batches. The other counts cover their contents only as far as the remaining rows reveal them. */
+  /**
+   * Acknowledged batches. The other counts cover their contents only as far as the remaining rows reveal them. A
+   * missing file of the write-ahead log counts as one batch.
+   */
   batches: number;
   /**
    * Appends and removals of which no row is left. Their events count in `events` if a later event of the stream reveals
-   * them.
+   * them. Changes of membership, updates of views and retried appends count too. Partitions that were split have no count.
    */
   logEntries: number;
   /** Unapplied entries after a gap in a log. It is unknown whether they were acknowledged. */

@@ -5,7 +5,9 @@
  * The erasure row is deleted last, so the work survives a restart. A tombstone and the append ids remain, under a
  * digest of the customer's id. They keep revisions from being reused, and late retries from bringing data back.
  *
- * A node that cannot keep the deadline goes on erasing, and reports the age of its oldest erasure row.
+ * A node that cannot keep the deadline goes on erasing, and reports the age of its oldest erasure row. That row may
+ * have come with a copy of a replica. The age leaves out deleted values, truncated events, and removals that a damaged
+ * or lagging replica has not applied.
  */
 
 import { NO_DEADLINE } from '../../codec/rows.js';

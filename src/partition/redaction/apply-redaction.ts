@@ -62,6 +62,7 @@ export function applyRedaction(
   putKeys(batch);
   batch.put(keys.commit(address, aggregateType, firstRevision), entry.row);
   batch.delete(keys.foldedState(address, aggregateType));
+  // The digests of the requests are emptied, because a short value could be guessed from them.
   for (const { key, record } of appends) {
     if (record === undefined || record.requestDigest.length === 0) continue;
     // The new index puts the row into the next incremental backup. Rows with index 0 are in every one.
