@@ -1,6 +1,20 @@
 /**
  * Writes a source's statement into an event's metadata, and reads it back. An event often holds only a difference, so
- * its metadata *quotes* the original statement. docs/reference/sales.md describes the fields.
+ * its metadata *quotes* the original statement. The fields of the metadata are:
+ *
+ * - `source`: the source.
+ * - `correctedTo`: the statement, if the event holds only a difference.
+ * - `reported`: see `REPORTED`. After a void it also has `orderTimes`, the times of the remaining orders.
+ * - `paymentReference`, `orderReference` and `description`: the evidence for matches. On an order, `orderReference` has
+ *   the shop's internal id, such as `id:9001`.
+ * - `createdAtMs`: when the shop created its record of the order, if that differs from the time of placement, as after
+ *   a migration. Either time can match another source's order.
+ * - `deletedByMs`: when the shop's deletion of the order arrived.
+ * - `site`: a hash of the site that has sent the order, for a WooCommerce key without `--shop`.
+ * - `sumWithDispute` and `sumWithoutDispute`: the refunded sum in minor units, with and without a lost dispute that an
+ *   import has added to it.
+ * - `sameAs` and `separateFrom`: the payments that this one is the same as, or separate from. An undated import or
+ *   `--on-overlap` has decided that.
  */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
@@ -31,6 +45,7 @@ const REPORTED = z.object({
   /** The entrance, or `ledger` for an event that only repairs the sums of the entry `id`. */
   by: z.enum(['append', 'file', 'tracking', 'report', 'ledger']),
   shop: z.string().optional(),
+  /** The internal id of a further order with the same number. */
   namesakeId: z.string().optional(),
   asOfMs: z.number().optional(),
   scope: scope.optional(),
