@@ -56,6 +56,7 @@ export const LAWS: Files = {
     'core/shop/sales',
     'features/identity/people-oracle',
     'features/segments/meanings-oracle',
+    'features/segments/reference/reference',
   ],
   'A restore gives what the backup or export has': [
     'service/backup-restore',
