@@ -49,6 +49,9 @@ export interface Lane {
 /**
  * When both wait, calls and background work get half of the time each. Lanes share their half equally. So a thousand
  * long folds starve neither the commit nor a build.
+ *
+ * Background work that a call waits for gets half of the background's time. It takes none from the calls, or one client
+ * that polls a build would starve the lookups.
  */
 export class Scheduler {
   readonly #loop: EventLoop;
@@ -105,7 +108,7 @@ export class Scheduler {
     if (!this.#isTurnPlanned) this.#planTurn(this.workMs());
   }
 
-  /** Counts the background work of this name as a call's, until `awaited` settles. */
+  /** Gives the background work of this name a larger share, until `awaited` settles. */
   async forCall<Result>(name: string, awaited: Promise<Result>): Promise<Result> {
     const lane = this.lane(name, true);
     lane.callerCount++;
@@ -184,15 +187,21 @@ export class Scheduler {
   };
 
   #charge(lane: Lane, durationMs: number): void {
+    const group = groupOf(lane);
     let sharingCount = 1;
-    for (const other of this.#waiting)
-      if (other !== lane && isForCalls(other) === isForCalls(lane)) sharingCount++;
+    let sharesHalf = false;
+    for (const other of this.#waiting) {
+      if (other !== lane && groupOf(other) === group) sharingCount++;
+      sharesHalf ||= lane.isBackground && other.isBackground && groupOf(other) !== group;
+    }
+    if (sharesHalf) sharingCount *= 2;
     // A step may have met a collection or a pause of the process. Its lane must not be shut out for that long.
     lane.chargedMs += sharingCount * Math.min(durationMs, 2 * BUDGET_MS_MAX);
     if (durationMs >= RECORDED_MS_MIN) this.recordSince(lane.name, this.#stepMark);
   }
 }
 
-function isForCalls({ isBackground, callerCount }: Lane): boolean {
-  return !isBackground || callerCount > 0;
+function groupOf({ isBackground, callerCount }: Lane): 'calls' | 'awaited' | 'background' {
+  if (!isBackground) return 'calls';
+  return callerCount > 0 ? 'awaited' : 'background';
 }

@@ -71,7 +71,7 @@ describe('the scheduler', () => {
     expect(await runTurns(40)).toEqual({ views: 160, fold: 80, apply: 80 });
   });
 
-  it('counts background work as a call while a call waits for it', async () => {
+  it('prefers the background work that a call waits for', async () => {
     for (const name of ['views', 'segments', 'erasure']) job(name);
     let answer = () => {};
     void clock.scheduler.forCall('views', new Promise<void>((resolve) => (answer = resolve)));
@@ -79,6 +79,14 @@ describe('the scheduler', () => {
     answer();
     await nextTurn();
     expect(await runTurns(60)).toEqual({ views: 160, segments: 160, erasure: 160 });
+  });
+
+  it('leaves the calls their half, however much background work they wait for', async () => {
+    for (const name of ['views', 'segments', 'erasure']) job(name);
+    for (const name of ['views', 'segments']) void clock.scheduler.forCall(name, new Promise(() => {}));
+    void loop('lookups');
+    await runTurns(16);
+    expect(await runTurns(80)).toEqual({ lookups: 320, erasure: 160, views: 80, segments: 80 });
   });
 
   it('does not let idle work save up time', async () => {
