@@ -212,6 +212,7 @@ export const FURTHER_GUARDS: Files = {
     'features/segments/mailing-list',
     'features/segments/node-segments',
     'features/segments/segments',
+    'scenarios/overtaken-segment-build',
     'scenarios/segment-of-removed-partner',
   ],
   'Backups and exports are complete, and a restore says what it has done': [
@@ -235,6 +236,7 @@ export const FURTHER_GUARDS: Files = {
   ],
   'A call takes a bounded number of steps': [
     'client/shared-calls',
+    'features/segments/costs',
     'features/segments/evaluation-counts',
     'features/segments/shop-day-counts',
     'features/tracking/counts',

@@ -8,52 +8,73 @@ import { hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { parsedEvent } from '../../core/model/folded-event.js';
 import type { EventTypes } from '../../core/shop/state-dependencies.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Scheduler } from '../../ports/scheduler.js';
 import { MissingFact } from '../reading/missing-fact.js';
 import type { Revised } from '../reserved-streams.js';
 
-/** A user's fold may be slow whatever the stream's size. After this time it is left to a lookup, which can yield. */
-const AUTHOR_FOLD_MS_MAX = 10;
-
 /**
- * @param eventTypes skips the other events that the aggregate knows
- * @throws MissingFact
+ * A user's fold may be slow whatever the stream's size. After this time for one person, it is left to a lookup, which
+ * can yield.
  */
-export function foldAtHand(
-  { scheduler }: Clock,
-  aggregate: Aggregate,
-  events: readonly RecordedEvent[],
-  eventTypes?: EventTypes,
-  parse = parsedEvent,
-): unknown {
-  const endsAtMs = hasAuthorCode(aggregate) ? scheduler.workMs() + AUTHOR_FOLD_MS_MAX : undefined;
-  try {
+const AUTHOR_FOLDS_MS_MAX = 10;
+
+/** The folds for one person. */
+export class FoldsAtHand {
+  readonly #scheduler: Scheduler;
+  #leftMs = AUTHOR_FOLDS_MS_MAX;
+
+  constructor({ scheduler }: Clock) {
+    this.#scheduler = scheduler;
+  }
+
+  /**
+   * @param eventTypes skips the other events that the aggregate knows
+   * @throws MissingFact
+   */
+  fold(
+    aggregate: Aggregate,
+    events: readonly RecordedEvent[],
+    eventTypes?: EventTypes,
+    parse = parsedEvent,
+  ): unknown {
+    try {
+      if (hasAuthorCode(aggregate)) return this.#foldInTime(aggregate, events, parse);
+      let state = aggregate.initial;
+      for (const event of events) {
+        const { type, version } = event;
+        if (eventTypes?.has(type) === false && aggregate.eventVersions.get(type) === version) continue;
+        state = aggregate.fold(state, parse(event));
+      }
+      return state;
+    } catch {
+      throw missingState(aggregate);
+    }
+  }
+
+  /** As `ReservedStreams.get`. @throws MissingFact */
+  reserved<Defined extends Aggregate>(
+    customer: CustomerAtHand,
+    aggregate: Defined,
+  ): Revised<StateOf<Defined>> | undefined {
+    const events = customer.events(aggregate.type);
+    if (events === undefined) throw missingState(aggregate);
+    if (events.length === 0) return undefined;
+    return { state: this.fold(aggregate, events) as StateOf<Defined>, revision: events.length - 1 };
+  }
+
+  #foldInTime(aggregate: Aggregate, events: readonly RecordedEvent[], parse: typeof parsedEvent): unknown {
+    const endsAtMs = this.#scheduler.workMs() + this.#leftMs;
     let state = aggregate.initial;
     for (const event of events) {
-      const { type, version } = event;
-      if (eventTypes?.has(type) === false && aggregate.eventVersions.get(type) === version) continue;
-      if (endsAtMs !== undefined && scheduler.workMs() >= endsAtMs) throw missingState(aggregate);
+      if (this.#leftMs <= 0) throw missingState(aggregate);
       state = aggregate.fold(state, parse(event));
+      this.#leftMs = endsAtMs - this.#scheduler.workMs();
     }
-    if (endsAtMs === undefined) return state;
     // Encode the state as a lookup does, because a user's fold may set fields to undefined or exceed the size limit.
     const text = JSON.stringify(state);
     if (Buffer.byteLength(text) > LIMITS.stateBytesMax) throw missingState(aggregate);
     return JSON.parse(text);
-  } catch {
-    throw missingState(aggregate);
   }
-}
-
-/** As `ReservedStreams.get`. @throws MissingFact */
-export function reservedAtHand<Defined extends Aggregate>(
-  clock: Clock,
-  customer: CustomerAtHand,
-  aggregate: Defined,
-): Revised<StateOf<Defined>> | undefined {
-  const events = customer.events(aggregate.type);
-  if (events === undefined) throw missingState(aggregate);
-  if (events.length === 0) return undefined;
-  return { state: foldAtHand(clock, aggregate, events) as StateOf<Defined>, revision: events.length - 1 };
 }
 
 export function missingState({ type }: Aggregate): MissingFact {

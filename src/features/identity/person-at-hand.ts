@@ -13,13 +13,14 @@ import type { ActivityState } from '../../core/shop/activity.js';
 import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { type EventTypes, eventTypesBehind } from '../../core/shop/state-dependencies.js';
 import { headOf } from '../../core/stream/records.js';
+import { flatMap } from '../../lib/collections/flat-map.js';
 import { LedgerLoader } from '../ledger-loader.js';
 import { MissingFact } from '../reading/missing-fact.js';
 import { identity } from './aggregates.js';
 import { combinedActivity, isBuiltInActivity } from './combined-activity.js';
 import { CountedEvents } from './counted-history.js';
 import { type CustomerIdentity, identityOf } from './customer-identities.js';
-import { foldAtHand, reservedAtHand } from './fold-at-hand.js';
+import { FoldsAtHand } from './fold-at-hand.js';
 import {
   comparableTimes,
   isMerged,
@@ -46,35 +47,45 @@ export class PersonAtHand {
   readonly customers: readonly CustomerIdentity[];
   readonly #services: Services;
   readonly #rows: readonly CustomerAtHand[];
+  readonly #folds: FoldsAtHand;
   readonly #untilMs: number;
   /** By the events that were folded: some types, or all of an aggregate. */
   #states: Map<EventTypes | Aggregate, readonly unknown[]> | undefined;
   #merged: Map<Aggregate, Merged> | undefined;
+  #counted: { readonly events: readonly RecordedEvent[] | undefined } | undefined;
 
   /** @param untilMs leaves out the events that were recorded later */
   constructor(
     services: Services,
     customers: readonly CustomerIdentity[],
     rows: readonly CustomerAtHand[],
+    folds = new FoldsAtHand(services.clock),
     untilMs = Number.POSITIVE_INFINITY,
   ) {
     this.#services = services;
     this.customers = customers;
     this.#rows = rows;
+    this.#folds = folds;
     this.#untilMs = untilMs;
   }
 
   /** Returns the person of a customer without stored links, or else undefined. */
   static ifAlone(services: Services, customer: CustomerAtHand): PersonAtHand | undefined {
-    const own = identityOf(customer.customerId, reservedAtHand(services.clock, customer, identity));
-    return own.links.length === 0 ? new PersonAtHand(services, [own], [customer]) : undefined;
+    const folds = new FoldsAtHand(services.clock);
+    const own = identityOf(customer.customerId, folds.reserved(customer, identity));
+    return own.links.length === 0 ? new PersonAtHand(services, [own], [customer], folds) : undefined;
   }
 
   /** Returns some of the customers, as they were at an earlier time. */
   at(timeMs: number, customers = this.customers): PersonAtHand {
     const isAsNow = ({ streams }: CustomerAtHand) => streams.every((head) => head.lastRecordedAtMs <= timeMs);
     if (customers === this.customers && timeMs <= this.#untilMs && this.#rows.every(isAsNow)) return this;
-    return new PersonAtHand(this.#services, customers, this.#rows, timeMs);
+    return new PersonAtHand(this.#services, customers, this.#rows, this.#folds, timeMs);
+  }
+
+  /** For each customer: its stream of a reserved aggregate, folded from the events. */
+  reserved<Defined extends Aggregate>(aggregate: Defined) {
+    return this.customers.map(({ customerId }) => this.#folds.reserved(this.#rowsOf(customerId), aggregate));
   }
 
   firstStream(): FirstStream | undefined {
@@ -92,7 +103,7 @@ export class PersonAtHand {
   /** Returns one customer's own state, or undefined if it has no events of the aggregate. */
   ownState(customerId: string, aggregate: Aggregate, eventTypes?: EventTypes): unknown {
     const events = this.#stored(customerId, aggregate.type);
-    return events.length === 0 ? undefined : foldAtHand(this.#services.clock, aggregate, events, eventTypes);
+    return events.length === 0 ? undefined : this.#folds.fold(aggregate, events, eventTypes);
   }
 
   /**
@@ -110,19 +121,27 @@ export class PersonAtHand {
   }
 
   /** The events of `customer` without copies and voided orders. Undefined unless several customers have events. */
-  countedEvents(aggregate: Aggregate): RecordedEvent[] | undefined {
+  countedEvents(aggregate: Aggregate): readonly RecordedEvent[] | undefined {
     if (this.customers.length === 1) return undefined;
-    const holderIds = this.#holdersOf(aggregate);
-    // As in a reading, a stream that cannot be folded fails the person.
-    if (holderIds.length < 2 || !isMerged(aggregate)) return void this.#closedIds(aggregate, holderIds);
-    const { events, counted } = this.#merge(aggregate, holderIds);
-    return events.flatMap((stored) => counted.unvoidedEventsFor(stored));
+    this.#counted ??= { events: this.#count(aggregate) };
+    return this.#counted.events;
   }
 
   sales(): Iterable<SalesView> {
     const loader = new LedgerLoader('outlines');
     for (const { customerId } of this.customers) loader.add(this.events(customerId, CUSTOMER));
     return viewsOf(loader.ledger);
+  }
+
+  #count(aggregate: Aggregate): RecordedEvent[] | undefined {
+    const holderIds = this.#holdersOf(aggregate);
+    if (holderIds.length > 1 && isMerged(aggregate)) {
+      const { events, counted } = this.#merge(aggregate, holderIds);
+      return flatMap(events, (stored) => counted.unvoidedEventsFor(stored));
+    }
+    // As in a reading, a stream that cannot be folded fails the person.
+    this.#closedIds(aggregate, holderIds);
+    return undefined;
   }
 
   #fold(aggregate: Aggregate, eventTypes: EventTypes | undefined): unknown[] {
@@ -135,9 +154,9 @@ export class PersonAtHand {
     const combined = isBuiltInActivity(aggregate) ? combinedActivity(own as ActivityState[]) : undefined;
     if (combined !== undefined) return [combined];
     const { events, counted } = this.#merge(aggregate, holderIds);
-    const folded = events.flatMap((stored) => counted.eventsFor(stored)).map(comparableTimes());
+    const folded = flatMap(events, (stored) => counted.eventsFor(stored)).map(comparableTimes());
     const parse = hasAuthorCode(aggregate) ? foldedEvent : parsedEvent;
-    return [foldAtHand(this.#services.clock, aggregate, folded, eventTypes, parse)];
+    return [this.#folds.fold(aggregate, folded, eventTypes, parse)];
   }
 
   #merge(aggregate: Aggregate, holderIds: readonly string[]): Merged {

@@ -1,5 +1,6 @@
 /** A segment's build and the list of persons come from a scan, and agree with the calls about one person. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { LATEST_EVENTS_MAX } from '../../../src/core/customer-reading.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { Condition } from '../../../src/core/shop/segments.js';
 import { comparePlaces, figuresOf, placeOf } from '../../../src/features/directory/sort-order.js';
@@ -118,14 +119,18 @@ it('agrees with the calls about one person, whatever the customer has been throu
   expect(places).toEqual(places.toSorted((one, other) => comparePlaces(one, other, ORDER)));
 });
 
-it('merges a linked person once, if no order is in the window', async () => {
+it('merges a linked person with a long stream once, if no order is in the window', async () => {
   const occurredAtMs = clock.nowMs() - 10 * 86_400_000;
   const payment = anEvent('payment-received', { amount: { amountMinor: 5, currency: 'USD' } });
   for (const id of ['ana', 'guest']) await append(id, { ...anOrder(id, 600), occurredAtMs }, payment);
   await link('ana', 'guest');
   await person('ana');
+  const views = Array.from({ length: LATEST_EVENTS_MAX + 1 }, () => anEvent('page', {}));
+  await node.store.append(anAppend('ana', views, { aggregateType: 'activity' }), anyCall);
   const merge = vi.spyOn(node.features.people.histories, 'counted');
-  const lapsed = (within: string): Condition => ({ all: [BIG, { not: { did: 'order-placed', within } }] });
+  const lapsed = (within: string): Condition => ({
+    all: [BIG, { did: 'page', aggregate: 'activity' }, { not: { did: 'order-placed', within } }],
+  });
   expect((await built('lapsed', lapsed('9d'))).count).toBe(1);
   await settled('lapsed');
   expect([merge.mock.calls.length, await changes('ana')]).toEqual([

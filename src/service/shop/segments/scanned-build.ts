@@ -9,7 +9,6 @@ import type { KeyRange } from '../../../core/key-range.js';
 import { segmentEvents } from '../../../core/model/segment-events.js';
 import type { Trigger } from '../../../core/shop/segment-trigger.js';
 import { headOf } from '../../../core/stream/records.js';
-import { reservedAtHand } from '../../../features/identity/fold-at-hand.js';
 import { PersonAtHand } from '../../../features/identity/person-at-hand.js';
 import { unchanged } from '../../../features/reserved-streams.js';
 import type { Definitions } from '../../../features/segments/definitions.js';
@@ -73,15 +72,17 @@ export class ScannedBuild {
     }
 
     const current = planned.size > 0 && (await definitions.current().catch(() => undefined));
-    const writes: Promise<unknown>[] = [];
+    const writes = new Map<string, Promise<boolean>>();
     for (const [id, plan] of planned) {
       if (current !== basis.definitions) leftIds.push(id);
-      else
-        writes.push(this.#append(id, plan, basis, context).then((isStored) => isStored || leftIds.push(id)));
+      else writes.set(id, this.#append(id, plan, basis, context));
       if (slice.isOver) await this.#scope.nextSlice();
     }
-    await Promise.all(writes);
-    await Promise.all(leftIds.map((id) => this.#evaluations.add(id, trigger)));
+    const evaluate = (id: string) => this.#evaluations.add(id, trigger);
+    await Promise.all([
+      ...leftIds.map(evaluate),
+      ...Array.from(writes, ([id, write]) => write.then((isStored) => (isStored ? undefined : evaluate(id)))),
+    ]);
     return nextHash;
   }
 
@@ -108,9 +109,7 @@ export class ScannedBuild {
     try {
       const person = PersonAtHand.ifAlone(services, customer);
       if (person === undefined) return undefined;
-      const facts = new FactsAtHand(person, clock.nowMs(), () => [
-        reservedAtHand(clock, customer, segmentEvents),
-      ]);
+      const facts = new FactsAtHand(person, clock.nowMs(), () => person.reserved(segmentEvents));
       const buildOf = this.#home.admit(definitions);
       const plan = new MembershipPlan({
         definitions,
