@@ -67,7 +67,8 @@ export default defineConfig({
     sequence: { sequencer: HeavyFirst },
     // Test runs share transformed modules. The cache's key does not cover mutants.
     experimental: { fsModuleCache: mutants.length === 0 },
-    // `npm run coverage`: what stands for the promises (docs/internals/correctness.md).
+    // `npm run coverage` measures the simulator and the tests that run in one process. It does not count code that only
+    // real processes run: operator commands, listeners at start and stop, and interrupted recoveries.
     coverage: {
       provider: 'v8',
       include: ['src/core/**', 'src/partition/**', 'src/service/**', 'src/engines/**'],

@@ -1,3 +1,8 @@
+/**
+ * If a scenario or a part of `summary` fails, the others still run. The command prints their figures, writes them to
+ * bench/results/latest.json, and exits with 1. `--results` then publishes nothing.
+ */
+
 import { attempt, failureOf, mergeFindings } from './findings.js';
 import { describeMachine, FULL, SMALL } from './harness.js';
 import type { Progress } from './progress.js';

@@ -3,6 +3,16 @@
  *
  * A cold node's cost is flat too, for as long as V8's compiler is busy. The rule therefore asks for a minimum of work
  * first. Its windows grow with the warm-up, so that a slow decline shows and noise averages out.
+ *
+ * - A step is 1 s of calls, or a whole round in `shop-day`, `derived` and `h2load`.
+ * - The minimum is 30,000 calls, or 30 s of CPU time.
+ * - The cost is level if the last quarter of the steps is within 10 % of the quarter before it. Each has at least two
+ *   steps.
+ * - After 120 s, the warm-up ends and the report marks the row `[not level]`.
+ *
+ * The scenarios `cost`, `derived` and `http` use the same rule. Other scenarios without peers have a fixed warm-up or
+ * none. The JSON file has the cost of each step under `warmUps`. The servers' CPU time comes from Linux's /proc;
+ * elsewhere the rule uses elapsed time.
  */
 import type { Sample } from './cpu-time.js';
 import { figure, type WarmUpOutcome, type WarmUpRule } from './harness.js';

@@ -1,3 +1,20 @@
+/**
+ * Stores 50,000 customers of 10 events, and looks up 2,000 of them at 500 calls a second. Another process does the bulk
+ * work and checks its result. Lookups count for as long as that work takes, in five alternating rounds. The work is:
+ * - Reading 8 batches of 4,000 other customers. Ringfold answers `getMany`, and the node folds the events. PostgreSQL
+ *   answers one query for each batch, and the client folds the events.
+ * - Building an index of all names. In Ringfold, the first `find` folds the events and stores a key for each word.
+ *   PostgreSQL runs `create index concurrently` on the stored JSON states.
+ * - Writing 8 batches of 4,000 events. Ringfold gets `appendMany`. PostgreSQL gets one `insert` for each batch, which
+ *   updates no state.
+ *
+ * A built-in index is built only once, so each round starts a new node on a copy of the store. That node's lookups are
+ * warm, but it does the bulk work for the first time.
+ *
+ * Read each latency with the work's duration: shorter work delays fewer lookups, and its p99 rests on fewer calls.
+ * Ringfold's bulk work yields to lookups (src/ports/scheduler.ts), and so takes longer beside them.
+ */
+
 import { cp } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { groupBy } from '../../src/lib/collections/group-by.js';
@@ -35,7 +52,6 @@ interface Turn {
   readonly round: LatencyRound;
 }
 
-/** docs/internals/performance.md describes the method. */
 export const besideWorkScenario: Scenario = {
   name: 'beside-work',
   about: 'latency of lookups during a bulk read, an index build and a bulk write, beside PostgreSQL',

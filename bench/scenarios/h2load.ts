@@ -1,3 +1,12 @@
+/**
+ * Compares one node with one node of etcd, at 64 calls at a time. It needs Debian's `nghttp2-client`. h2load uses
+ * little CPU time, so these rates show the servers' limits.
+ *
+ * h2load repeats one request, so all lookups are of one customer. It checks only the HTTP status, which is 200 for a
+ * gRPC error too. The benchmark therefore decodes and checks one answer before each turn, and requires the bodies to
+ * add up to that answer's size times the number of calls.
+ */
+
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { groupBy } from '../../src/lib/collections/group-by.js';

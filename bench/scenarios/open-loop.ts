@@ -1,3 +1,17 @@
+/**
+ * Gives Ringfold, Redis and PostgreSQL the same rates of calls. The systems take turns of 3 s, for one round that does
+ * not count and five that do. The report gives the median and the range of each percentile.
+ *
+ * Each system's calls come from a new process, which warms up by the rule of warm-up.ts. It starts calls on a schedule,
+ * whether or not earlier ones are answered, and latency counts from the planned start. It sleeps between arrivals,
+ * because spinning would take a core from the servers.
+ *
+ * Lateness is the part of the latency before a call is sent. Timers tick once a millisecond, so its median is about 0.6
+ * ms, and calls at higher rates leave in small groups. A much larger lateness means that the process had to wait for a
+ * core or collect garbage, or that it had reached its limit of 1,000 unanswered calls. Latency includes the client
+ * library, so a high p99 beside a high lateness may not be the server's.
+ */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { type System, withPeers } from '../compare.js';
 import { EVENTS_PER_CUSTOMER } from '../customers.js';
@@ -29,7 +43,6 @@ interface Entry {
   readonly generator: LoadGenerator;
 }
 
-/** docs/internals/performance.md describes the method. */
 export const openLoopScenario: Scenario = {
   name: 'open-loop',
   about: 'latency of lookups and appends on one node, at the same fixed rates as peers',

@@ -1,3 +1,47 @@
+/**
+ * Gives the same visits to Ringfold, and to PostgreSQL with tables that were written for this shop
+ * (shop-day/postgresql-statements.ts).
+ *
+ * A visit has one to seven product views, sometimes a log-in, a cart and an order. It ends with a read of the person
+ * and their segments. Six in ten visitors have been there before, and some log in on a new device. A visitor waits for
+ * each answer, so with hundreds of visits open, many other calls come between two of one visitor. Five segments select
+ * by spending, orders, a trait, recent page views and an abandoned cart.
+ *
+ * Ringfold always takes page views, log-ins and orders on its tracking port, with a server's key. The day has four
+ * forms, and shop-day/days.ts has their sizes:
+ * - PostgreSQL called directly. Each write is one prepared statement through `pg`, on a pool of 32 connections.
+ *   Ringfold's messages are sent with `node:http`.
+ * - Both behind HTTP, as tracking libraries need it. Messages are sent with undici's `dispatch`. A `node:http` service
+ *   in its own process takes PostgreSQL's messages, and runs the same statements.
+ * - Batches of 20. A batch holds the messages of 20 visitors, and is smaller only when no other request is in flight.
+ *   PostgreSQL's service runs one statement for each batch.
+ * - Three nodes, which get the messages in turn. Ringfold runs alone, because this PostgreSQL has no replicas.
+ *
+ * Reads use no HTTP service on either side, because they come from the shop's own server. Ringfold answers `person` and
+ * then `segmentsOf` through the Node.js client. PostgreSQL answers one prepared, pipelined query through `pg`.
+ * Ringfold's node updates the members of segments, with `entered` and `left`. In PostgreSQL, a statement evaluates the
+ * changed persons every 100 ms.
+ *
+ * On both sides, writes are durable and safe to repeat, and a read includes every acknowledged write. The visits come
+ * from a fixed seed. The benchmark computes the expected answer to every read, and checks both systems against it. At
+ * the end, it checks each person's number of page views and each segment's size.
+ *
+ * Each form starts new servers. The systems take turns at rounds until both are warm (warm-up.ts), and then run three
+ * measured rounds. A longer warm-up leaves more visitors in both stores. A round ends when the members of all segments
+ * are up to date. Each message and each read counts as one call. The servers' CPU time covers all their processes and
+ * threads, which includes PostgreSQL's backends and its service.
+ *
+ * The comparison has these limits:
+ * - PostgreSQL's service checks only the write key, and its statement for a batch needs each message to be from another
+ *   person.
+ * - PostgreSQL is vacuumed between rounds, which is not timed.
+ * - Its tables keep no history of profiles, do not link by email address, and do not notice when time alone ends a
+ *   membership.
+ * - Histories are short, and all data fits in memory. Visitors return so soon that Ringfold may still have their ids
+ *   cached.
+ * - Three nodes share one machine, so that form shows what replication costs, and not what more machines give.
+ */
+
 import { type ComparedFigure, figuresOf } from '../compare.js';
 import { type Sample, startSample } from '../cpu-time.js';
 import { closedLoop, SEED } from '../harness.js';
@@ -11,7 +55,6 @@ import type { Shop } from '../shop-day/shop.js';
 import { type Visit, Visits } from '../shop-day/visits.js';
 import { warmUpText, warmUpTogether } from '../warm-up.js';
 
-/** docs/internals/performance.md describes the method. */
 export const shopDayScenario: Scenario = {
   name: 'shop-day',
   about: 'page views, log-ins, orders and reads of persons, with five segments, beside PostgreSQL',

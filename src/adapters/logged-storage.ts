@@ -5,6 +5,10 @@
  *
  * A row is visible only once its record is durable. A segment of the log is reused only after the store has all of its
  * rows. A failed write stops the storage. The parts are in `logged-storage/`.
+ *
+ * Three layers stop writes after a failure, because each sees different ones. `WriteGate` sees the writes of a
+ * compaction, `CheckedStorage` the batches of any backend, and this class the write-ahead log and its flushes.
+ * `GroupCommit` then fails the waiting callers, and resumes when the store is reopened.
  */
 
 import { assert } from '../lib/assert.js';

@@ -9,6 +9,19 @@
  * So a new field reaches the handler or the client without further code, and is unchecked until it gets a rule. An
  * object's property is sent as soon as its message has a field of that name.
  *
+ * The rules are:
+ * - to check a field, `partition: checked(checkPartition)`;
+ * - to change it when decoding, `limit: (limit) => Math.min(limit, 1000)`;
+ * - to leave it out if it is empty, `warnings: ABSENT_IF_EMPTY`;
+ * - to turn an enum into words, `enumCoding(…)` in an answer and `requestEnumCoding(…)` in a request;
+ * - to parse JSON in an answer, `traits: jsonText<Traits>()`;
+ * - for the items of a list, `segments: each(plain(v1.Segment, …))`;
+ * - for a nested message, `optional(…)`, `orEmpty(…)` or `required(…)`, by what its absence means;
+ * - to use a message's only field in its place, `onlyField('names', plain(…))`;
+ * - to rename fields or check several together, `reshaped(plain(…), toPlain, fromPlain)`.
+ *
+ * A coding that is too long for its row in the table of calls belongs in codec/wire/.
+ *
  * Some things stay hand-written:
  * - The codings of hot calls, because rules copy a message twice. These calls append, write, look up, read, subscribe,
  *   query views, deliver to consumers, identify and get a person.

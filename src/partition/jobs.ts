@@ -6,6 +6,23 @@
  * A job loses its memory when its scope ends, so it must store its progress or be cheap to repeat. Lookups and the
  * state machine use the partition's copy directly, because they do not wait. Restores and backups of rows are requests,
  * not jobs.
+ *
+ * A loop that retries within a run reports its failures to `scope.attempts()`, so that job-failures.ts sees them all.
+ *
+ * Each job is a file named `*-job.ts`. These run on the leader:
+ * - `views` updates indexes and projections.
+ * - `consumer` hands out one consumer's events, and carries out the results.
+ * - `segments` evaluates persons after events, at due times and for a new definition.
+ * - `expiry` and `expirySweep` delete expired values and totals.
+ * - `retention` truncates streams.
+ * - `sales` finishes the moves of orders that a crash or an outage has interrupted.
+ * - `visitors` removes anonymous visitors after `--expire-visitors-ms`.
+ *
+ * These run on every copy, which is a node's own rows of the partition:
+ * - `foldedStates` stores states that took long to fold.
+ * - `postingFilters` keeps a Bloom filter of each searched index, so that a search skips partitions without its key.
+ * - `erasure` clears removed and redacted data from the disk.
+ * - `splitCopy` copies the part that is being split off.
  */
 import { setMaxListeners } from 'node:events';
 import type { StalledJob } from '../core/cluster-admin.js';

@@ -1,3 +1,14 @@
+/**
+ * Mutants show that tests can fail. Each kind has a test that checks it:
+ * - planted/ has known bugs of replicated stores. A named checker of the simulator must report each within 100 seeds
+ *   (test/sim/planted-bugs.slow.test.ts).
+ * - planted/postgres.ts has bugs of the PostgreSQL engine. A named test of tenures.gate.process.test.ts must fail by an
+ *   assertion (test/engines/postgres/planted-bugs.process.test.ts).
+ * - reverted/ undoes the fix of each scenario. The scenario must fail by an assertion, and in the thorough mode also
+ *   with other timing (reverted-fixes.process.test.ts).
+ * - timing.ts has harmless changes of constants. All scenarios must pass (reverted-fixes.process.test.ts).
+ */
+
 import { FEW_TRACKED_STREAMS } from './few-tracked-streams.js';
 import type { Mutant, RevertedFix } from './mutant.js';
 import { ORDERED_NODE } from './ordered-node.js';

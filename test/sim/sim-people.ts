@@ -1,3 +1,15 @@
+/**
+ * The world `people`: `npm run soak -- --world people --seeds 500`.
+ *
+ * Four clients work on the same few users, devices and addresses, so their calls race. They send batches with a server
+ * key and a browser key, repeat old messages, link, unlink, redact, remove customers and persons, ask for receipts, and
+ * redefine segments. Some calls are abandoned half done.
+ *
+ * The clients only record what they sent and saw. After the faults, the test reads every person and segment, and the
+ * checkers compare them with that record. The world calls the tracker without HTTP, and no event leaves a segment's
+ * time window during a run.
+ */
+
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { checkPeopleErased, erasedTexts } from './checkers/people-erased.js';
 import { RemovalReach } from './checkers/removal-reach.js';

@@ -1,3 +1,12 @@
+/**
+ * The simulated disk holds the write-ahead log too. Its segments are so small that a run reuses them many times. A
+ * power loss keeps any subset of the sectors in flight, and some crashes wait for a flush, a change of segment or its
+ * zeroing.
+ *
+ * A damaged record must make the node refuse its store, and removed data must leave the raw bytes of both segments.
+ * Some clusters begin without the log, and most of them are upgraded during the faults.
+ */
+
 import { Prng } from '../../src/lib/numbers/prng.js';
 import {
   type ByteRange,

@@ -8,6 +8,16 @@
  * - Every write of a sale or a profile expects the revision that it was decided on. A conflict leads to a new decision.
  * - A report may need several writes. Each can be repeated. The cluster finishes an interrupted sale by its mark.
  * - A sale that a person's removal has suppressed is not stored again. Nor is a statement that a tombstone outdates.
+ *
+ * The report of an order passes through these files:
+ * 1. service/dispatch.ts checks its right, and service/shop/shop-handlers.ts gives it to the shop.
+ * 2. This file queues it, checks its fields and starts the first reads.
+ * 3. identity/write-for-sender.ts keeps a removed person out. Through node-people.ts, it has identify.ts find or create
+ *    the buyer.
+ * 4. sale-writer.ts reads what is stored about the order.
+ * 5. core/shop/sales/plan-sale.ts chooses the customer who gets the order, and decide.ts the events that this customer
+ *    lacks. Both are pure.
+ * 6. sale-streams.ts appends those events.
  */
 
 import { CUSTOMER } from '../../core/access/caller.js';

@@ -3,6 +3,9 @@
  * failures the call may still be forwarded: a write that is not idempotent goes on only if it has provably done nothing
  * here. The receiver of a forwarded call does not route it again, so there are no loops. While the nodes' models
  * differ, model-fallback.ts decides whose model answers a read.
+ *
+ * Calls that start in one turn of the event loop share a packet. The lookups among them also share one call for each
+ * owner and principal (lookup-runs.ts). Writes stay separate calls, in their order.
  */
 import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '../../api/call.js';
 import { DATA_CALLS } from '../../api/data-calls.js';

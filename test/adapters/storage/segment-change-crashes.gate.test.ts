@@ -1,4 +1,8 @@
-/** Enumerates the crashes around changes of segment, and then the crashes of the run after each of them. */
+/**
+ * Enumerates crashes of the write-ahead log: at each write around a change of segment, with each subset of its sectors,
+ * and again at each write of the next run. The store must then open with all acknowledged batches, and must refuse
+ * damage to any unflushed record but the last.
+ */
 import { describe, expect, it } from 'vitest';
 import { HEADER_BYTES } from '../../../src/adapters/logged-storage/log-record.js';
 import type { LoggedStorage } from '../../../src/adapters/logged-storage.js';

@@ -1,4 +1,9 @@
-/** The kernel keeps the unsynced writes of a killed process, so only a node's system calls show that it syncs. */
+/**
+ * The kernel keeps the unsynced writes of a killed process, so only a node's system calls show that it syncs.
+ *
+ * The node runs under strace. An append's record must be synced before the answer is sent. LevelDB must have synced a
+ * row before its segment of the write-ahead log is overwritten.
+ */
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';

@@ -1,3 +1,15 @@
+/**
+ * Runs three node processes on a real server, under the load and the checkers of test/engines/raft/faults. Nodes are
+ * killed, stopped, added, paused beyond their lease and cut off from the database. Connections are delayed, lose
+ * answers and break. The database refuses writes, restarts and crashes.
+ *
+ * The test also checks a consumer's effects, an index, and that no row of a removed event is left. `npm run
+ * test:thorough` repeats each fault four times, and adds connections that fall silent.
+ *
+ * patroni.process.test.ts tests a failover. tenures.gate.process.test.ts holds back or loses one query or answer at a
+ * time, around a takeover or a loss of commits.
+ */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { installedPostgres, PostgresServer, sql } from '../../support/postgres-server.js';

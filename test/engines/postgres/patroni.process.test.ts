@@ -1,3 +1,8 @@
+/**
+ * Kills the primary of three Patroni members with synchronous replication, and brings it back as a standby. The load
+ * and the checks are those of faults.process.test.ts. `npm run test:thorough` adds a primary that freezes.
+ */
+
 import { expect, it } from 'vitest';
 import { hasProgram } from '../../support/not-tested.js';
 import { installedPostgres } from '../../support/postgres-server.js';

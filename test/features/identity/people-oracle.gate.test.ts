@@ -1,3 +1,8 @@
+/**
+ * Compares every person with a naive oracle after each `identify`, link, unlink, append and removal, while writes fail.
+ * people-under-kills.process.test.ts kills real nodes.
+ */
+
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../../src/core/errors.js';

@@ -1,9 +1,16 @@
 /**
  * The laws of docs/reference/sales.md and profiles.md: a person's sums, profile and consents depend on the set of dated
- * reports and links, and not on the entrance, the order of arrival, repeats or concurrency.
- * The law of the last word: a source's whole history gives the same sums as its final state alone.
- * The law about persons, of docs/reference/people.md: the right person is mailed, and the right person is erased.
- * RINGFOLD_TEST_HISTORIES sets the number of histories.
+ * records and links. They do not depend on the way in, the order of arrival, repeats or concurrency.
+ *
+ * The test renders random histories as files, tracked messages and reports, and delivers them to one node. It then
+ * compares `person`, segments and SQL with an oracle that shares no code with Ringfold. The thorough mode also runs on
+ * PostgreSQL. The histories for profiles have families that share a phone number or a device. They have no shared email
+ * addresses, undated lists, unlinks or removals.
+ *
+ * This file also runs the law of a shop's changes (law/changes), and the laws about persons of docs/reference/people.md
+ * (law/people, law/years). To try more histories, run:
+ *
+ * RINGFOLD_SEED=7 RINGFOLD_TEST_HISTORIES=400 npm run test:all -- test/features/reports/law.gate.test.ts
  */
 import { it } from 'vitest';
 import { STORIES } from './law/changes/generate-history.js';

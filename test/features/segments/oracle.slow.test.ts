@@ -1,3 +1,9 @@
+/**
+ * Compares segments with a naive evaluation after each step, on three simulated nodes: `segmentsOf`, the members, the
+ * counts, and each entering and leaving with its cause. Steps append, import, link, unlink, remove, redefine, and move
+ * the clock by days. A quarter of them crash a node. Each run also has a split, and a restore into a new cluster.
+ */
+
 import { expect, it } from 'vitest';
 import type { Calls } from '../../../src/api/calls.js';
 import { utf8Bytes } from '../../../src/lib/binary/bytes.js';

@@ -2,6 +2,25 @@
  * Liveness with a sick minority, after the liveness mode of TigerBeetle's simulator. Random faults hide a node that
  * blocks the others, because the next fault or the healing frees them. Here the faults end, but a minority stays sick.
  * The cluster gets a bounded time to adapt, is then watched while it works, and must take the nodes back once they heal.
+ *
+ * Run it with `npm run soak -- --world sickMinority --seeds 300`. The world has three or five nodes with the default
+ * timeouts, and the safety checkers stay on. sicknesses.ts has the faults of disks and networks, and those of a node
+ * that comes and goes. For such a node, the time to adapt begins with its third failure. The checks are:
+ * - `calls-succeed`: each append, lookup, search and report of an order succeeds within 3 s, at whichever node it
+ *   begins. A caller moves to the next node after a retryable error, or if the process is paused. It stays with a
+ *   running node that hangs.
+ * - `feeds-advance`: each event reaches a consumer, and a subscription that began at each node, within 5 s.
+ * - `leaders-rest`: no sick node is elected, and after another 5 s no leader changes at all.
+ * - `status-names-it`: the findings of `status` at each node name the sick node and the cause, and blame no other. For
+ *   one broken link, they may blame either end.
+ * - `recovers`: once the sickness has ended, the node is well and leads again within 50 s. A well node that failed
+ *   three times during the random faults may still be reported as coming and going, and get its leaders back late.
+ *
+ * The world has no lost or damaged disks, drains or removals, and does not run the real clients. The gate runs each
+ * sickness once in `briefSickMinority`, which has three nodes and no other faults. It allows 20 s for the recovery, and
+ * skips that check for a node that comes and goes.
+ *
+ * To test the safety of handovers, add frequent hung writes to any world, as in `--world leasesCutOff+hungDisks`.
  */
 import { LEADERSHIP_SETTLE_MS } from '../../../src/core/cluster/plan-replica-moves.js';
 import { Prng } from '../../../src/lib/numbers/prng.js';

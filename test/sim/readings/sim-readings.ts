@@ -1,3 +1,18 @@
+/**
+ * The world `personReadings`: `npm run soak -- --world personReadings --seeds 300`.
+ *
+ * Two writers append to three customers, and link, unlink, redact and remove them. Three readers call `person` with all
+ * its parts, `segmentsOf`, `why` and `members` through any of three nodes. Meanwhile leaders change, partitions split,
+ * and nodes crash, pause or are cut off.
+ *
+ * A timeline records each write when the first replica applies it, and a naive oracle computes the answer for each
+ * moment of a call. checkers/one-moment.ts says which answers pass. For `members`, it checks each listed person and
+ * address, but not who is listed. A soak also fails if too few reads are answered or meet a write (counts.ts).
+ *
+ * The world has only users: no devices, identifiers, presumed links, copies of orders, time windows or removals of
+ * whole persons. In `busyPersonReadings`, four writers never pause, so some answers need the checker's exception.
+ */
+
 import { Prng } from '../../../src/lib/numbers/prng.js';
 import { CallPort } from '../call-port.js';
 import { checkClientError } from '../checkers/client-errors.js';

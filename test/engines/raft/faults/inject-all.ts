@@ -1,3 +1,21 @@
+/**
+ * Injects one fault after the other into real nodes under load. After each fault the cluster must recover, and the
+ * simulator's checkers examine the result. The run also measures the time until every partition has accepted a new
+ * append.
+ * - Processes: SIGKILL and SIGSTOP of a leader, a follower, or all.
+ * - Networks: splits, isolated nodes, one-way loss, UDP or TCP only, 20 % packet loss.
+ * - Connections: delays, reordering, lost answers.
+ * - Disks: a full disk; torn, flipped or zeroed bytes; an empty directory.
+ * - Clocks: an hour ahead or back.
+ * - Crashes: before or after the fsync of a vote, an append, a snapshot or a configuration change.
+ *
+ * `npm run test:all` injects one fault of each kind. `npm run test:thorough` injects all of them on three nodes, and
+ * those of networks and processes on five.
+ *
+ * Network faults need root, network namespaces and iptables. Disk faults need the right to mount. A clock that is wrong
+ * from the start needs libfaketime. Without them these tests are skipped, with a message.
+ */
+
 import { expect } from 'vitest';
 import { leftOnDisks } from '../../../support/left-on-disks.js';
 import type { LocalCluster } from '../../../support/local-cluster.js';

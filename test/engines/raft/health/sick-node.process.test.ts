@@ -1,3 +1,7 @@
+/**
+ * Makes a real node sick under the real client's load, and prints the longest wait of each kind of call.
+ */
+
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';

@@ -2,6 +2,19 @@
  * A source's latest statement replaces its earlier ones. Each history runs several times under different names.
  * One copy gets statements from all of its states, in any order and form. The others get only its final state: as
  * webhooks, and as each kind of file that the shop writes.
+ *
+ * The shop reverses items, refunds, disputes and whole orders, and changes buyers. Its orders have included or added
+ * taxes, shipping, kept fees, exchanges and late discounts. Some are replaced, renumbered or redated, or share a name.
+ * Some are trashed or deleted before an older webhook arrives. No shop has a name, and each order has one currency.
+ *
+ * Shopify's files are CSV, REST and GraphQL, and WooCommerce's are REST. The records are generated, and those for a
+ * late discount in the REST API are inferred. The oracle adds up what was paid, refunded and is still owed, and sees no
+ * price or total.
+ *
+ * If a record of Shopify fits two histories, a sum may be off by the amount in doubt, but only if the record's warning
+ * came. Two records are excused without a warning, because they equal those of ordinary orders: a CSV row of an
+ * unsettled edit, and a WooCommerce order that was edited after its payment. doubts.ts and exceptions.ts have one
+ * function for each excuse, and for each record that the law does not send.
  */
 import type { Prng } from '../../../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../../../support/seeds.js';

@@ -1,4 +1,16 @@
-/** Each trial is checked three times: before one of its humans is erased, right after that, and after more deliveries. */
+/**
+ * Each trial is checked three times: before one of its humans is erased, right after that, and after more deliveries.
+ *
+ * The law runs on the embedded engine. Its people order gifts, share a bookkeeper or a tablet, pay under a work
+ * address, and correct or change their addresses. The erased one may come back. The oracle knows whose data each record
+ * is. It reads persons, the review, a mailing list and an export of the whole store, and requires that:
+ * 1. no person has two of these people, unless the review lists it;
+ * 2. no address is on the mailing list without its owner's consent;
+ * 3. a removal erases nobody else, and names the customers that keep some of the person's data;
+ * 4. nothing from before a removal comes back.
+ *
+ * It also checks the converses, where the records leave no doubt. Each exception is one function in oracle.ts.
+ */
 import { runAt } from '../../../../support/real-node.js';
 import { seededPrng } from '../../../../support/seeds.js';
 import type { TrackedShop } from '../../../../support/tracked-shop.js';

@@ -1,6 +1,16 @@
 /**
  * The law of the right people, over years. All towns live through the same quarters, so that they share the shop's
  * exports and the backup. A town is checked after each quarter in which none of its messages is still on its way.
+ *
+ * Over three years, an app, a shop and a mail tool repeat what they last knew, and never hear of each other. Addresses
+ * get new owners, clerks mistype and correct, messages arrive months late, a street is redacted, and a removal is
+ * undone. The oracle goes by what each human did, and requires that:
+ * 1. nobody whose last decision was a withdrawal is on the mailing list;
+ * 2. nobody has another's name or orders, or is erased with another;
+ * 3. loading old data creates no `entered` event.
+ *
+ * It excuses a report's plain `true`, and a change of address that arrives late, but only if the store has warned of
+ * that case when it happened.
  */
 import { expect } from 'vitest';
 import type { Prng } from '../../../../../src/lib/numbers/prng.js';
