@@ -102,7 +102,7 @@ function remedyFor({ kind, reason }: ListedRefusal): string {
   if (reason === 'address-reused' && kind === 'email')
     return "CUSTOMER has data from after it gave the address up. If a sale is somebody else's, report it again for that buyer. Release the address to end the row.";
   if (reason === 'shared-identifier')
-    return `Two accounts have given one identifier. If they are one person, run ${link}. If it is not the holder's own, release it.`;
+    return `Two users have given one identifier. If they are one person, run ${link}. If it does not belong to HELD-BY, release it.`;
   if (kind !== 'customer' || reason === 'blocked' || reason === 'junk') return '';
   return `In a row with customer=ID, Ringfold treats CUSTOMER and HELD-BY as one person. If that is wrong, run \`ringfold unlink CUSTOMER ID\`. To confirm it, run ${link}.`;
 }

@@ -67,10 +67,10 @@ describe('the command line', () => {
 
   it('identifies, reviews and blocks', async () => {
     expect((await ringfold(`identify customerId=bob email=${email}`)).stdout).toBe(
-      `created bob\nignored email=${email}: another account has it\n`,
+      `created bob\nignored email=${email}: another user has it\n`,
     );
     expect((await ringfold('identifiers review')).stdout).toMatch(
-      /bob +email=ana@example.com +ana +another account/,
+      /bob +email=ana@example.com +ana +another user/,
     );
     expect((await ringfold(`identifiers block email=${email}`)).stdout).toBe(
       `blocked email=${email}, which ana had\n`,
