@@ -1,4 +1,13 @@
-/** A person's segments while some of them cannot be evaluated. */
+/**
+ * A person's segments while some of them cannot be evaluated.
+ *
+ * A segment that cannot be evaluated for a person is stale. The answer then has the recorded membership, unless the
+ * conditions that still work decide. `not` around a failed condition has failed too. If a build has not reached the
+ * person, the recorded membership is that of the earlier definition, or there is none.
+ *
+ * A membership can reveal the value of a field, and Ringfold cannot tell whether a lost field was masked. So a masked
+ * account gets the recorded membership only if that field's aggregate still exists and has no masks.
+ */
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import { Caller } from '../../../src/core/access/caller.js';
@@ -72,7 +81,7 @@ it.each([
   { cause: 'an unreadable stream', model: throwingModel('won'), high: atLeast(10) },
   { cause: 'a fold that throws', model: throwingModel('scored'), high: atLeast(10), code: 'FOLD_FAILED' },
 ])(
-  'working conditions decide, or else the record: $cause',
+  'the conditions that still work decide, or else the recorded membership counts: $cause',
   async ({ model, high, code = 'MODEL_OUTDATED' }) => {
     await Promise.all([score('ana', 10), score('ben', 1), agree('ana'), agree('ben')]);
     await Promise.all([
@@ -129,7 +138,7 @@ it('a condition that reads too many events leaves some for the others', async ()
   expect(await answer('ana')).toEqual({ names: ['c-light'], stale: ['a-heavy'] });
 });
 
-it('both customers keep the record after an unlink, and a removal erases it', async () => {
+it('both customers keep a stale membership after an unlink, and a removal erases it', async () => {
   await Promise.all([agree('ana'), agree('ben'), score('ben', 10)]);
   await link('ana', 'ben');
   await built('high', atLeast(10));
@@ -152,7 +161,7 @@ it('a withdrawal behind a presumed link decides', async () => {
   expect(await answer(email)).toEqual({ names: [], stale: [] });
 });
 
-it("the record counts without the member's only aggregate, and for linked customers", async () => {
+it("a stale membership outlasts the member's only aggregate, and counts for linked customers", async () => {
   await agree('ben');
   await score('ana', 10);
   await built('high', atLeast(10));
@@ -163,7 +172,7 @@ it("the record counts without the member's only aggregate, and for linked custom
   expect(await answer('ben')).toEqual({ names: ['high'], stale: ['high'] });
 });
 
-it("a deleted segment's record does not count for a new one of its name", async () => {
+it('membership in a deleted segment does not count for a new one of its name', async () => {
   await score('ana', 10);
   await built('high', atLeast(10));
   await restart(throwingModel('scored'));

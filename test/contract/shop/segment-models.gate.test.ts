@@ -58,7 +58,7 @@ describe('a segment whose path is lost', () => {
     await restart(RENAMED);
   });
 
-  it('fails, and catches up when the model is taken back', async () => {
+  it('fails, and catches up when the model is rolled back', async () => {
     const problem = expect.stringContaining("the state of 'game' no longer has 'score'");
     await score('ben', 1);
     await built('other', { did: 'tagged' });
@@ -137,7 +137,7 @@ describe('a segment that compares a value which the model has lost', () => {
       data: { topic: 'complaint' },
       reason: "'last' is an object",
     },
-  ])('fails, and takes nobody in: $value', async ({ complained, model, data, reason }) => {
+  ])('fails, and nobody enters it: $value', async ({ complained, model, data, reason }) => {
     await restart(mailModel(1, 'topic', 'complaint'));
     await open('ana', { topic: 'complaint' });
     await built('content', { not: complained });
@@ -161,7 +161,7 @@ describe('a segment that compares a value which the model has lost', () => {
   });
 });
 
-it('a half-finished build is undone by backfills when the model is taken back', async () => {
+it('a half-finished build is undone by backfills when the model is rolled back', async () => {
   const ids = Array.from({ length: 20 }, (_, at) => `c${at}`);
   for (const id of ['stuck', ...ids]) await score(id, 5);
   await built('high', atLeast(10));
@@ -183,7 +183,7 @@ it('a half-finished build is undone by backfills when the model is taken back', 
   expect(await changesOf('stuck', ...ids)).toEqual([[], ...ids.map(() => both)]);
 });
 
-it('a link stays real although the build comes after it', async () => {
+it('a link before the build causes `entered`, unless the new model alone does', async () => {
   for (const id of ['ana', 'ben']) await score(id, 3);
   await score('cem', 5);
   await score('dee', 0);
@@ -196,7 +196,7 @@ it('a link stays real although the build comes after it', async () => {
   expect(await changesOf('ana', 'cem')).toEqual([['entered high'], ['backfill-entered high: definition']]);
 });
 
-it('time that passes while the model is changed stays real', async () => {
+it('time that passes during a change of model causes `left`, not a backfill', async () => {
   await score('ana', 1);
   await built('recent', { did: 'scored', aggregate: 'game', within: '1d' });
   await restart(DOUBLED, 2 * DAY_MS);
@@ -233,7 +233,7 @@ it('a segment whose aggregate is gone is named to its readers, and only to them'
   expect(await askAsReaderOf('customer')).toMatchObject({ names: [], staleSegments: [] });
 });
 
-it('a segment that catches up tells an imported link from a real one', async () => {
+it('a segment that catches up gives a backfill only for an imported link', async () => {
   await built('high', atLeast(10));
   await restart(RENAMED);
   const { customerId: guestId } = await identify({ email: 'ana@example.com' });

@@ -110,7 +110,7 @@ it('SQL knows which customers have agreed', async () => {
   expect(ids.flat()).toEqual(['al', 'cy', 'di', 'ed@example.com', 'guest', 'hal', 'jo']);
 });
 
-it("an account that has logged in with a guest's address can agree for it", async () => {
+it("a user who has logged in with a guest's address can agree for it", async () => {
   await guarded.root.append('ivy@example.com', joins(1, 'ivy'));
   await guarded.root.identify({ email: 'ivy@example.com' });
   await guarded.root.identify({ customerId: 'u-1', email: 'ivy@example.com' });
