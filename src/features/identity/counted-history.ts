@@ -1,3 +1,9 @@
+/**
+ * If one customer has an order's edit and another has its cancellation, the person's sums would be wrong. In such cases
+ * the fold gets an adjustment: a correcting event that is never stored. `why` lists the stored event that made it
+ * necessary.
+ */
+
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';

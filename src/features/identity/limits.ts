@@ -21,7 +21,7 @@ export const IDENTITY_LIMITS = {
   /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
   refusalsMax: 100,
   /**
-   * @limit people Former holders that an email address remembers. Older records go to the earliest of them.
+   * @limit people Former owners that an email address remembers. Older records go to the earliest of them.
    * [Counted](#counted-drops) as `handovers`.
    */
   handoversMax: 100,
@@ -36,7 +36,7 @@ export const IDENTITY_LIMITS = {
    */
   removedSaleEventsMax: 20_000,
   /**
-   * @limit people A customer's latest sales whose payers and former holders a removal or an export names. Others are
+   * @limit people A customer's latest sales whose payers and former buyers a removal or an export names. Others are
    * not named. [Counted](#counted-drops) as `related-sales`.
    */
   searchedSalesMax: 2000,

@@ -1,3 +1,17 @@
+/**
+ * Folds and caches the state of a person. The first call takes one round trip for each step along the links, and one
+ * more to check that nothing has changed meanwhile. A repeated call asks each customer's leader whether anything has
+ * changed, and folds only the new events. The whole history is folded again after:
+ * - a link, unlink, removal, redaction, split, restore or change of leader, or when the person is closed;
+ * - an event that sorts before one that was already folded;
+ * - an event about a sale or a consent, if another customer of the person has such events too;
+ * - five minutes without an update of the cached state.
+ *
+ * The states of the built-in `activity` can usually be added up without their events (combined-activity.ts). This works
+ * if the customers were active one after another, such as a device and then its user. So the order of the keys in
+ * `types` has no meaning.
+ */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import { eventCountOf, type Head } from '../../core/customer-reading.js';
 import type {

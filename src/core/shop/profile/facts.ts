@@ -1,5 +1,7 @@
 /**
  * A profile as a set of dated facts, and the rule for which of two facts wins. docs/reference/profiles.md states it.
+ *
+ * In a tie between values of different types, text is the greatest, followed by a list, a number and a boolean.
  */
 import { utf8Bytes } from '../../../lib/binary/bytes.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
