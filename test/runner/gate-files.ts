@@ -208,6 +208,7 @@ export const FURTHER_GUARDS: Files = {
     'contract/shop/scans',
     'contract/shop/segment-races',
     'contract/shop/segments',
+    'features/segments/at-hand',
     'features/segments/declared-history',
     'features/segments/mailing-list',
     'features/segments/node-segments',

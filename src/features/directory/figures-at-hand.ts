@@ -8,7 +8,7 @@ import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { andThen } from '../../lib/async/reply.js';
 import { fetchPerson } from '../identity/fetch-person.js';
 import { PersonAtHand } from '../identity/person-at-hand.js';
-import { isOnlyAsStored } from '../identity/presumed-links.js';
+import { mayHavePresumedLinks } from '../identity/presumed-links.js';
 import type { IdentityServices } from '../identity/services.js';
 import { unlessMissing } from '../reading/missing-fact.js';
 import { lacksNetSales } from './net-sales.js';
@@ -27,10 +27,8 @@ export function scannedFigures(
     const person = PersonAtHand.ifAlone(services, customer);
     const row = person && rowOf(services, person);
     if (row === undefined || lacksNetSales(row)) return undefined;
-    const isWhole = isOnlyAsStored(services, [...person!.customers], context);
-    return andThen(isWhole instanceof Promise ? isWhole.catch(() => false) : isWhole, (is) =>
-      is ? figuresOf(row) : undefined,
-    );
+    const mayDiffer = mayHavePresumedLinks(services, person!.customers, context);
+    return andThen(mayDiffer, (needsRow) => (needsRow ? undefined : figuresOf(row)));
   } catch (thrown) {
     return unlessMissing(thrown);
   }
@@ -45,7 +43,7 @@ export async function fetchedRow(
   const fetched = await fetchPerson(services, customerId, WANTED, context);
   try {
     const row = fetched && rowOf(services, fetched.person);
-    return row && (await isOnlyAsStored(services, fetched!.walked, context)) ? row : undefined;
+    return row && (await fetched!.isAsStored(context)) ? row : undefined;
   } catch (thrown) {
     return unlessMissing(thrown);
   }

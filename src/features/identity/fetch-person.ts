@@ -15,7 +15,7 @@ import {
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { StateOf } from '../../core/model/aggregate-definition.js';
-import { andThen, areReady } from '../../lib/async/reply.js';
+import { andThen } from '../../lib/async/reply.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { MissingFact, unlessMissing } from '../reading/missing-fact.js';
 import type { Dependency } from '../reading/result-cache.js';
@@ -25,6 +25,7 @@ import { type CustomerIdentity, followLinks, identityOf } from './customer-ident
 import { missingState } from './fold-at-hand.js';
 import { PersonAtHand } from './person-at-hand.js';
 import { inOrder } from './person-graph.js';
+import { mayHavePresumedLinks } from './presumed-links.js';
 import type { IdentityServices } from './services.js';
 
 /** A person with more customers is left to a reading, which caches its results. */
@@ -48,15 +49,9 @@ export async function fetchPerson(
 ): Promise<FetchedPerson | undefined> {
   // A remote store needs a query for each stream's events, so its cached states are cheaper.
   if (services.isStoreRemote()) return undefined;
-  const { readings } = services;
   const heads = new Map<string, readonly Head[]>();
-  const ask = (id: string, streams: readonly WantedStream[]) => {
-    const answer = readings.peek({ customerId: id, streams }, context);
-    if (answer === undefined) throw new MissingFact('the heads of a customer');
-    return answer;
-  };
   const readIdentity = (id: string) =>
-    andThen(ask(id, IDENTITY), (reading) => {
+    andThen(ask(services, id, IDENTITY, context), (reading) => {
       const customer = identityOf(id, stateIn(reading, identity));
       heads.set(id, reading.heads);
       const isLong = (head: Head) =>
@@ -69,14 +64,12 @@ export async function fetchPerson(
     const start = await readIdentity(customerId);
     const walked =
       start.links.length === 0 ? [start] : await followLinks(start, async (id) => readIdentity(id));
-    const fetch = ([id, own]: [string, readonly Head[]]) => {
+    const readStreams = async ([id, own]: [string, readonly Head[]]) => {
       const isInPerson = walked.some((customer) => customer.customerId === id);
       const streams = isInPerson ? streamsOf(wanted, own, walked.length > 1) : [];
-      return andThen(ask(id, streams), (reading) => new FetchedCustomer(id, reading));
+      return new FetchedCustomer(id, await ask(services, id, streams, context));
     };
-    // Only a lone customer is asked without a promise. A throw would leave the calls for the others without a handler.
-    const asked = Array.from(heads, heads.size === 1 ? fetch : async (entry) => await fetch(entry));
-    const customers = areReady(asked) ? asked : await Promise.all(asked);
+    const customers = await Promise.all(Array.from(heads, readStreams));
     if (!customers.every(({ customerId: id, reading }) => areSame(reading.heads, heads.get(id)!)))
       return undefined;
     return new FetchedPerson(services, walked, customers);
@@ -87,8 +80,6 @@ export async function fetchPerson(
 
 export class FetchedPerson {
   readonly person: PersonAtHand;
-  /** The customer that was asked for comes first, then the nearest ones. */
-  readonly walked: CustomerIdentity[];
   readonly #services: IdentityServices;
   /** The person's customers, and those that only half a link leads to. */
   readonly #customers: readonly FetchedCustomer[];
@@ -96,7 +87,6 @@ export class FetchedPerson {
 
   constructor(services: IdentityServices, walked: CustomerIdentity[], customers: readonly FetchedCustomer[]) {
     this.person = new PersonAtHand(services, walked.length === 1 ? walked : inOrder(walked), customers);
-    this.walked = walked;
     this.#services = services;
     this.#customers = customers;
     this.#tick = services.readings.tick();
@@ -105,6 +95,17 @@ export class FetchedPerson {
   /** Returns the states that were wanted of a reserved aggregate, in the person's order. @throws MissingFact */
   reserved<Defined extends Aggregate>(aggregate: Defined): (Revised<StateOf<Defined>> | undefined)[] {
     return this.person.customers.map(({ customerId }) => stateIn(this.#readingOf(customerId), aggregate));
+  }
+
+  /** Returns false if the person may be another one with its presumed links, and so needs a reading. */
+  async isAsStored(context: CallContext): Promise<boolean> {
+    const mayDiffer = mayHavePresumedLinks(this.#services, this.person.customers, context);
+    if (typeof mayDiffer === 'boolean') return !mayDiffer;
+    if (await mayDiffer) return false;
+    // The other ends were read later than the person, who may have been linked to them meanwhile.
+    const isUnchanged = async ({ customerId, reading }: FetchedCustomer) =>
+      areSame((await ask(this.#services, customerId, [], context)).heads, reading.heads);
+    return !(await Promise.all(this.#customers.map(isUnchanged))).includes(false);
   }
 
   /** What a result depends on that has used the links, the first stream, and the streams of these aggregates. */
@@ -147,6 +148,18 @@ class FetchedCustomer implements CustomerAtHand {
     // An owner sends only the latest of large events.
     return events?.length === head.lastRevision + 1 ? events.toReversed() : undefined;
   }
+}
+
+/** @throws MissingFact if the cluster cannot read a whole customer in one call */
+function ask(
+  { readings }: IdentityServices,
+  customerId: string,
+  streams: readonly WantedStream[],
+  context: CallContext,
+) {
+  const answer = readings.peek({ customerId, streams }, context);
+  if (answer === undefined) throw new MissingFact('the heads of a customer');
+  return answer;
 }
 
 function streamsOf(

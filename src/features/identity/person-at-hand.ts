@@ -51,6 +51,7 @@ export class PersonAtHand {
   readonly #untilMs: number;
   /** By the events that were folded: some types, or all of an aggregate. */
   #states: Map<EventTypes | Aggregate, readonly unknown[]> | undefined;
+  #shaped: Map<string, readonly RecordedEvent[]> | undefined;
   #merged: Map<Aggregate, Merged> | undefined;
   #counted: { readonly events: readonly RecordedEvent[] | undefined } | undefined;
 
@@ -97,7 +98,12 @@ export class PersonAtHand {
 
   /** A stream's events in their newest shape, oldest first. It may be empty if none was recorded after `afterMs`. */
   events(customerId: string, aggregateType: string, afterMs?: number): readonly RecordedEvent[] {
-    return this.#stored(customerId, aggregateType, afterMs).map(this.#services.newest);
+    const stored = this.#stored(customerId, aggregateType, afterMs);
+    if (stored.length === 0) return stored;
+    const key = `${aggregateType} ${customerId}`;
+    this.#shaped ??= new Map();
+    if (!this.#shaped.has(key)) this.#shaped.set(key, stored.map(this.#services.newest));
+    return this.#shaped.get(key)!;
   }
 
   /** Returns one customer's own state, or undefined if it has no events of the aggregate. */
@@ -139,18 +145,15 @@ export class PersonAtHand {
       const { events, counted } = this.#merge(aggregate, holderIds);
       return flatMap(events, (stored) => counted.unvoidedEventsFor(stored));
     }
-    // As in a reading, a stream that cannot be folded fails the person.
-    this.#closedIds(aggregate, holderIds);
+    this.#checkedStates(aggregate, holderIds);
     return undefined;
   }
 
   #fold(aggregate: Aggregate, eventTypes: EventTypes | undefined): unknown[] {
     const holderIds = this.#holdersOf(aggregate);
-    const ownStates = () => holderIds.map((id) => this.ownState(id, aggregate, eventTypes));
     if (holderIds.length === 0 || !isMerged(aggregate) || isOneHistory(this.customers, holderIds))
-      return ownStates();
-    // As in a reading, a stream that cannot be folded fails the person. The merge of `customer` checks that itself.
-    const own = aggregate.type === CUSTOMER ? [] : ownStates();
+      return holderIds.map((id) => this.ownState(id, aggregate, eventTypes));
+    const own = aggregate.type === CUSTOMER ? [] : this.#checkedStates(aggregate, holderIds);
     const combined = isBuiltInActivity(aggregate) ? combinedActivity(own as ActivityState[]) : undefined;
     if (combined !== undefined) return [combined];
     const { events, counted } = this.#merge(aggregate, holderIds);
@@ -171,7 +174,11 @@ export class PersonAtHand {
       counted: new CountedEvents(),
     };
     if (aggregate.type === CUSTOMER) {
-      const context = mergeContextOf(this.customers, this.#closedIds(aggregate, holderIds));
+      const own = this.#checkedStates(aggregate, holderIds);
+      const context = mergeContextOf(
+        this.customers,
+        holderIds.filter((_, at) => Object(own[at]).closed),
+      );
       const events = needsLedger(streams) ? merged.events : merged.events.filter((event) => !isSale(event));
       for (const pass of merged.counted.decide(aggregate, context)) if (pass) events.forEach(pass);
     }
@@ -179,9 +186,13 @@ export class PersonAtHand {
     return merged;
   }
 
-  #closedIds(aggregate: Aggregate, holderIds: readonly string[]): string[] {
+  /**
+   * Folds each customer's own stream, because a reading fails a linked person for an unknown event or a user's fold that
+   * throws. The state of a built-in customer says only whether it is closed.
+   */
+  #checkedStates(aggregate: Aggregate, holderIds: readonly string[]): unknown[] {
     const eventTypes = eventTypesBehind(aggregate, ['closed']);
-    return holderIds.filter((id) => Object(this.ownState(id, aggregate, eventTypes)).closed);
+    return holderIds.map((id) => this.ownState(id, aggregate, eventTypes));
   }
 
   #holdersOf({ type }: Aggregate): string[] {

@@ -59,16 +59,22 @@ export async function withPresumedLinks(
 }
 
 /**
- * Whether presumed links neither add a customer nor take one away. It makes calls only for a person with an email
- * address or a provisional link.
+ * Returns false only if presumed links certainly change nothing. Otherwise use `withPresumedLinks` in a reading, which
+ * sees both ends of a link at one moment, and reports a failure. It makes calls only for a person with an email address.
  */
-export function isOnlyAsStored(
+export function mayHavePresumedLinks(
   services: IdentityServices,
-  walked: CustomerIdentity[],
+  person: readonly CustomerIdentity[],
   context: CallContext,
 ): boolean | Promise<boolean> {
-  if (!hasUnmatchedAddress(walked) && provisionalLinksOf(walked).length === 0) return true;
-  return withPresumedLinks(services, walked, context).then(isAsStored);
+  if (provisionalLinksOf(person).length > 0) return true;
+  const addresses = unmatchedAddresses(person);
+  const findCounterpart = async () => {
+    for (const [ownId, address] of addresses)
+      if (await counterpart(services, ownId, address, context)) return true;
+    return false;
+  };
+  return addresses.length > 0 && findCounterpart().catch(() => true);
 }
 
 /** Returns the customers that are still connected to the first one once these links are left out. */

@@ -5,18 +5,20 @@
 
 /** It is no `Error`, because it is thrown often, and a stack trace would cost more than most evaluations. */
 export class MissingFact {
-  readonly name: string;
+  /** Says in a debugger or a failed test what is missing. */
+  readonly name: unknown;
   /** Resolves when the fact is there. Undefined if these facts cannot get it, so that the work needs a reading. */
   readonly fetched: Promise<void> | undefined;
 
-  constructor(name: string, fetched?: Promise<void>) {
+  constructor(name: unknown, fetched?: Promise<void>) {
     this.name = name;
     this.fetched = fetched;
   }
 }
 
 /**
- * Runs `work` until it has all its facts, so it must change nothing before its last one.
+ * Runs `work` until it has all its facts, so it must change nothing before its last one. Each missing fact
+ * repeats the work so far, so a loop over a person's customers must be one fact.
  * @throws MissingFact if a fact cannot be fetched
  */
 export async function withFacts<Result>(work: () => Result): Promise<Result> {
@@ -47,8 +49,7 @@ export class FetchedFacts<Key = string> {
         (fact) => void this.#answers.set(key, () => fact),
         (error) => void this.#answers.set(key, throwing(error)),
       );
-      const name = typeof key === 'string' ? key : 'the events of a condition';
-      this.#answers.set(key, throwing(new MissingFact(name, fetched)));
+      this.#answers.set(key, throwing(new MissingFact(key, fetched)));
     }
     return this.#answers.get(key)!() as Fact;
   }

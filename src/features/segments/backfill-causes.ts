@@ -7,7 +7,7 @@ import type { Backfill, Trigger } from '../../core/shop/segment-trigger.js';
 import { MissingFact } from '../reading/missing-fact.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
-import { type PersonFacts, personsAt } from './person-facts.js';
+import type { PersonFacts } from './person-facts.js';
 import { leavesOf, type Predicate } from './predicate.js';
 
 export interface Change {
@@ -36,10 +36,9 @@ export function causeOf(change: Change, trigger: Trigger, facts: PersonFacts): B
   const leaving = trigger.leavings?.find((one) => one.segment === segment.name && one.atMs > lastChangeMs);
   if (!isIn && leaving !== undefined) return leaving.cause;
 
-  const wasDone = (persons: readonly PersonFacts[]) => heldAt(predicate, ...persons) !== !isIn;
-  const wasDoneAt = (timeMs: number) => wasDone([facts.at(timeMs)]);
-  if (build && wasDone(personsAt(facts, build.untilMs))) return build.cause;
-  if (trigger.backfill && wasDoneAt(trigger.backfill.untilMs)) return trigger.backfill.cause;
+  const wasDone = (timeMs: number, isParted = false) => heldAt(change, facts, timeMs, isParted) !== !isIn;
+  if (build && wasDone(build.untilMs, true)) return build.cause;
+  if (trigger.backfill && wasDone(trigger.backfill.untilMs)) return trigger.backfill.cause;
 
   const sinceMs = Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs);
   if (facts.customers.length > 1 && hasOvertakenImport(change, sinceMs, facts)) return 'import';
@@ -52,12 +51,11 @@ export function causeOf(change: Change, trigger: Trigger, facts: PersonFacts): B
   );
   // A segment that is being built has missed links too, so the customers may have been several persons at that time.
   const lastLink = build && recent.findLast(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
-  const personsThen = (timeMs: number) =>
-    lastLink && timeMs < lastLink.recordedAtMs ? personsAt(facts, timeMs) : [facts.at(timeMs)];
   let [low, high] = [0, runEnds.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (wasDone(personsThen(runEnds[middle]!.recordedAtMs))) high = middle;
+    const timeMs = runEnds[middle]!.recordedAtMs;
+    if (wasDone(timeMs, lastLink !== undefined && timeMs < lastLink.recordedAtMs)) high = middle;
     else low = middle + 1;
   }
   return runEnds[low]?.isImported ? 'import' : undefined;
@@ -74,25 +72,28 @@ function hasOvertakenImport(change: Change, sinceMs: number, facts: PersonFacts)
   if (facts.customers.some(({ links }) => links.some(({ customerId }) => !ids.has(customerId)))) return false;
   // Look back no further than the last change of membership, condition or links. Older events say nothing about this
   // change.
-  const linkedMs = lastLinkEventMs(facts);
-  const fromMs = Math.max(sinceMs - OVERTAKEN_MS_MAX, lastChangeMs, segment.definedAtMs, linkedMs);
+  const linkedMs = lastLinkEventMs(facts, sinceMs - OVERTAKEN_MS_MAX);
+  const fromMs = Math.max(lastChangeMs, segment.definedAtMs, linkedMs);
   if (fromMs >= sinceMs) return false;
   const earlier = recentEvents(predicate, facts, fromMs).filter((event) => event.recordedAtMs < sinceMs);
   const last = earlier.findLastIndex(({ isImported }) => isImported);
   if (last === -1) return false;
   const first = earlier.slice(0, last).findLastIndex(({ isImported }) => !isImported) + 1;
   for (const timeMs of [sinceMs - 1, earlier.at(-1)!.recordedAtMs, earlier[last]!.recordedAtMs])
-    if (heldAt(predicate, facts.at(timeMs)) !== isIn) return false;
-  return heldAt(predicate, facts.at(earlier[first]!.recordedAtMs - 1)) === !isIn;
+    if (heldAt(change, facts, timeMs) !== isIn) return false;
+  return heldAt(change, facts, earlier[first]!.recordedAtMs - 1) === !isIn;
 }
 
-/** When the person's links last changed other than by an import. 0: never. */
-function lastLinkEventMs(facts: PersonFacts): number {
-  const timesMs = facts.customers.map(({ customerId }) => {
-    const search = { name: 'last link', customerId, aggregateType: IDENTITY_AGGREGATE, afterMs: 0 };
-    return facts.search({ ...search, found: { atMs: 0 }, visit: findLinkEvent }).atMs;
+/** When the person's links last changed other than by an import. It is `afterMs` if that was no later. */
+function lastLinkEventMs(facts: PersonFacts, afterMs: number): number {
+  const found = facts.search({
+    name: 'last link',
+    aggregateTypes: [IDENTITY_AGGREGATE],
+    afterMs,
+    begin: () => ({ atMs: afterMs }),
+    visit: findLinkEvent,
   });
-  return Math.max(...timesMs);
+  return Math.max(...found.map(({ atMs }) => atMs));
 }
 
 function findLinkEvent({ type, isImported, recordedAtMs }: RecordedEvent, found: { atMs: number }): boolean {
@@ -101,15 +102,13 @@ function findLinkEvent({ type, isImported, recordedAtMs }: RecordedEvent, found:
   return true;
 }
 
-/**
- * Whether the condition held for any of these persons. Undefined if that cannot be known, for example because of
- * retention.
- */
-function heldAt(predicate: Predicate, ...persons: PersonFacts[]): boolean | undefined {
+/** Whether the condition held. Undefined if that cannot be known, for example because of retention. */
+function heldAt({ segment, predicate }: Change, facts: PersonFacts, timeMs: number, isParted = false) {
   try {
-    for (const facts of persons)
-      if (facts.firstStream() !== undefined && evaluate(predicate, facts).holds) return true;
-    return false;
+    return facts.wasTrue(
+      { name: segment.name, timeMs, isParted },
+      (then) => then.firstStream() !== undefined && evaluate(predicate, then).holds,
+    );
   } catch (thrown) {
     if (thrown instanceof MissingFact || RingfoldError.from(thrown).retryable) throw thrown;
     return undefined;
@@ -125,13 +124,9 @@ function recentEvents(predicate: Predicate, facts: PersonFacts, sinceMs: number)
   const first = facts.firstStream();
   if (first !== undefined) types.add(first.aggregateType);
   if (facts.customers.length > 1) types.add(IDENTITY_AGGREGATE);
-  const all: RecordedEvent[] = [];
-  for (const { customerId } of facts.customers)
-    for (const aggregateType of types) {
-      const search = { name: 'recent', customerId, aggregateType, afterMs: sinceMs - 1 };
-      all.push(...facts.search<RecordedEvent[]>({ ...search, found: [], visit: addRecent }));
-    }
-  return all.sort((one, other) => one.recordedAtMs - other.recordedAtMs);
+  const search = { name: 'recent', aggregateTypes: [...types], afterMs: sinceMs - 1 };
+  const found = facts.search<RecordedEvent[]>({ ...search, begin: () => [], visit: addRecent });
+  return found.flat().sort((one, other) => one.recordedAtMs - other.recordedAtMs);
 }
 
 function addRecent(event: RecordedEvent, found: RecordedEvent[]): boolean {

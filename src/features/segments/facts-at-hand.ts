@@ -2,6 +2,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { EventTypes } from '../../core/shop/state-dependencies.js';
+import { flatMap } from '../../lib/collections/flat-map.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import type { PersonAtHand } from '../identity/person-at-hand.js';
 import { isKnown } from '../identity/person-graph.js';
@@ -10,8 +11,19 @@ import { type KnownVerdict, knownVerdict } from './cached-verdicts.js';
 import { lastWithdrawalIn } from './consented-contact.js';
 import type { Leaf, Verdict } from './evaluate.js';
 import { type FactEvent, factEvent, MatchTally } from './event-matches.js';
-import { type PersonFacts, SaleFacts, type Search, searchIn } from './person-facts.js';
+import {
+  type EarlierMoment,
+  type PersonFacts,
+  partKey,
+  partsAt,
+  SaleFacts,
+  type Search,
+  searchIn,
+} from './person-facts.js';
 import type { EventPredicate } from './predicate.js';
+
+/** The facts of several times share a person, and so its sales, if no event was recorded in between. */
+const SALES = new WeakMap<PersonAtHand, SaleFacts>();
 
 /**
  * The facts of a person whose streams are short and in memory. It fetches nothing: after a `MissingFact`, the work must
@@ -23,7 +35,7 @@ export class FactsAtHand implements PersonFacts {
   readonly verdicts = new Map<Leaf, KnownVerdict>();
   readonly memberships: PersonFacts['memberships'];
   readonly #person: PersonAtHand;
-  #sales: SaleFacts | undefined;
+  #earlier: Map<string, FactsAtHand> | undefined;
 
   constructor(person: PersonAtHand, nowMs: number, memberships: PersonFacts['memberships']) {
     this.#person = person;
@@ -36,8 +48,16 @@ export class FactsAtHand implements PersonFacts {
     return this.customers.some(isKnown);
   }
 
-  at(timeMs: number, customers?: readonly CustomerIdentity[]): PersonFacts {
-    return new FactsAtHand(this.#person.at(timeMs, customers), timeMs, this.memberships);
+  wasTrue(moment: EarlierMoment, test: (facts: PersonFacts) => boolean): boolean {
+    return partsAt(this.customers, moment).some((part) => test(this.#at(moment.timeMs, part)));
+  }
+
+  #at(timeMs: number, part: readonly CustomerIdentity[] | undefined): FactsAtHand {
+    const key = partKey(timeMs, part);
+    this.#earlier ??= new Map();
+    if (!this.#earlier.has(key))
+      this.#earlier.set(key, new FactsAtHand(this.#person.at(timeMs, part), timeMs, this.memberships));
+    return this.#earlier.get(key)!;
   }
 
   remembered(leaf: Leaf, evaluate: () => Verdict): Verdict {
@@ -74,10 +94,15 @@ export class FactsAtHand implements PersonFacts {
     return this.#saleFacts().orders;
   }
 
-  search<Found>(search: Search<Found>): Found {
-    const { customerId, aggregateType, afterMs } = search;
-    searchIn(this.#person.events(customerId, aggregateType, afterMs).toReversed(), search);
-    return search.found;
+  search<Found>(search: Search<Found>): readonly Found[] {
+    const { customers = this.customers, aggregateTypes, afterMs } = search;
+    return flatMap(customers, ({ customerId }) =>
+      aggregateTypes.map((aggregateType) => {
+        const found = search.begin();
+        searchIn(this.#person.events(customerId, aggregateType, afterMs).toReversed(), search, found);
+        return found;
+      }),
+    );
   }
 
   lastWithdrawalMs(customerId: string, purpose: string): number {
@@ -104,10 +129,11 @@ export class FactsAtHand implements PersonFacts {
   }
 
   #saleFacts(): SaleFacts {
-    if (this.#sales !== undefined) return this.#sales;
-    const sales = new SaleFacts();
+    let sales = SALES.get(this.#person);
+    if (sales !== undefined) return sales;
+    sales = new SaleFacts();
     for (const view of this.#person.sales()) sales.add(view);
-    this.#sales = sales;
+    SALES.set(this.#person, sales);
     return sales;
   }
 }

@@ -12,7 +12,6 @@ import { eventTypesBehind } from '../../core/shop/state-dependencies.js';
 import { fetchPerson, type WantedOfPerson } from '../identity/fetch-person.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
-import { isOnlyAsStored } from '../identity/presumed-links.js';
 import { unlessMissing, withFacts } from '../reading/missing-fact.js';
 import {
   type Contact,
@@ -90,8 +89,7 @@ export class MemberList {
     if (facts.firstStream() === undefined || !evaluate(this.#predicate, facts).holds)
       return { member: undefined };
     // A withdrawal of consent behind a presumed link counts at once.
-    if (this.#namesConsent && !(await isOnlyAsStored(services, fetched.walked, this.#context)))
-      return undefined;
+    if (this.#namesConsent && !(await fetched.isAsStored(this.#context))) return undefined;
     return { member: await this.#listed(customerId, facts) };
   }
 

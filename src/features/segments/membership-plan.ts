@@ -182,15 +182,15 @@ export class MembershipPlan {
   #missedBuild(name: string): Backfill | undefined {
     const stream = this.streams.find(({ state }) => state.failed.includes(name));
     if (stream === undefined || this.#basis.trigger.backfill !== undefined) return undefined;
-    const { atMs } = this.#basis.facts.search<{ name: string; atMs?: number }>({
+    const [found] = this.#basis.facts.search<{ name: string; atMs?: number }>({
       name: `first failure of ${name}`,
-      customerId: stream.customerId,
-      aggregateType: segmentEvents.type,
+      customers: [stream],
+      aggregateTypes: [segmentEvents.type],
       afterMs: 0,
-      found: { name },
+      begin: () => ({ name }),
       visit: findFirstFailure,
     });
-    return atMs === undefined ? undefined : { cause: 'definition', untilMs: atMs };
+    return found?.atMs === undefined ? undefined : { cause: 'definition', untilMs: found.atMs };
   }
 
   #keep(name: string): void {

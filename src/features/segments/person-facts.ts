@@ -30,45 +30,60 @@ export interface PersonFacts extends Facts, Withdrawals {
   readonly customers: readonly CustomerIdentity[];
   /** The single conditions that evaluations of these facts have used. */
   readonly verdicts: ReadonlyMap<Leaf, KnownVerdict>;
-  /**
-   * The facts of an earlier time, from the events that were recorded by then.
-   * @param customers some of the person's. Default: all.
-   */
-  at(timeMs: number, customers?: readonly CustomerIdentity[]): PersonFacts;
+  /** Whether `test` passes on the facts of an earlier time, from the events that were recorded by then. */
+  wasTrue(moment: EarlierMoment, test: (facts: PersonFacts) => boolean): boolean;
   /** The first stream of the first customer that had events at the time of these facts. */
   firstStream(): FirstStream | undefined;
-  search<Found>(search: Search<Found>): Found;
+  /** Returns what was found in each stream. */
+  search<Found>(search: Search<Found>): readonly Found[];
   /** For each customer: its `$segments` stream. */
   memberships(): readonly (Revised<MembershipState> | undefined)[];
   /** For each customer: its own state, or undefined if it has no events of the aggregate. */
   ownStates(aggregate: Aggregate): readonly unknown[];
 }
 
-/** A walk through one stream's events, newest first. */
-export interface Search<Found> {
-  /** Searches with the same name, stream and time share their result. */
+export interface EarlierMoment {
+  /** Tests with the same name and moment share their result. */
   readonly name: string;
-  readonly customerId: string;
-  readonly aggregateType: string;
-  /** The walk ends before the first event that was recorded by this time. */
+  readonly timeMs: number;
+  /** Tests each of the persons that later links have joined into this one. It is enough that one passes. */
+  readonly isParted: boolean;
+}
+
+/** Returns the customers of each person that the moment tests. Undefined stands for all customers. */
+export function partsAt(customers: readonly CustomerIdentity[], { timeMs, isParted }: EarlierMoment) {
+  if (!isParted || customers.length === 1) return [undefined];
+  const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
+  const parts = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
+  return parts.length === 1 ? [undefined] : parts;
+}
+
+/** Names a part of a person at a time. No customer is in two parts. */
+export function partKey(timeMs: number, part: readonly CustomerIdentity[] | undefined): string {
+  return `${timeMs} ${part?.[0]?.customerId ?? ''}`;
+}
+
+/** A walk through the events of some streams, each newest first. */
+export interface Search<Found> {
+  /** Searches with the same name, aggregates and time share their result. */
+  readonly name: string;
+  /** Default: all of the person's. */
+  readonly customers?: readonly { readonly customerId: string }[];
+  readonly aggregateTypes: readonly string[];
+  /** A stream's walk ends before the first event that was recorded by this time. */
   readonly afterMs: number;
-  readonly found: Found;
-  /** Adds the event to `found`. Returns true to end the walk. */
+  begin(): Found;
+  /** Adds the event to what its stream has given. Returns true to end the stream's walk. */
   visit(event: RecordedEvent, found: Found): boolean;
 }
 
-/** Continues a search with the next events, newest first. Returns true if it has ended. */
-export function searchIn<Found>(events: readonly RecordedEvent[], search: Search<Found>): boolean {
-  return events.some((event) => event.recordedAtMs <= search.afterMs || search.visit(event, search.found));
-}
-
-/** As `facts.at`, for each of the persons that later links have joined into this one. */
-export function personsAt(facts: PersonFacts, timeMs: number): PersonFacts[] {
-  const { customers } = facts;
-  if (customers.length === 1) return [facts.at(timeMs)];
-  const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
-  const persons = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
-  return persons.length === 1 ? [facts.at(timeMs)] : persons.map((some) => facts.at(timeMs, some));
+/** Continues a stream's walk with the next events, newest first. Returns true if it has ended. */
+export function searchIn<Found>(
+  events: readonly RecordedEvent[],
+  search: Search<Found>,
+  found: Found,
+): boolean {
+  return events.some((event) => event.recordedAtMs <= search.afterMs || search.visit(event, found));
 }
 
 /** What conditions need of a person's ledger. */

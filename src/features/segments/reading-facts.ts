@@ -12,7 +12,7 @@ import type { ByEvent, CountedHistory } from '../identity/counted-history.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { isKnown } from '../identity/person-graph.js';
 import { type FirstStream, firstStreamOf, LinkedCustomers } from '../identity/person-reading.js';
-import { FetchedFacts } from '../reading/missing-fact.js';
+import { FetchedFacts, withFacts } from '../reading/missing-fact.js';
 import type { Reading } from '../reading/reading.js';
 import { ActivitySummary } from './activity-type-overflow.js';
 import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
@@ -21,9 +21,12 @@ import { lastWithdrawalMs } from './consented-contact.js';
 import type { FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
 import { EventMatches, type FactEvent, factEvent, MatchTally, type OnMatches } from './event-matches.js';
 import {
+  type EarlierMoment,
   type FactSources,
   isDataFailure,
   type PersonFacts,
+  partKey,
+  partsAt,
   SaleFacts,
   type Search,
   searchIn,
@@ -47,14 +50,14 @@ interface Verdicts {
 export class ReadingFacts implements PersonFacts {
   readonly customers: readonly CustomerIdentity[];
   readonly nowMs: number;
-  /** The limit on events read. It is shared with the facts of earlier times that `at` returns. */
+  /** The limit on events read. It is shared with the facts of earlier times. */
   readonly budget: ReadBudget;
-  private readonly sources: FactSources;
-  readonly reading: Reading;
+  readonly #sources: FactSources;
+  readonly #reading: Reading;
   readonly verdicts = new Map<Leaf, KnownVerdict>();
-  private readonly asOf: GetRequest['asOf'];
+  readonly #asOf: GetRequest['asOf'];
   /** The reads that several facts share. */
-  private readonly loaded = new Map<string, unknown>();
+  readonly #loaded = new Map<string, unknown>();
   readonly #fetched = new FetchedFacts();
   readonly #matches = new FetchedFacts<Leaf>();
   /** The verdicts so far, which an evaluation that starts again need not repeat. Undefined while one waits for a fact. */
@@ -68,12 +71,12 @@ export class ReadingFacts implements PersonFacts {
     reading: Reading,
     past?: { timeMs: number; budget: ReadBudget },
   ) {
-    this.sources = sources;
+    this.#sources = sources;
     this.#person = person;
     this.customers = person.customers;
-    this.reading = reading;
+    this.#reading = reading;
     this.nowMs = past?.timeMs ?? sources.services.clock.nowMs();
-    this.asOf = past && { kind: 'time', timeMs: past.timeMs };
+    this.#asOf = past && { kind: 'time', timeMs: past.timeMs };
     this.budget = past?.budget ?? new ReadBudget(sources.services.clock, reading);
   }
 
@@ -81,11 +84,22 @@ export class ReadingFacts implements PersonFacts {
     return this.customers.some(isKnown);
   }
 
-  at(timeMs: number, customers?: readonly CustomerIdentity[]): PersonFacts {
-    const { sources, reading, budget } = this;
-    // At one time, the first customer names a part of the person.
-    return this.once(`at ${timeMs} ${customers?.[0]?.customerId ?? ''}`, () => {
-      const person = customers === undefined ? this.#person : new LinkedCustomers(customers);
+  wasTrue(moment: EarlierMoment, test: (facts: PersonFacts) => boolean): boolean {
+    return this.#fetched.get(JSON.stringify(moment), async () => {
+      for (const part of partsAt(this.customers, moment)) {
+        const facts = this.#at(moment.timeMs, part);
+        if (await withFacts(() => test(facts))) return true;
+      }
+      return false;
+    });
+  }
+
+  #at(timeMs: number, part: readonly CustomerIdentity[] | undefined): ReadingFacts {
+    const sources = this.#sources;
+    const reading = this.#reading;
+    const { budget } = this;
+    return this.#once(`at ${partKey(timeMs, part)}`, () => {
+      const person = part === undefined ? this.#person : new LinkedCustomers(part);
       return new ReadingFacts(sources, person, reading, { timeMs, budget });
     });
   }
@@ -95,7 +109,7 @@ export class ReadingFacts implements PersonFacts {
     if (verdict !== undefined) return verdict;
     if (!this.#decided.has(leaf)) this.budget.beginCondition();
     this.#decided.set(leaf, undefined);
-    const isCached = this.asOf === undefined && this.#person.cacheKey !== undefined;
+    const isCached = this.#asOf === undefined && this.#person.cacheKey !== undefined;
     verdict = isCached ? this.#cachedOr(leaf, evaluate) : evaluate();
     this.#decided.set(leaf, verdict);
     this.#matches.forget(leaf);
@@ -125,7 +139,7 @@ export class ReadingFacts implements PersonFacts {
   #verdictsOn({ type }: Aggregate): Verdicts {
     return this.#fetched.get(`verdicts ${type}`, () => {
       const person = this.#person;
-      const { leaves, additiveTypes } = this.sources.definitions.latest;
+      const { leaves, additiveTypes } = this.#sources.definitions.latest;
       const add = ({ basis, byLeaf: earlier }: Verdicts, events: readonly RecordedEvent[]): Verdicts => {
         const byLeaf = new WeakMap<Leaf, KnownVerdict>();
         for (const leaf of leaves) {
@@ -135,10 +149,13 @@ export class ReadingFacts implements PersonFacts {
         return { basis, byLeaf };
       };
       const how = person.derivation<Verdicts>(`verdicts ${type}`, () => leaves.length * VERDICT_BYTES);
-      return this.reading.derive({ growth: { aggregateTypes: additiveTypes, add }, ...how }, async (part) => {
-        await part.heads(this.customers, type);
-        return { basis: person.basis, byLeaf: new WeakMap() };
-      });
+      return this.#reading.derive(
+        { growth: { aggregateTypes: additiveTypes, add }, ...how },
+        async (part) => {
+          await part.heads(this.customers, type);
+          return { basis: person.basis, byLeaf: new WeakMap() };
+        },
+      );
     });
   }
 
@@ -155,13 +172,13 @@ export class ReadingFacts implements PersonFacts {
         return decided.get(leaf)!;
       },
       eventsBehind: (aggregate, path) =>
-        this.#fetched.get(JSON.stringify([aggregate.type, path]), () => this.explain(aggregate, path)),
+        this.#fetched.get(JSON.stringify([aggregate.type, path]), () => this.#explain(aggregate, path)),
     };
   }
 
   /** The facts for a condition on a built-in field of an extended customer. They need none of the extension's folds. */
   withoutExtension(): Facts {
-    const fold = async () => [await this.sources.histories.builtInState(this.customers, this.reading)];
+    const fold = async () => [await this.#sources.histories.builtInState(this.customers, this.#reading)];
     return { ...this.#uncached(), states: () => this.#fetched.get('built-in state', fold) };
   }
 
@@ -177,7 +194,8 @@ export class ReadingFacts implements PersonFacts {
   }
 
   firstStream(): FirstStream | undefined {
-    const { reading, asOf } = this;
+    const reading = this.#reading;
+    const asOf = this.#asOf;
     const hadEvents = async (customerId: string, aggregateType: string) => {
       if ((await reading.presence(customerId, aggregateType)) !== 'found') return false;
       if (asOf === undefined) return true;
@@ -187,15 +205,20 @@ export class ReadingFacts implements PersonFacts {
       return found === undefined || found.status === 'found';
     };
     return this.#fetched.get('first stream', () =>
-      firstStreamOf(this.sources.services.model, this.customers, hadEvents),
+      firstStreamOf(this.#sources.services.model, this.customers, hadEvents),
     );
   }
 
   states(aggregate: Aggregate): readonly unknown[] {
     return this.#fetched.get(`state ${aggregate.type}`, async () => {
-      const { reading } = this;
+      const reading = this.#reading;
       const asOf = await this.#asOfFor(aggregate.type);
-      const { state, ownStates } = await this.sources.histories.state(this.#person, aggregate, reading, asOf);
+      const { state, ownStates } = await this.#sources.histories.state(
+        this.#person,
+        aggregate,
+        reading,
+        asOf,
+      );
       const states = [state, ...(ownStates?.values() ?? [])].filter(({ length }) => length > 0);
       return states.length === 0 ? [aggregate.initial] : states.map((one) => parseJsonBytes(one));
     });
@@ -206,38 +229,38 @@ export class ReadingFacts implements PersonFacts {
    * reused.
    */
   async #asOfFor(aggregateType: string): Promise<GetRequest['asOf']> {
-    if (this.asOf === undefined) return undefined;
-    const heads = await this.reading.heads(this.customers, aggregateType);
+    if (this.#asOf === undefined) return undefined;
+    const heads = await this.#reading.heads(this.customers, aggregateType);
     return [...heads.values()].some(({ lastRecordedAtMs }) => lastRecordedAtMs > this.nowMs)
-      ? this.asOf
+      ? this.#asOf
       : undefined;
   }
 
   ownStates({ type }: Aggregate): readonly unknown[] {
     const stateOf = async ({ customerId }: CustomerIdentity) => {
-      const found = await this.reading.state(customerId, type, this.asOf);
+      const found = await this.#reading.state(customerId, type, this.#asOf);
       return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
     };
     return this.#fetched.get(`own states ${type}`, () => Promise.all(this.customers.map(stateOf)));
   }
 
   memberships() {
-    const { streams } = this.sources.services;
+    const { streams } = this.#sources.services;
     return this.#fetched.get('memberships', () =>
       Promise.all(
-        this.customers.map(({ customerId }) => streams.get(customerId, segmentEvents, this.reading)),
+        this.customers.map(({ customerId }) => streams.get(customerId, segmentEvents, this.#reading)),
       ),
     );
   }
 
   lastWithdrawalMs(customerId: string, purpose: string): Promise<number> {
-    return lastWithdrawalMs(customerId, purpose, this.reading);
+    return lastWithdrawalMs(customerId, purpose, this.#reading);
   }
 
   activity(aggregate: Aggregate, type: string): EventTypeActivity | undefined {
     return this.#fetched.get(`activity ${type}`, async () => {
       const summary = new ActivitySummary(type);
-      for await (const batch of this.events(aggregate, Number.NEGATIVE_INFINITY)) summary.add(batch);
+      for await (const batch of this.#events(aggregate, Number.NEGATIVE_INFINITY)) summary.add(batch);
       return summary.entry;
     });
   }
@@ -247,30 +270,36 @@ export class ReadingFacts implements PersonFacts {
   }
 
   orders(): readonly FactOrder[] {
-    return this.#fetched.get('sales', () => this.sales()).orders;
+    return this.#fetched.get('sales', () => this.#sales()).orders;
   }
 
-  search<Found>(search: Search<Found>): Found {
-    const { name, customerId, aggregateType, afterMs } = search;
-    return this.#fetched.get(JSON.stringify([name, customerId, aggregateType, afterMs]), async () => {
-      for await (const events of this.recordedAfter(customerId, aggregateType, afterMs))
-        if (searchIn(events, search)) break;
-      return search.found;
+  search<Found>(search: Search<Found>): readonly Found[] {
+    const { name, customers = this.customers, aggregateTypes, afterMs } = search;
+    return this.#fetched.get(JSON.stringify([name, aggregateTypes, afterMs]), async () => {
+      const all: Found[] = [];
+      for (const { customerId } of customers)
+        for (const aggregateType of aggregateTypes) {
+          const found = search.begin();
+          for await (const events of this.#recordedAfter(customerId, aggregateType, afterMs))
+            if (searchIn(events, search, found)) break;
+          all.push(found);
+        }
+      return all;
     });
   }
 
   async #tally(predicate: EventPredicate, isExplained: boolean): Promise<MatchTally> {
     const { aggregate, withinMs } = predicate;
     const tally = new MatchTally(predicate, this.nowMs, isExplained);
-    if (isExplained || !(await this.visitMatches(predicate, (matches) => tally.include(matches))))
-      for await (const batch of this.events(aggregate, this.nowMs - withinMs)) if (tally.add(batch)) break;
+    if (isExplained || !(await this.#visitMatches(predicate, (matches) => tally.include(matches))))
+      for await (const batch of this.#events(aggregate, this.nowMs - withinMs)) if (tally.add(batch)) break;
     return tally;
   }
 
   /** Batches that have at least the events that were recorded after `afterMs`. The newest tend to come first. */
-  private async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
+  async *#events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
     const merged =
-      aggregate.type === 'customer' && this.customers.length > 1 && (await this.counted(aggregate));
+      aggregate.type === 'customer' && this.customers.length > 1 && (await this.#counted(aggregate));
     if (merged) {
       let isFirst = true;
       for await (const page of merged.history.pages('backwards')) {
@@ -284,51 +313,51 @@ export class ReadingFacts implements PersonFacts {
       return;
     }
     let voided: ByEvent<true> | undefined;
-    for (const customerId of await this.holdersOf(aggregate))
-      for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs)) {
+    for (const customerId of await this.#holdersOf(aggregate))
+      for await (const events of this.#recordedAfter(customerId, aggregate.type, afterMs)) {
         // Load the ledger only on meeting `order-voided`. Events come newest first, so that precedes the voided order.
         if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
-          ({ voided } = await this.sales());
+          ({ voided } = await this.#sales());
         yield events.filter((event) => !voided?.get(event)).map(factEvent);
       }
   }
 
   /**
-   * Visits the matching events, more cheaply than `events`. Returns false, without a visit, if it does not support the
-   * condition.
+   * Visits the matching events, and reads only the latest ones if the earlier matches are cached. Returns false, without
+   * a visit, if the whole window must be read: for an earlier time, or if events can void or copy each other.
    */
-  private async visitMatches(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean> {
+  async #visitMatches(predicate: EventPredicate, onMatches: OnMatches): Promise<boolean> {
     const { aggregate, withinMs } = predicate;
     const { nowMs } = this;
     if (this.customers.length > 1 && aggregate.type === 'customer' && !(await this.#mayMatch(predicate)))
       return true;
-    if (this.asOf !== undefined || (await this.dependsOnOtherEvents(predicate))) return false;
-    for (const customerId of await this.holdersOf(aggregate))
-      for await (const events of this.recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
+    if (this.#asOf !== undefined || (await this.#dependsOnOtherEvents(predicate))) return false;
+    for (const customerId of await this.#holdersOf(aggregate))
+      for await (const events of this.#recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
         if (onMatches(new EventMatches(predicate, nowMs).add(events.map(factEvent)))) return true;
         if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
         // The cache gives the rest of a long stream.
-        const rest = this.before(events.at(-1)!);
-        if (await visitCachedMatches(predicate, nowMs, rest, this.reading, onMatches)) return true;
+        const rest = this.#before(events.at(-1)!);
+        if (await visitCachedMatches(predicate, nowMs, rest, this.#reading, onMatches)) return true;
         break;
       }
     return true;
   }
 
   /** A stream's events, newest first. The last batch may have some from before `afterMs`. */
-  private async *recordedAfter(
+  async *#recordedAfter(
     customerId: string,
     aggregateType: string,
     afterMs: number,
   ): AsyncIterable<readonly RecordedEvent[]> {
-    const head = await this.reading.head(customerId, aggregateType);
+    const head = await this.#reading.head(customerId, aggregateType);
     if (head === undefined || head.lastRecordedAtMs <= afterMs) return;
-    const latest = await this.latestEvents(customerId, aggregateType);
+    const latest = await this.#latestEvents(customerId, aggregateType);
     const isRecorded = ({ recordedAtMs }: RecordedEvent) =>
-      this.asOf === undefined || recordedAtMs <= this.nowMs;
+      this.#asOf === undefined || recordedAtMs <= this.nowMs;
     yield latest.filter(isRecorded);
     if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!, afterMs)) return;
-    for await (const events of this.read(
+    for await (const events of this.#read(
       customerId,
       aggregateType,
       ALL_EVENTS,
@@ -341,14 +370,14 @@ export class ReadingFacts implements PersonFacts {
   }
 
   /** Returns the ids of the customers that have events of the aggregate. */
-  private async holdersOf({ type }: Aggregate): Promise<Iterable<string>> {
-    return (await this.reading.heads(this.customers, type)).keys();
+  async #holdersOf({ type }: Aggregate): Promise<Iterable<string>> {
+    return (await this.#reading.heads(this.customers, type)).keys();
   }
 
-  private latestEvents(customerId: string, aggregateType: string) {
-    return this.once(`events ${aggregateType} ${customerId}`, async () => {
+  #latestEvents(customerId: string, aggregateType: string) {
+    return this.#once(`events ${aggregateType} ${customerId}`, async () => {
       const events: RecordedEvent[] = [];
-      for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
+      for await (const batch of this.#read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
       await this.budget.spend(events.length);
       return events;
     });
@@ -360,8 +389,9 @@ export class ReadingFacts implements PersonFacts {
     const isInWindow = (event: RecordedEvent) => Math.min(event.occurredAtMs, event.recordedAtMs) > afterMs;
     const answers = this.customers.map(async ({ customerId }) => {
       // As in a merge, a stream that cannot be folded fails the person.
-      if ((await this.reading.state(customerId, aggregate.type, this.asOf)).status !== 'found') return false;
-      const latest = await this.latestEvents(customerId, aggregate.type);
+      if ((await this.#reading.state(customerId, aggregate.type, this.#asOf)).status !== 'found')
+        return false;
+      const latest = await this.#latestEvents(customerId, aggregate.type);
       if (latest.length === KEPT_EVENTS_MAX && !isEnd(latest.at(-1)!, afterMs)) return true;
       return possiblyCountedAs(type, latest).some(isInWindow);
     });
@@ -372,52 +402,53 @@ export class ReadingFacts implements PersonFacts {
    * Whether other events can change whether an event matches. A later event can void an order, and another customer's
    * event can make one a copy.
    */
-  private async dependsOnOtherEvents({ aggregate, type }: EventPredicate): Promise<boolean> {
+  async #dependsOnOtherEvents({ aggregate, type }: EventPredicate): Promise<boolean> {
     if (aggregate.type !== 'customer') return false;
     return (
-      type === 'order-placed' || (this.customers.length > 1 && (await this.counted(aggregate)) !== undefined)
+      type === 'order-placed' || (this.customers.length > 1 && (await this.#counted(aggregate)) !== undefined)
     );
   }
 
-  private before({ customerId, aggregateType, revision }: RecordedEvent): MatchedStream {
+  #before({ customerId, aggregateType, revision }: RecordedEvent): MatchedStream {
     return {
       customerId,
       lastRevision: revision - 1,
       readBackwards: (fromRevision, limit) =>
-        this.charged(this.read(customerId, aggregateType, limit, fromRevision)),
+        this.#charged(this.#read(customerId, aggregateType, limit, fromRevision)),
     };
   }
 
-  private async *charged(batches: AsyncIterable<readonly RecordedEvent[]>) {
+  async *#charged(batches: AsyncIterable<readonly RecordedEvent[]>) {
     for await (const events of batches) {
       await this.budget.spend(events.length);
       yield events.map(factEvent);
     }
   }
 
-  private async *read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
+  async *#read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
     const request = { customerId, aggregateType, limit, fromRevision, direction: 'backwards' } as const;
-    for await (const { events } of this.reading.events(request)) yield events;
+    for await (const { events } of this.#reading.events(request)) yield events;
   }
 
   /** The events without the copies of orders and payments. Undefined if there can be none. */
-  private counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
-    return this.once('counted', async () => {
-      const counted = await this.sources.histories.counted(
+  #counted(aggregate: Aggregate): Promise<CountedHistory | undefined> {
+    return this.#once('counted', async () => {
+      const counted = await this.#sources.histories.counted(
         this.customers,
         aggregate,
-        this.reading,
-        this.asOf,
+        this.#reading,
+        this.#asOf,
       );
       await this.budget.spend(counted?.history.eventCount ?? 0);
       return counted;
     });
   }
 
-  private sales() {
-    return this.once('sales', async () => {
-      const { customers, reading } = this;
-      const { histories } = this.sources;
+  #sales() {
+    return this.#once('sales', async () => {
+      const reading = this.#reading;
+      const { customers } = this;
+      const { histories } = this.#sources;
       const sales = new SaleFacts();
       const heads = await reading.heads(customers, 'customer');
       const asOf = await this.#asOfFor('customer');
@@ -433,19 +464,19 @@ export class ReadingFacts implements PersonFacts {
    * Returns the events behind a value of the state. If they are too many, or the person has no single state, it returns
    * none, so that the value can still be shown.
    */
-  private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
+  async #explain({ type: aggregateType }: Aggregate, path: ValuePath) {
     const request = { customerId: this.customers[0]!.customerId, aggregateType, path };
     try {
-      return (await this.sources.histories.explain(this.customers, request, this.reading)).events;
+      return (await this.#sources.histories.explain(this.customers, request, this.#reading)).events;
     } catch (thrown) {
       if (RingfoldError.from(thrown).retryable) throw thrown;
       return [];
     }
   }
 
-  private once<Value>(key: string, load: () => Value): Value {
-    if (!this.loaded.has(key)) this.loaded.set(key, load());
-    return this.loaded.get(key) as Value;
+  #once<Value>(key: string, load: () => Value): Value {
+    if (!this.#loaded.has(key)) this.#loaded.set(key, load());
+    return this.#loaded.get(key) as Value;
   }
 }
 

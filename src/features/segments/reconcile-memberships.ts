@@ -64,7 +64,7 @@ interface Evaluation {
 /** What a loader gives to an evaluation. */
 interface Source {
   readonly facts: PersonFacts;
-  /** False if the reading has yet to prove that. */
+  /** Whether all facts are known to be of one moment. A reading proves it only when it ends. */
   readonly isOfOneMoment: boolean;
   readEvents(): number;
   /** The heads of the links and of the streams behind the verdicts. */

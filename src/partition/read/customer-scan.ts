@@ -14,8 +14,8 @@ const PAGE_CUSTOMERS = 256;
 const PAGE_BYTES_MAX = 2 * 1024 * 1024;
 const ROWS_PER_READ = 256;
 /**
- * The scan keeps a stream only within these two limits, so that its fold takes about a millisecond. A longer stream is left to a
- * lookup, which starts from a stored state.
+ * The scan keeps a stream only within these two limits, so that its fold takes about a millisecond. A longer
+ * stream is left to a lookup, which starts from a stored state.
  */
 const STREAM_EVENTS_MAX = 256;
 const STREAM_BYTES_MAX = 128 * 1024;

@@ -1,12 +1,3 @@
-/**
- * To evaluate `did` again for a long stream, a node usually reads only the latest 64 events, because it has cached the
- * earlier matches. It reads the whole window:
- * - for `why`, and for a condition on `order-placed`;
- * - for a condition on any event of `customer`, if several of the person's customers have events there;
- * - after a removal, redaction, truncation, split, restore or change of leader, or after five minutes without an
- *   evaluation.
- */
-
 import { expect, it, onTestFinished } from 'vitest';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';

@@ -1,0 +1,144 @@
+/** A person whose streams are folded in memory must get the answers that a reading gives. */
+import { expect, it, onTestFinished } from 'vitest';
+import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
+import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
+import type { Model } from '../../../src/core/model/model.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { anyCall, openTestNode } from '../../support/open-node.js';
+import { peopleOf } from '../../support/people.js';
+import { listsOf, movableClock, segmentsOf } from '../../support/segments.js';
+import { aGet, anAppend, anEvent, anOrder } from '../../support/store-requests.js';
+
+const ADDRESS = 'jo@example.com';
+const agrees = anEvent('consent-given', { purpose: 'news' });
+
+async function openShop(model: Model, store = new MemoryStore()) {
+  const clock = movableClock();
+  const node = await openTestNode({ model, clock, store, settings: { partitions: 1 } });
+  onTestFinished(() => node.close());
+  await node.start({ client: 'node:1', control: 'node:2' });
+  const calls = () => node.store;
+  return { node, clock, ...peopleOf(calls), ...segmentsOf(calls), ...listsOf(calls, () => clock) };
+}
+
+it('a withdrawal behind a presumed link counts if the link is stored during an export', async () => {
+  const { node, append, identify, built, settled, members } = await openShop(builtInModel);
+  await identify({ customerId: 'u-1', email: ADDRESS });
+  await append(ADDRESS, anEvent('registered', { name: 'Jo', email: ADDRESS }), agrees);
+  await built('news', { consent: 'news' });
+  await append('u-1', anEvent('consent-withdrawn', { purpose: 'news' }));
+  await settled('news');
+  expect(await members('news')).toEqual([]);
+
+  // The link is stored just before the export first asks about its other end.
+  let linking: Promise<unknown> | undefined;
+  for (const [calls, name] of [
+    [node.ownCalls, 'get'],
+    [node, 'readCustomer'],
+  ] as const) {
+    const call = Reflect.get(calls, name) as (...all: unknown[]) => unknown;
+    const delayed = (request: { customerId: string }, context: typeof anyCall) => {
+      if (linking !== undefined || request.customerId !== 'u-1') return call(request, context);
+      linking = Promise.resolve().then(() => identify({ customerId: 'u-1', email: ADDRESS }));
+      return linking.then(() => call(request, context));
+    };
+    Object.assign(calls, { [name]: delayed });
+  }
+  const page = await node.store.listSegmentMembers({ name: 'news', limit: 10, pageToken: '' }, anyCall);
+  expect(await linking).toMatchObject({ linked: [ADDRESS] });
+  expect(page.members.map(({ email }) => email)).toEqual([]);
+});
+
+/** `u-1` claims an address that is the id of a customer with an event that the model does not know. */
+async function openShopWithFailingCounterpart() {
+  const events = { 'shop.stamped': { schema: z.strictObject({}), fold: () => ({ isStamped: true }) } };
+  const extended = customer.extend({ stateVersion: 1, initial: { isStamped: false }, events });
+  const store = new MemoryStore();
+  const before = await openShop(createModel([extended]), store);
+  await before.identify({ customerId: 'u-1', email: ADDRESS });
+  await before.append('u-1', agrees);
+  await before.append(ADDRESS, anEvent('shop.stamped', {}));
+  await before.append('ben', agrees);
+  await before.node.close();
+  return await openShop(createModel([customer]), store);
+}
+
+it('an unknown event behind a presumed link fails no export', async () => {
+  const { built, members } = await openShopWithFailingCounterpart();
+  await built('news', { consent: 'news' });
+  expect(await members('news')).toEqual(['ben']);
+});
+
+it('an unknown event behind a presumed link fails no list of persons', async () => {
+  const { node } = await openShopWithFailingCounterpart();
+  const list = { sort: 'net-sales', descending: true, recount: false, partial: false, limit: 10 } as const;
+  expect((await node.store.listPersons(list, anyCall)).count).toBe(3);
+});
+
+it('an event that a condition skips cannot fail it, and `segmentsOf` follows the list', async () => {
+  const earlier = defineAggregate({
+    type: 'customer',
+    stateVersion: 1,
+    initial: {},
+    events: {
+      'order-placed': { schema: z.strictObject({ cents: z.number() }), fold: (state) => state },
+      tagged: { schema: z.strictObject({ tag: z.string() }), fold: (state) => state },
+    },
+  });
+  const store = new MemoryStore();
+  const before = await openShop(createModel([earlier]), store);
+  await before.append('ana', anEvent('order-placed', { cents: 1 }), anEvent('tagged', { tag: 'vip' }));
+  await before.node.close();
+  const { node, built, members } = await openShop(builtInModel, store);
+  await expect(node.store.get(aGet('ana'), anyCall)).rejects.toMatchObject({ code: 'FOLD_FAILED' });
+  const { count } = await built('vip', { state: 'tags', contains: 'vip' });
+  const { names, staleSegments } = await node.store.getPersonSegments({ customerId: 'ana' }, anyCall);
+  expect({ names, staleSegments }).toEqual({ names: ['vip'], staleSegments: ['vip'] });
+  expect({ count, listed: await members('vip') }).toEqual({ count: 1, listed: ['ana'] });
+});
+
+it("the search for a change's cause takes linear work in the person's devices", async () => {
+  const deviceCount = 50;
+  const { append, identify, built, settled, changes } = await openShop(builtInModel);
+  await append('ana', anOrder('1'));
+  for (let at = 0; at < deviceCount; at++) {
+    await identify({ anonymous: `phone-${at}` });
+    await identify({ customerId: 'ana', anonymous: `phone-${at}` });
+  }
+  await built('twice', { state: 'orders.placed', gte: 2 });
+
+  // Each search encodes its key, also if its result is known.
+  const encoded = countCalls('stringify');
+  await append('ana', anOrder('2'));
+  await settled('twice');
+  expect(await changes('ana')).toEqual(['entered twice']);
+  expect(encoded.count).toBeLessThan(50 * deviceCount);
+});
+
+it('segments that change together share the facts of an earlier time', async () => {
+  const [segmentCount, orderCount] = [20, 60];
+  const { node, append, define, settled, changes } = await openShop(builtInModel);
+  await append('ana', ...Array.from({ length: orderCount }, (_, at) => anOrder(`${at}`)));
+  for (let at = 0; at < segmentCount; at++)
+    await define(`s${at}`, { netSales: 'USD', gt: 100 * orderCount + at });
+  await settled(`s${segmentCount - 1}`);
+
+  const parsed = countCalls('parse');
+  await node.store.append(anAppend('ana', [anOrder('last')], { isImported: true }), anyCall);
+  await settled('s0');
+  const parsedCount = parsed.count;
+  expect(await changes('ana')).toHaveLength(segmentCount);
+  expect(parsedCount).toBeLessThan(segmentCount * orderCount);
+});
+
+function countCalls(name: 'parse' | 'stringify') {
+  const call = JSON[name];
+  const counter = { count: 0 };
+  const counting = (...all: unknown[]) => {
+    counter.count++;
+    return Reflect.apply(call, JSON, all);
+  };
+  Object.assign(JSON, { [name]: counting });
+  onTestFinished(() => void Object.assign(JSON, { [name]: call }));
+  return counter;
+}
