@@ -215,10 +215,7 @@ export class PersonAtHand {
     const events = customer.events(aggregateType);
     if (events === undefined) throw new MissingFact(`the events of ${aggregateType}`);
     if (head.lastRecordedAtMs <= this.#untilMs) return events;
-    return events.slice(
-      0,
-      events.findIndex(({ recordedAtMs }) => recordedAtMs > this.#untilMs),
-    );
+    return events.filter(({ recordedAtMs }) => recordedAtMs <= this.#untilMs);
   }
 
   #rowsOf(customerId: string): CustomerAtHand {
