@@ -6,7 +6,7 @@ import type { Model } from '../../../src/core/model/model.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { peopleOf } from '../../support/people.js';
-import { listsOf, movableClock, segmentsOf } from '../../support/segments.js';
+import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
 import { aGet, anAppend, anEvent, anOrder } from '../../support/store-requests.js';
 
 const ADDRESS = 'jo@example.com';
@@ -20,6 +20,54 @@ async function openShop(model: Model, store = new MemoryStore()) {
   const calls = () => node.store;
   return { node, clock, ...peopleOf(calls), ...segmentsOf(calls), ...listsOf(calls, () => clock) };
 }
+
+it('a linked person is closed only if both known customers are', async () => {
+  const { append, link, built, members } = await openShop(builtInModel);
+  for (const id of ['ana', 'ben', 'cem', 'dee']) await append(id, anOrder(id));
+  for (const id of ['ana', 'ben', 'cem']) await append(id, anEvent('closed', {}));
+  await Promise.all([link('ana', 'ben'), link('cem', 'dee')]);
+  expect((await built('closed', { state: 'closed', exists: true })).count).toBe(1);
+  expect(await members('closed')).toEqual(['ana+ben']);
+});
+
+it("an event without a time does not replace a linked customer's later value", async () => {
+  const { clock, append, link, built, members, of } = await openShop(builtInModel);
+  const inDays = (days: number) => ({ occurredAtMs: clock.nowMs() + days * DAY_MS });
+  await append('ben', { ...anEvent('name-changed', { name: 'Ben' }), ...inDays(1) });
+  await append('ana', { ...anEvent('tagged', { tag: 'early' }), ...inDays(2) });
+  await append('ana', anEvent('name-changed', { name: 'Ana' }));
+  await link('ana', 'ben');
+  await built('ben', { state: 'profile.name', eq: 'Ben' });
+  expect([await members('ben'), await of('ana')]).toEqual([['ana+ben'], ['ben']]);
+});
+
+it('nobody enters on the events of two customers that were never current together', async () => {
+  const { node, append, link, built, settled, changes } = await openShop(builtInModel);
+  await append('ana', agrees);
+  await append('guest', anOrder('1'));
+  await link('ana', 'guest');
+  await built('both', { all: [{ consent: 'news' }, { state: 'tags', contains: 'vip' }] });
+
+  // After Ana's events are read, she withdraws. Then the guest is tagged, and its events are read.
+  const { readCustomer } = node;
+  let changing: Promise<unknown> | undefined;
+  const delayed: typeof readCustomer = (wanted, context) => {
+    const wantsEvents = wanted.streams.some(({ eventsFrom }) => eventsFrom !== undefined);
+    if (changing !== undefined || wanted.customerId !== 'guest' || !wantsEvents)
+      return readCustomer(wanted, context);
+    changing = Promise.resolve()
+      .then(() => append('ana', anEvent('consent-withdrawn', { purpose: 'news' })))
+      .then(() => append('guest', anEvent('tagged', { tag: 'vip' })));
+    return changing.then(() => readCustomer(wanted, context));
+  };
+  await settled('both');
+  Object.assign(node, { readCustomer: delayed });
+  await append('ana', anOrder('2'));
+  await settled('both');
+  expect(changing).toBeDefined();
+  await settled('both');
+  expect([await changes('ana'), await changes('guest')]).toEqual([[], []]);
+});
 
 it('a withdrawal behind a presumed link counts if the link is stored during an export', async () => {
   const { node, append, identify, built, settled, members } = await openShop(builtInModel);
