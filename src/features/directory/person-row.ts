@@ -2,6 +2,7 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext, GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import type { Person } from '../../core/shop/people.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
@@ -107,7 +108,8 @@ function rowOf(person: ReadPerson): ListedPerson {
     customerIds: customers.map(({ customerId }) => customerId),
     anonymous: customers.every(({ kind }) => kind === 'anonymous') || undefined,
     name: contact('name'),
-    email: contact('email'),
+    // The identifier of a deleted address stays, but must not be listed in its place.
+    email: hasDeletedEmail(state) ? undefined : contact('email'),
     phone: contact('phone'),
   };
   if (stored === undefined || !hasBuiltInFields(person)) return row;

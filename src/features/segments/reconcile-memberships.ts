@@ -13,6 +13,7 @@ import { unlessMissing, withFacts } from '../reading/missing-fact.js';
 import type { Reading } from '../reading/reading.js';
 import type { Dependency } from '../reading/result-cache.js';
 import { unchanged } from '../reserved-streams.js';
+import { isAdditive } from './cached-verdicts.js';
 import type { DefinitionStore, Definitions } from './definitions.js';
 import { cacheEvaluation, validEvaluation } from './evaluation-cache.js';
 import { FactsAtHand } from './facts-at-hand.js';
@@ -64,8 +65,8 @@ interface Evaluation {
 /** What a loader gives to an evaluation. */
 interface Source {
   readonly facts: PersonFacts;
-  /** Whether all facts are known to be of one moment. A reading proves it only when it ends. */
-  readonly isOfOneMoment: boolean;
+  /** Facts at hand are of one moment. A reading proves that only when it ends. */
+  readonly isAtHand: boolean;
   readEvents(): number;
   /** The heads of the links and of the streams behind the verdicts. */
   dependencies(): readonly Dependency[];
@@ -109,7 +110,7 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
  * anyway.
  */
 function needsProof(result: Reconciliation | Reconciled): boolean {
-  return result instanceof Reconciliation && !result.source.isOfOneMoment && result.plan.hasChanges;
+  return result instanceof Reconciliation && !result.source.isAtHand && result.plan.hasChanges;
 }
 
 /** Plans a person whose streams are short. Undefined if the person needs a reading. */
@@ -135,7 +136,7 @@ async function planAtHand(evaluation: Evaluation): Promise<Reconciliation | Reco
   );
   const planned = Reconciliation.begin(evaluation, definitions, facts.firstStream(), {
     facts,
-    isOfOneMoment: true,
+    isAtHand: true,
     readEvents: () => 0,
     dependencies: () => fetched.dependencies(typesBehind(facts)),
   });
@@ -157,7 +158,7 @@ async function planInReading(evaluation: Evaluation, reading: Reading): Promise<
   const facts = new ReadingFacts(parts, person, reading);
   const planned = Reconciliation.begin(evaluation, parts.definitions.latest, firstStream, {
     facts,
-    isOfOneMoment: false,
+    isAtHand: false,
     readEvents: () => facts.budget.spentEvents,
     dependencies: () => used.dependencies,
   });
@@ -254,12 +255,22 @@ class Reconciliation {
 
   /** Appends what was planned. Returns undefined if something that it has read has changed meanwhile. */
   async finish(): Promise<Reconciled | undefined> {
-    if (this.plan.hasChanges) {
+    const { hasChanges } = this.plan;
+    if (hasChanges) {
       const { revision } = await this.#evaluation.parts.definitions.current();
       if (revision !== this.#definitions.revision || !(await this.#write())) return undefined;
     }
-    this.#settle();
+    if (hasChanges || this.#isWorthCaching) this.#settle();
     return { readEvents: this.source.readEvents() };
+  }
+
+  /**
+   * A cached evaluation saves another one after its own appends, for the person's other customers, and after events
+   * that a verdict outlasts. Otherwise it is no cheaper than short streams.
+   */
+  get #isWorthCaching(): boolean {
+    const { facts, isAtHand } = this.source;
+    return !isAtHand || facts.customers.length > 1 || [...facts.verdicts.keys()].some(isAdditive);
   }
 
   #settle(): void {

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Segment } from '../../../src/api/segment-calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { customerModel } from '../../../src/core/model/index.js';
+import { DELETED_EMAIL } from '../../../src/core/shop/customer-profile.js';
 import type { CallerParts } from '../../../src/features/directory/dependencies.js';
 import { DIRECTORY_LIMITS } from '../../../src/features/directory/limits.js';
 import { membersOf } from '../../../src/features/directory/list-audience.js';
@@ -9,6 +10,8 @@ import { PersonCountCache } from '../../../src/features/directory/person-count-c
 import { search } from '../../../src/features/directory/search.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
+import { anEvent } from '../../support/store-requests.js';
+import { patiently } from '../../support/wait-until.js';
 import { openFeatureNode } from '../feature-node.js';
 
 async function partsWith(calls: Partial<CallerParts['calls']>) {
@@ -59,4 +62,14 @@ it('a stopped count that ends late does not replace the next one', async () => {
   answer();
   await (await slow).personCount.ended;
   expect((await personCounts.get('', nobody, 'never')).personCount).toBe(personCount);
+});
+
+it('the list of persons does not show a deleted address, although its identifier stays', async () => {
+  const { node, append, identify } = await openFeatureNode();
+  for (const id of ['ana', 'ben']) await identify({ customerId: id, email: `${id}@example.com` });
+  await append('ana', anEvent('email-changed', { email: DELETED_EMAIL }));
+  await append('ben', anEvent('tagged', { tag: 'new' }));
+  const list = { sort: 'id', descending: false, recount: false, partial: false, limit: 10 } as const;
+  const { persons } = await patiently(async () => node.store.listPersons(list, anyCall));
+  expect(persons.map(({ email }) => email)).toEqual([undefined, 'ben@example.com']);
 });
