@@ -95,6 +95,11 @@ export class Pin {
     return { customerId: unit.customerId, aggregateType, isPresenceOnly, head, sinceTick };
   }
 
+  /** Takes over a result that an ordinary call has read until that tick. A later pin of the same token has confirmed it. */
+  inherit(pagedAtTick = 0): void {
+    this.isPaged ||= hasEvents(this.head) && this.unit.pinned!.startTick < pagedAtTick;
+  }
+
   /** Returns whether a cached result has seen the same head. If so, that counts as an earlier observation. */
   confirms({ head, sinceTick }: Dependency): boolean {
     if (!this.isLike(head)) return false;
@@ -138,6 +143,10 @@ export class ObservedHeads {
     this.#reader = reader;
     this.#ticks = ticks;
     this.#context = context;
+  }
+
+  tick(): number {
+    return this.#ticks.next();
   }
 
   get readsAllStreams(): boolean {

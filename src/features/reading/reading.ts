@@ -237,6 +237,20 @@ export class Reading extends InnerContext {
     return Array.from(this.#pins, (pin) => pin.dependency);
   }
 
+  /**
+   * The present tick, if an ordinary call has read a stream of this part. That call may have seen a redaction which the
+   * heads do not show. A reading that has pinned the stream earlier, and uses a result of this part, must `inherit` it.
+   */
+  get pagedAtTick(): number | undefined {
+    for (const pin of this.#pins) if (pin.isPaged) return this.#attempt.streams.heads.tick();
+    return undefined;
+  }
+
+  /** Makes the reading check at its end that the used streams have had no redaction, unless it has pinned them later. */
+  inherit(pagedAtTick: number | undefined): void {
+    if (pagedAtTick !== undefined) for (const pin of this.#pins) pin.inherit(pagedAtTick);
+  }
+
   /** Caches a result of the streams that this part has used. */
   keep<Value>({ key, bytesOf }: Derivation<Value>, value: Value): void {
     const { cache, streams } = this.#attempt;
@@ -244,7 +258,7 @@ export class Reading extends InnerContext {
     if (streams.interruption !== undefined) return;
     const sizeBytes = bytesOf(value);
     if (sizeBytes === undefined) cache.delete(key);
-    else cache.set(key, { value, dependencies: this.dependencies }, sizeBytes);
+    else cache.set(key, { value, dependencies: this.dependencies, pagedAtTick: this.pagedAtTick }, sizeBytes);
   }
 
   /**
@@ -281,7 +295,7 @@ export class Reading extends InnerContext {
       value = events.every((some) => some !== undefined) ? how.growth!.add(value, events.flat()) : undefined;
       if (value === undefined) return undefined;
     }
-    for (const pin of pins) this.#record(pin);
+    for (const pin of pins) this.#record(pin).inherit(cached.pagedAtTick);
     if (grown.length > 0) this.keep(how, value);
     return value;
   }
@@ -320,7 +334,10 @@ export class Reading extends InnerContext {
    * Compares a cached result with the pinned heads. Returns `ahead` if the result has newer events. If a stream has
    * changed other than by appends, drops the result, which may hold erased data, and returns `none`.
    */
-  async #growthSince(key: string, { dependencies }: CachedResult): Promise<'grown' | 'ahead' | 'none'> {
+  async #growthSince(
+    key: string,
+    { dependencies, pagedAtTick }: CachedResult,
+  ): Promise<'grown' | 'ahead' | 'none'> {
     const { streams, cache } = this.#attempt;
     const units = this.#pinAll(dependencies);
     let isAhead = false;
@@ -329,6 +346,7 @@ export class Reading extends InnerContext {
       if (unit.pinned === undefined) await unit.pinning;
       const pin = streams.heads.pinOf(unit, dependency.aggregateType, dependency.isPresenceOnly);
       const { head } = dependency;
+      pin.inherit(pagedAtTick);
       if (pin.confirms(dependency) || !hasEvents(head)) continue;
       if (pin.head?.token !== head.token) {
         cache.delete(key);

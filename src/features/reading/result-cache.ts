@@ -35,6 +35,8 @@ export interface Dependency {
 export interface CachedResult<Value = unknown> {
   readonly value: Value;
   readonly dependencies: readonly Dependency[];
+  /** See `Reading.pagedAtTick`. */
+  readonly pagedAtTick?: number | undefined;
 }
 
 /**
@@ -71,12 +73,12 @@ export class ResultCache {
     return this.#small.get(key) ?? this.#large.get(key);
   }
 
-  set(key: string, { value, dependencies }: CachedResult, valueBytes: number): void {
+  set(key: string, { value, dependencies, pagedAtTick }: CachedResult, valueBytes: number): void {
     const { entry, dependency } = MEMORY_BYTES;
     const size = Math.ceil(entry + 2 * key.length + dependency * dependencies.length + valueBytes);
     const [fitting, other] = size > SMALL_BYTES_MAX ? [this.#large, this.#small] : [this.#small, this.#large];
     other.delete(key);
-    fitting.set(key, { value, dependencies, keptAtMs: this.#clock.monotonicMs() }, { size });
+    fitting.set(key, { value, dependencies, pagedAtTick, keptAtMs: this.#clock.monotonicMs() }, { size });
   }
 
   delete(key: string): void {

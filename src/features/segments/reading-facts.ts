@@ -44,6 +44,8 @@ const NONE: readonly never[] = [];
 interface Verdicts {
   readonly basis: string;
   readonly byLeaf: WeakMap<Leaf, KnownVerdict>;
+  /** The verdicts are added after the entry is cached, so it has its own `Reading.pagedAtTick`. */
+  pagedAtTick?: number | undefined;
 }
 
 /** The facts of a person in a reading. Each is fetched when it is first asked for. */
@@ -118,15 +120,17 @@ export class ReadingFacts implements PersonFacts {
 
   #cachedOr(leaf: Leaf, evaluate: () => Verdict): Verdict {
     const { nowMs } = this;
-    const { byLeaf } = this.#verdictsOn(leaf.aggregate);
-    const known = byLeaf.get(leaf);
+    const cached = this.#verdictsOn(leaf.aggregate);
+    const known = cached.byLeaf.get(leaf);
     if (known === undefined || !standsAt(known, nowMs)) {
       const verdict = evaluate();
       const found = knownVerdict(leaf, verdict, nowMs);
-      byLeaf.set(leaf, found);
+      cached.byLeaf.set(leaf, found);
+      cached.pagedAtTick = this.#reading.pagedAtTick ?? cached.pagedAtTick;
       this.verdicts.set(leaf, found);
       return verdict;
     }
+    this.#reading.inherit(cached.pagedAtTick);
     this.verdicts.set(leaf, known);
     const { holds, untilMs } = known;
     return { kind: leaf.kind, text: leaf.text, holds, untilMs, value: undefined, events: NONE, parts: NONE };
@@ -140,13 +144,16 @@ export class ReadingFacts implements PersonFacts {
     return this.#fetched.get(`verdicts ${type}`, () => {
       const person = this.#person;
       const { leaves, additiveTypes } = this.#sources.definitions.latest;
-      const add = ({ basis, byLeaf: earlier }: Verdicts, events: readonly RecordedEvent[]): Verdicts => {
+      const add = (
+        { basis, byLeaf: earlier, pagedAtTick }: Verdicts,
+        events: readonly RecordedEvent[],
+      ): Verdicts => {
         const byLeaf = new WeakMap<Leaf, KnownVerdict>();
         for (const leaf of leaves) {
           const known = earlier.has(leaf) && withEvents(leaf, earlier.get(leaf)!, events, this.nowMs);
           if (known) byLeaf.set(leaf, known);
         }
-        return { basis, byLeaf };
+        return { basis, byLeaf, pagedAtTick };
       };
       const how = person.derivation<Verdicts>(`verdicts ${type}`, () => leaves.length * VERDICT_BYTES);
       return this.#reading.derive(
