@@ -175,6 +175,7 @@ export const FURTHER_GUARDS: Files = {
     'tools/backup/suppressions',
     'tools/backup/undone-removals',
     'tools/import/overtaken',
+    'tools/import/overtaken-moves',
     'tools/import/partial-records',
     'tools/import/removed-customers',
     'tools/import/second-imports',

@@ -29,6 +29,7 @@ import { ExportRestorer } from './export-restorer.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
 import { ValueRepairer } from './invalid-fields/value-repairer.js';
+import { sendMovesInOrder } from './move-order.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
 
@@ -132,13 +133,13 @@ export class AppendWriter {
     if (toSend.length === 0) return [];
     const overtaken = new Set<NumberedAppend>();
     const changedStreams = new Set<string>();
-    const outcomes = await this.#writer.append(toSend);
+    const outcomes = await sendMovesInOrder(toSend, (wave) => this.#writer.append(wave));
     this.#refusedOrders.record(outcomes);
     const withdrawals = withdrawalsLeftBy(outcomes);
     if (withdrawals.length > 0)
       for (const [append, fate] of await this.#writer.append(withdrawals)) outcomes.set(append, fate);
     for (const append of toSend) {
-      const fate = outcomes.get(append)!;
+      const fate = outcomes.get(append);
       const original = originals.get(append);
       const code = fate instanceof RingfoldError ? fate.code : undefined;
       // A concurrent import of another list may have used this append id since the comparison.

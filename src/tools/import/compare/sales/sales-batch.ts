@@ -366,9 +366,13 @@ export class SalesBatch {
     // A file's move is stored as a version of its line, but a mere repair is none.
     const isRepair = events.length > 0 && decision.lines[0]!.events.length === 0;
     if (isRepair) record.remark(WARNING_REMARKS.mended, { ...cause, customerId });
-    if (report.entrance !== 'file' || isRepair) this.#addExtra(cause, customerId, events);
-    else if (events.length > 0)
-      this.#add(cause, [stream.plan(appendFor(line, customerId, stream.versionsOf(line), events, 'fail'))]);
+    if (events.length > 0) {
+      const append =
+        report.entrance !== 'file' || isRepair
+          ? extraAppend(cause, customerId, stream.nextRevision, events)
+          : appendFor(line, customerId, stream.versionsOf(line), events, 'fail');
+      this.#add(cause, [stream.plan({ ...append, isMoveOut: report.move === 'out' })]);
+    }
     if (report.move === 'in') {
       if (report.source === record.report.source && record.report.asOfMs !== undefined)
         record.remark(WARNING_REMARKS.moved, { ...cause, customerId });

@@ -1,0 +1,43 @@
+import { RingfoldError } from '../../../core/errors.js';
+import type { Fates } from '../append-fate.js';
+import { type NumberedAppend, type SourceRecord, streamOf } from '../imported-append.js';
+
+/**
+ * Sends a batch in waves, so that a move out is sent only once the earlier appends of its record are stored.
+ *
+ * Expected revisions do not ensure that: an append can succeed after its predecessor has failed, if another writer has
+ * added as many events. A payment would then be lost, or stay with a customer whom no search finds, because its order
+ * has left. A move out that is not sent gets no fate, since the failed append stands for its record.
+ */
+export async function sendMovesInOrder(
+  batch: readonly NumberedAppend[],
+  send: (wave: readonly NumberedAppend[]) => Promise<Fates>,
+): Promise<Fates> {
+  if (!batch.some(({ isMoveOut }) => isMoveOut)) return await send(batch);
+  const fates: Fates = new Map();
+  const failedRecords = new Set<SourceRecord>();
+  for (let left = batch; left.length > 0; ) {
+    const { wave, later } = nextWave(left);
+    for (const [append, fate] of await send(wave)) {
+      fates.set(append, fate);
+      if (fate instanceof RingfoldError) failedRecords.add(append.record);
+    }
+    left = later.filter(({ isMoveOut, record }) => !isMoveOut || !failedRecords.has(record));
+  }
+  return fates;
+}
+
+/** Each stream keeps its order, so whatever follows a waiting append waits too. */
+function nextWave(appends: readonly NumberedAppend[]) {
+  const wave: NumberedAppend[] = [];
+  const later: NumberedAppend[] = [];
+  const unsentRecords = new Set<SourceRecord>();
+  const waitingStreams = new Set<string>();
+  for (const append of appends) {
+    const stream = streamOf(append);
+    if (append.isMoveOut && unsentRecords.has(append.record)) waitingStreams.add(stream);
+    (waitingStreams.has(stream) ? later : wave).push(append);
+    unsentRecords.add(append.record);
+  }
+  return { wave, later };
+}
