@@ -57,6 +57,19 @@ export class VisitorSweeps implements JobObserver {
     });
   }
 
+  /**
+   * Like `holdRemoval`, but also waits for the other removals of the first group. It watches the job, because lookups in
+   * a loop would keep those removals from starting within their deadline on a busy machine.
+   */
+  async holdOneRemovalOf(groupSize: number): Promise<() => Promise<void>> {
+    const from = this.operations.length;
+    const release = await this.holdRemoval();
+    // A proposal is observed when it begins and when it ends.
+    const observed = () => this.operations.slice(from).filter((operation) => operation === 'propose').length;
+    await waitUntil(() => observed() >= 2 * groupSize - 1, 'the other removals have ended');
+    return release;
+  }
+
   #untilIdle(): Promise<unknown> {
     return waitUntil(() => this.#begin !== undefined, 'the sweep has ended');
   }

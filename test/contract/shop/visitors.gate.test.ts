@@ -280,11 +280,11 @@ describe('a sweep of many visitors', () => {
   });
 
   it('keeps a visitor that it has found, and that returns or logs in before its turn', async () => {
-    const release = await sweeps.holdRemoval();
+    const release = await sweeps.holdOneRemovalOf(32);
     const present = () => namesWhere(async (name) => (await idOf(name)) !== '');
-    // One of the first 32 removals is held, and the others wait for it.
-    await expect.poll(present).toHaveLength(names.length - 31);
-    const [active, linked] = (await present()) as [string, string];
+    const waiting = await present();
+    expect(waiting).toHaveLength(names.length - 31);
+    const [active, linked] = waiting as [string, string];
     await send(active);
     await send(linked, { type: 'identify', userId: 'ana' });
     await release();
@@ -295,10 +295,11 @@ describe('a sweep of many visitors', () => {
 
   it('keeps a claim that it has found, if the device is back before its turn', async () => {
     await sweeps.run(1);
-    const release = await sweeps.holdRemoval();
-    await expect.poll(() => namesWhere(hasClaim)).toHaveLength(names.length - 31);
+    const release = await sweeps.holdOneRemovalOf(32);
+    const waiting = await namesWhere(hasClaim);
+    expect(waiting).toHaveLength(names.length - 31);
     // The held removal has a deadline, so only a few devices come back.
-    const back = (await namesWhere(hasClaim)).slice(0, 3);
+    const back = waiting.slice(0, 3);
     for (const customerId of back.map((name) => ids[names.indexOf(name)]!)) {
       const identifiers = [{ kind: 'email', value: `${customerId}@example.com` }];
       await node.features.people.identify({ customerId, identifiers }, anyCall);
