@@ -11,7 +11,7 @@ const CONSEQUENCES = {
   traits: `a person's state has no room for a trait. ${FIND_THEM}`,
   'stated-fields': 'a profile has forgotten when a field was last repeated, so an older record may change it',
   unlinks: 'a customer has forgotten its oldest unlink, so `identify` may link the two again',
-  handovers: 'an email address has forgotten its earliest holder, whose late records go to the next one',
+  handovers: 'an email address has forgotten its earliest owner, whose late records go to the next one',
   withdrawals:
     "a removed person's oldest withdrawal is forgotten, so an older yes may count if the person returns",
   tombstones: 'a trashed order is forgotten, so an older webhook or file may store it',

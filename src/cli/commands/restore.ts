@@ -144,7 +144,7 @@ async function restoreOne(
   if (totals.doubtfulSales !== undefined)
     await notes.prose(
       `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +
-        'statements out, or the model refuses the move to a later buyer.',
+        'records out, or the model refuses the move to a later buyer.',
     );
   if (totals.movedEvents > 0)
     await notes.prose(

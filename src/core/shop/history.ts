@@ -12,7 +12,7 @@ const NEWS_AGE_MS_MAX = 7 * 86_400_000;
 export const OLD_FACT = {
   code: 'old-fact',
   message:
-    'This happened over a week ago, but segments take it as news, which may send mail. Load old data with `ringfold import`, with "history": true in a report, or with a write key that has --history.',
+    'This happened over a week ago, but segments treat it as new, which may send mail. Load old data with `ringfold import`, with "history": true in a report, or with a write key that has --history.',
 } as const;
 
 /** @throws INVALID_ARGUMENT while an older node could store history as news */

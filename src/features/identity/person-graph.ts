@@ -165,7 +165,7 @@ export function conflictsOf(customers: readonly CustomerIdentity[], links: reado
     if (first === undefined) firstOfGroup.set(byIdentifiers(customerId), customerId);
     else if (byHand(first) !== byHand(customerId))
       conflicts.push(
-        `only shared identifiers join the accounts ${JSON.stringify(first)} and ${JSON.stringify(customerId)}: ` +
+        `only shared identifiers join the users ${JSON.stringify(first)} and ${JSON.stringify(customerId)}: ` +
           'link them if they are one person, or unlink the customers between them',
       );
   }

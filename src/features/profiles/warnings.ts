@@ -23,23 +23,23 @@ const CAUSES = {
   'not-stored':
     'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
   outdated:
-    'These fields keep their values, because a later statement has set them. To change them, send a later time',
+    'These fields keep their values, because a later record has set them. To change them, send a later time',
   'before-redaction':
     'These fields are left out, because they were redacted after the time of this record. If a value is new, send it with a later time',
   'after-redaction':
     'These fields were redacted, and this record has set them again. If it has the redacted value, delete that at its source, and redact it again',
-  'email-deleted': "The source's account no longer has an email address, so this field is deleted",
+  'email-deleted': 'The user no longer has an email address at the source, so this field is deleted',
   'email-kept': `An empty email address may mean "unknown" here. To delete the stored one, append email-changed with ${DELETED_EMAIL}, after any pending \`ringfold upgrade\`. This field keeps its value`,
   'email-passed-on':
     'The customer has given this address up, and somebody else has taken it. Correct it at the source, or link the two if they are one person. This field is left out',
   'withdrawal-stands':
-    'These consents stay withdrawn, because the yes has no date of its own, and its source has not said no since the withdrawal. If the customer has agreed again, report that with `at`',
+    'These consents stay withdrawn, because the record does not say when they were given, and its source has not said no since the withdrawal. If the customer has agreed again, report that with `at`',
   'withdrawal-overridden':
-    'These consents are in force despite a withdrawal, because of a later yes without `at`. If that yes only repeats an old answer, report the withdrawal again without a time, and send `at` with each yes',
+    'These consents are in force despite a withdrawal, because a later record gives them without `at`. If that record only repeats an old answer, report the withdrawal again without a time, and send `at` with each consent',
   'consent-stands':
-    'These consents stay in force, because this source has no answer from the customer, and the source of the yes is unknown. If the customer has opted out, report the withdrawal',
+    'These consents stay in force, because this source has no answer from the customer, and it is unknown which source gave them. If the customer has opted out, report the withdrawal',
   'consent-overridden':
-    "These consents are withdrawn despite another source's yes, because a later list or webhook says no without a date of its own. If the customer has agreed, correct the source that says no",
+    'These consents are withdrawn although another source gave them, because a later list or webhook says no without a date of its own. If the customer has agreed, correct the source that says no',
 } as const;
 
 /** A warning about profile fields. Its message names the fields, and never their values. */

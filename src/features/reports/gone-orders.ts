@@ -11,13 +11,13 @@ const ORDER_GONE: ReportWarning = {
 const DELETION_UNDATED: ReportWarning = {
   code: 'deletion-undated',
   message:
-    'The shop has deleted an order with this id at an unknown time. This statement is older than the arrival of that deletion, so it was not stored. If the order exists, import a new export with --as-of.',
+    'The shop has deleted an order with this id at an unknown time. This record is older than the arrival of that deletion, so it was not stored. If the order exists, import a new export with --as-of.',
 };
 
 export const MAYBE_GONE: ReportWarning = {
   code: 'maybe-gone',
   message:
-    'The shop has trashed an order with this id, but the records cannot tell whether that outdates this statement. It was stored. If the order is in the trash, import it with --as-of and --on-change correct.',
+    'The shop has trashed an order with this id, but it is unknown whether that was before or after this record. The record was stored. If the order is in the trash, import it with --as-of and --on-change correct.',
 };
 
 export function keptOutResult({ keptOutAs, isDoubtful }: Screening): NodeReportResult {

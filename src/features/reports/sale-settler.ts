@@ -202,7 +202,7 @@ export class SaleSettler {
   }
 
   async #void(entry: LedgerEntry, asOfMs: number, streams: SaleStreams): Promise<BlockedSale | undefined> {
-    const stepsOut = await untilDecided('the holder of the sale', streams.context, async () => {
+    const stepsOut = await untilDecided('the customer of the sale', streams.context, async () => {
       const stream = await streams.read(entry.customerId);
       // The ledger may add a millisecond to a report's date.
       const isGivenBack = copiesIn(stream.ledger, entry).some((copy) => (copy.asOfMs ?? 0) > asOfMs + 1);

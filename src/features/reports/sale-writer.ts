@@ -134,7 +134,7 @@ class SaleWrite {
     const { report, firstSearch } = this.#request;
     this.#search = await (firstSearch ?? searchFor(this.#parts, report, this.#context));
     try {
-      if (await untilDecided('the holder of the sale', this.#context, () => this.#pass()))
+      if (await untilDecided('the customer of the sale', this.#context, () => this.#pass()))
         for (const { customerId, mark } of this.#marks) await marks.clear(customerId, [mark], this.#context);
     } catch (thrown) {
       if (this.#outcome === undefined || !marks.areKept) throw thrown;

@@ -87,7 +87,7 @@ export class Settlement {
   /** Returns undefined if the sale is finished. @throws a failure that will pass */
   async run(): Promise<BlockedSale | undefined> {
     try {
-      await untilDecided('the holder of the sale', this.#streams.context, () => this.#pass());
+      await untilDecided('the customer of the sale', this.#streams.context, () => this.#pass());
       const open = this.#open;
       return open?.stepsOut.length || open?.failure ? { ...open, entry: this.#entry } : undefined;
     } catch (thrown) {

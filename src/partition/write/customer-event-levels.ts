@@ -70,7 +70,7 @@ export function checkRestoredEventLevels(
   )
     checkFeatureLevel(level, FEATURE_LEVELS.orderTombstones, 'keep the tombstones of trashed orders');
   if (events.some(isHandover))
-    checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former holders of addresses');
+    checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former owners of addresses');
   if (
     events.some(
       (event) => event.aggregateType === SEGMENT_DEFINITIONS_AGGREGATE && hasField(event, 'initialPaths'),

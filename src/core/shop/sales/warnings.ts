@@ -37,9 +37,9 @@ export const WARNINGS = {
   moved:
     'This sale, or a part of it, was stored for another customer. It has moved to the buyer whom the source has named last.',
   'correction-stays':
-    'The order has moved to another buyer, but a correction that was appended by hand stays with the former one. Take it back there, and append it for the new buyer.',
+    'The order has moved to another buyer, but a correction that was appended by hand stays with the former one. Reverse it there, and append it for the new buyer.',
   'deletion-undated':
-    'The shop has deleted this order at an unknown time, and this statement is older than the arrival of that deletion. It was taken for a restoration. If the order is in the trash, import it with --as-of and --on-change correct.',
+    'The shop has deleted this order at an unknown time, and this record is older than the arrival of that deletion. The order counts as restored. If the order is in the trash, import it with --as-of and --on-change correct.',
   'maybe-other-customer':
     'A payment names the order number of another customer, but nothing else proves the match, so each keeps their own. If they are one person, link them.',
   'not-stored':

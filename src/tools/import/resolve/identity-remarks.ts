@@ -6,13 +6,13 @@ export const LINKED: Remark = {
   code: 'linked',
   text: (count) =>
     `${counted(count, 'link')} made between customers that the file shows to be one person. ` +
-    '`ringfold person ID` shows them, and `ringfold unlink` takes one back.',
+    '`ringfold person ID` shows them, and `ringfold unlink` removes one.',
 };
 
 export const ADDRESS_PASSED_ON: Remark = {
   code: 'address-passed-on',
   text: (count) =>
-    `Somebody had given up the email address of ${counted(count, 'record')}, so its two holders are kept apart. ` +
+    `Somebody had given up the email address of ${counted(count, 'record')}, so its former and its new owner are kept apart. ` +
     '`ringfold identifiers review` names them. If they are one person, join them with `ringfold link`.',
 };
 
@@ -20,7 +20,7 @@ export const NOT_CLAIMED: Remark = {
   code: 'address-not-claimed',
   text: (count) =>
     `Tracking and reports will not find ${counted(count, 'customer')} by the email address in the file, because that ` +
-    'needs `ringfold upgrade` and an account that is not masked. To mend it, import the file with --identify.',
+    'needs `ringfold upgrade` and an account that is not masked. To correct that, import the file with --identify.',
 };
 
 export const PAYER_NOT_STORED: Remark = {
@@ -35,9 +35,9 @@ const REASONS: Record<RefusalReason, string> = {
   blocked: 'it is on the block list',
   'shared-device': 'the device belongs to another person',
   'shared-identifier':
-    'it belongs to another account. If the two are one person, join them with `ringfold link`',
+    'it belongs to another user. If the two are one person, join them with `ringfold link`',
   unlinked: 'it belongs to a customer that was unlinked from this one',
-  'address-passed-on': 'it has passed to somebody else',
+  'address-passed-on': 'it now belongs to somebody else',
   'too-many-customers': 'the person would have too many customers',
   'too-many-devices': 'the person would have too many devices',
   'too-many-identifiers': 'the customer has too many identifiers',

@@ -63,8 +63,8 @@ export const SEVERAL_PEOPLE: Remark = {
 export const STORED_UNDER_CONTACT: Remark = {
   code: 'stored-under-contact',
   text: (count) =>
-    `${counted(count, 'order')} had another email address than the buyer's account, and stayed under that address. ` +
-    'An import with --identify gives new orders to the account.',
+    `${counted(count, 'order')} had an email address that is not the user's own, and stayed under that address. ` +
+    'An import with --identify gives new orders to the user.',
 };
 
 export const ONLY_NUMBER_SHARED: Remark = {

@@ -6,16 +6,16 @@ import type { Remark } from '../../../../sources/remark.js';
 
 const TEXTS: Record<RowRemark, Remark['text']> = {
   'withdrawal-stands': (count) =>
-    `${counted(count, 'consent')} not given: the customer has withdrawn it, and the file has no later date for the yes. ` +
+    `${counted(count, 'consent')} not given: the customer has withdrawn it, and the file has no later date for the consent. ` +
     'If the customer has agreed again, append consent-given, or import a file with the date.',
   'refusal-stands': (count) =>
-    `${counted(count, 'consent')} not given: another list or row says no, and the file has no date for the yes. ` +
+    `${counted(count, 'consent')} not given: another list or row says no, and the file has no date for the consent. ` +
     'If the customer has agreed since, append consent-given, or import a file with the date.',
   'given-after-no': (count) =>
     `${counted(count, 'consent')} given, although this list said no when it was last imported. If this file is older ` +
     'than that one, import the newer file again to withdraw it.',
   'given-again': (count) =>
-    `${counted(count, 'withdrawn consent')} given again, because the list's yes has a later date. ` +
+    `${counted(count, 'withdrawn consent')} given again, because the list has a later date for the consent. ` +
     "If the list's source did not know of the withdrawal, append consent-withdrawn.",
   'consent-stands': (count) =>
     `${counted(count, 'consent')} not withdrawn: it was given elsewhere after this list first said no. ` +
@@ -49,7 +49,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `The traits of ${counted(count, 'row')} were left out, because the cluster cannot store traits-changed. ` +
     'Run `ringfold upgrade`, or add that event to your model, and import the file again.',
   'blank-consent': (count) =>
-    `${counted(count, 'consent')} of this list not withdrawn: the cell is empty, which states nothing in a dated list. ` +
+    `${counted(count, 'consent')} of this list not withdrawn: the cell is empty, which is no answer in a dated list. ` +
     'If it means no, write "no" in it, or import the file without --as-of.',
   'older-export': (count) =>
     `${counted(count, 'change')} of a tag or note not applied, because a later export of this list or a later webhook came before.`,

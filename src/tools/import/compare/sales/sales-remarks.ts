@@ -132,7 +132,7 @@ export const PAID_BY_OTHER_ID: Remark = {
   code: 'paid-by-other-id',
   text: (count) =>
     `Two sources name different customers for ${counted(count, 'line')} of orders or payments. The money counts once: for the ` +
-    'customer who has the order, or else for the one who had it first. If the file is the later word, import it with ' +
+    'customer who has the order, or else for the one who had it first. If the file is more recent, import it with ' +
     '--as-of and --on-change correct.',
 };
 
@@ -210,7 +210,7 @@ export const DENIAL_IGNORED: Remark = {
   code: 'denial-ignored',
   text: (count) =>
     `The file lacks a stored payment, refund or cancellation of ${counted(count, 'order')}. It stays, because the ` +
-    'export may only lack the column. To take it back, import the file again with --on-change correct.',
+    'export may only lack the column. To reverse it, import the file again with --on-change correct.',
 };
 
 export const TRUNCATED: Remark = {
