@@ -89,7 +89,7 @@ export interface EventReference {
   readonly occurredAtMs: number;
 }
 
-/** @limit segments Customers in the sample of a preview. The count is then an estimate. */
+/** Customers in the sample of a preview. Past this limit, the count is an estimate, and `isExact` is false. */
 export const SAMPLED_CUSTOMERS_MAX = 2000;
 
 /** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */

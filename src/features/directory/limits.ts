@@ -1,9 +1,9 @@
 import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
 
 export const DIRECTORY_LIMITS = {
-  /** @limit directory Customers in a search result. The answer has `"hasMore": true`. */
+  /** Customers in a search result. Past this limit, the answer has `hasMore`. */
   searchMatchesMax: 20,
-  /** @limit directory Names that a search for several words compares. The answer has `"hasMore": true`. */
+  /** Names that a search for several words compares. Past this limit, the answer has `hasMore`. */
   searchedNamesMax: 20_000,
   /** The memory for one count. `HEAP_PERCENT_MAX` documents it. */
   personListBytesMax: HEAP_SHARE_BYTES,

@@ -20,7 +20,7 @@ import { readRow } from './person-row.js';
 import type { Order, Place } from './sort-order.js';
 
 const READS_AT_ONCE = 16;
-/** @limit directory Time that a page of persons waits for one person's orders. The row then has no net sales. */
+/** @limit people Time that a page of persons waits for one person's orders. The row then has no net sales. */
 const ORDERS_MS_MAX = 3000;
 /**
  * A page token holds the sort key, the direction, the currency, the sort value and id of the last listed person, and

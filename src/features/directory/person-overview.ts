@@ -7,7 +7,7 @@ import type { Reading } from '../reading/reading.js';
 import type { Readings } from '../reading/readings.js';
 import type { NodeSegments } from '../segments/node-segments.js';
 
-/** @limit people Further aggregates that one `person` call includes. `INVALID_ARGUMENT`. */
+/** Further aggregates that one `person` call includes. Past this limit, the error is `INVALID_ARGUMENT`. */
 const INCLUDED_AGGREGATES_MAX = 16;
 
 /** Reads each part through its own call, so the right, the mask and the read log of that call apply. All share a reading. */

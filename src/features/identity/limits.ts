@@ -6,17 +6,17 @@ export const IDENTITY_LIMITS = {
    */
   anonymousCustomersMax: 1000,
   /**
-   * Concurrent links can pass the two limits above, but hardly this one.
-   * @limit people Linked customers that one call visits. `REQUEST_TOO_LARGE`. Unlink some.
+   * Linked customers that one call visits. Past this limit, the error is `REQUEST_TOO_LARGE`. Concurrent links can
+   * pass the two limits above, but hardly this one.
    */
   walkedCustomersMax: 4000,
   /** @limit people Identifiers of a customer. Further ones are refused, and listed for review. */
   identifiersMax: 100,
-  /** @limit people Identifiers in one call of `identify`. `INVALID_ARGUMENT`. */
+  /** Identifiers in one call of `identify`. Past this limit, the error is `INVALID_ARGUMENT`. */
   identifiersPerCallMax: 16,
   /** @limit people Length of an identifier. It is refused as junk. */
   identifierLengthMax: 320,
-  /** @limit people Length of the evidence for a link. `INVALID_ARGUMENT`. */
+  /** Length of the evidence for a link. Past this limit, the error is `INVALID_ARGUMENT`. */
   evidenceLengthMax: 500,
   /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
   refusalsMax: 100,

@@ -1,13 +1,13 @@
 export const SEGMENT_LIMITS = {
   /** @limit common Segments in a cluster. `INVALID_ARGUMENT`. Delete one. */
   segmentsMax: 100,
-  /** @limit segments Length of a segment's name. `INVALID_ARGUMENT`. */
+  /** Length of a segment's name. Past this limit, the error is `INVALID_ARGUMENT`. */
   nameLengthMax: 64,
   /** @limit segments Size of a condition as JSON. `REQUEST_TOO_LARGE`. Tag the customers instead of listing values. */
   conditionBytesMax: 16 * 1024,
-  /** @limit segments Levels of `all`, `any` and `not` in a condition. `INVALID_ARGUMENT`. */
+  /** Levels of `all`, `any` and `not` in a condition. Past this limit, the error is `INVALID_ARGUMENT`. */
   depthMax: 16,
-  /** @limit segments Conditions in one segment, with `all`, `any` and `not`. `INVALID_ARGUMENT`. */
+  /** Conditions in one segment, with `all`, `any` and `not`. Past this limit, the error is `INVALID_ARGUMENT`. */
   conditionsMax: 100,
   /**
    * @limit segments Events that the `did` and `netSales` conditions of all segments read for one person. Later conditions may read 1 % more
@@ -25,7 +25,7 @@ export const SEGMENT_LIMITS = {
   listedEventsMax: 20,
   /** Size of the traits in one page of members. Past this limit, the page has fewer members. */
   pageTraitsBytesMax: 2 * 1024 * 1024,
-  /** @limit segments Time by which the count and the list of members can lag. The segment's `problem` then says so. */
+  /** Time by which the count and the list of members can lag. Past this limit, the segment's `problem` says so. */
   behindMsMax: 60_000,
   /**
    * Time for the sample of a preview. Past this limit, the sample is smaller. If all customers fit into the sample,

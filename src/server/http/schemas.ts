@@ -247,7 +247,11 @@ export const SearchResult = named(
   'SearchResult',
   z.object({
     customers: listOf(FoundCustomer),
-    hasMore: z.boolean(),
+    hasMore: z
+      .boolean()
+      .describe(
+        'More customers may match. A search returns at most 20, and compares at most 20,000 names if it has several words.',
+      ),
     failures: names.describe('Why the result may be incomplete.'),
     building: names.describe('The indexes that are still being built. Ask again for their matches.'),
     buildProgress: z
