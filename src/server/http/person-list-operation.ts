@@ -12,14 +12,28 @@ export function listPersons({ calls }: HttpEnvironment): Operation {
     id: 'listPersons',
     method: 'GET',
     path: '/v1/persons',
-    summary: "Count and sort all persons, or a segment's",
+    summary: "List all persons, or a segment's, with their contact data and sums",
     description:
-      'The node reads every person, and reuses the count and the order for a while. The rows of a page are always current. ' +
+      'Linked customers are one row. For example, `?sort=net-sales&descending=true&currency=EUR&limit=10` lists the ten best buyers.\n\n' +
+      'To count and sort, the node reads every person. It reuses that count for 30 times as long as it took, unless it took under 200 ms. ' +
+      'So a new person can be missing, and the order can be out of date; `countedAt` gives their time. The rows themselves are always current.\n\n' +
+      'If the first count takes over a second, the status is 503. Keep asking, because a count pauses after 5 seconds without a request. ' +
+      'A segment that is being built gets 503 too, and an unknown one 404.\n\n' +
+      'A page can have fewer rows than `limit`, so continue until there is no `nextPageToken`. Send the same parameters with each page. ' +
       'To get each person once while data changes, sort by `id`.',
     rights: '`--read customer`, and the rights to read the segment',
     parameters: {
-      segment: z.string().min(1).optional().describe('Only its members. Each is checked again for its page.'),
-      sort: z.enum(PERSON_SORTS).default('id').describe('Persons without a value come last.'),
+      segment: z
+        .string()
+        .min(1)
+        .optional()
+        .describe("Lists only this segment's members. Each is checked again for its page."),
+      sort: z
+        .enum(PERSON_SORTS)
+        .default('id')
+        .describe(
+          '`orders` is the number of orders, and `last-order` the time of the latest. `net-sales`, `paid` and `ordered` are the sums in `spend`. Persons without a value come last.',
+        ),
       descending: z.boolean().default(false).describe('Start with the highest value.'),
       currency: z
         .string()
@@ -35,7 +49,9 @@ export function listPersons({ calls }: HttpEnvironment): Operation {
       partial: z
         .boolean()
         .default(false)
-        .describe('During the first count, answer with the persons so far instead of status 503.'),
+        .describe(
+          'During the first count, answer with the persons so far instead of status 503. That answer has no `nextPageToken`.',
+        ),
       ...PAGE,
     },
     answer: PersonPage,

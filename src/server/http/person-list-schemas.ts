@@ -9,10 +9,13 @@ export const traits = z
 export const ListedPerson = named(
   'ListedPerson',
   z.object({
-    id: z.string(),
-    customerIds: names,
-    name: z.string().optional(),
-    email: z.string().optional(),
+    id: z.string().describe('The person id. It is one of `customerIds`, and can change with a link.'),
+    customerIds: names.describe("The person's linked customers."),
+    name: z.string().optional().describe('Absent if it is unknown or masked, like `email` and `phone`.'),
+    email: z
+      .string()
+      .optional()
+      .describe('If the segment requires a consent, this and `phone` belong to the customer who gave it.'),
     phone: z.string().optional(),
     traits,
     lastSeenAt: time
@@ -28,8 +31,8 @@ export const ListedPerson = named(
     spend: listOf(
       z.object({
         currency: z.string(),
-        orderedMinor: z.number().describe('Without cancellations.'),
-        paidMinor: z.number().describe('After refunds.'),
+        orderedMinor: z.number().describe('The totals of all orders, less cancellations.'),
+        paidMinor: z.number().describe('All payments, less refunds.'),
         netSalesMinor: z
           .number()
           .optional()
@@ -37,7 +40,9 @@ export const ListedPerson = named(
             'The net sales of all orders. Absent if the person has refunds and the orders cannot be read in full.',
           ),
       }),
-    ).optional(),
+    )
+      .optional()
+      .describe('The sums in each currency, in its minor unit, such as cents.'),
   }),
 );
 
@@ -46,7 +51,7 @@ export const PersonPage = named(
   z.object({
     persons: listOf(ListedPerson),
     nextPageToken,
-    count: count.describe('The persons in all pages.'),
+    count: count.describe('The number of persons in all pages, at `countedAt`.'),
     countedAt: time
       .optional()
       .describe('The time of the count and the order. Absent if the answer is `partial`.'),
