@@ -13,28 +13,32 @@ export type { Order, OrderItem, ReportResult, ReportWarning };
 type Optional<Value> = Value | null | undefined;
 
 export interface ReportedOrder {
+  /** `#1002` and `1002` are the same id. */
   id: string;
+  /** Without it, the order counts from its arrival. */
   placedAt?: Optional<Date | string>;
   currency: string;
   totalMinor: number;
-  /** Default: the sum of the items' quantities. */
+  /** Default: the sum of the items' quantities, or 1 for a new order without items. */
   itemCount?: Optional<number>;
   items?: Optional<readonly OrderItem[]>;
   /** All payments so far. Absent: unknown. */
   paidMinor?: Optional<number>;
   /** All refunds so far. Absent: unknown. */
   refundedMinor?: Optional<number>;
-  /** Absent: the order is not cancelled. */
+  /** Absent: the order is not cancelled. So a later report without it reopens the order. */
   cancelledAt?: Optional<Date | string>;
   /** The provider's id of the order's payment. */
   paymentId?: Optional<string>;
 }
 
 export interface ReportedPayment {
+  /** The provider's id, without spaces, commas or plus signs. */
   id: string;
   paidAt?: Optional<Date | string>;
   currency: string;
   amountMinor: number;
+  /** The order that it pays. */
   orderId?: Optional<string>;
   /** All refunds of this payment so far. Absent: unknown. */
   refundedMinor?: Optional<number>;
@@ -43,11 +47,14 @@ export interface ReportedPayment {
 }
 
 export interface ReportedRefund {
+  /** The provider's id, without spaces, commas or plus signs. */
   id: string;
   refundedAt?: Optional<Date | string>;
   currency: string;
   amountMinor: number;
+  /** The payment that it refunds. */
   paymentId?: Optional<string>;
+  /** The order that it belongs to. */
   orderId?: Optional<string>;
 }
 
@@ -76,7 +83,7 @@ interface ReportOrigin {
   shop?: Optional<string>;
   customerId?: Optional<string>;
   email?: Optional<string>;
-  /** True for old data. Its events count as imported, so they cause only backfills. False says that it is news. */
+  /** True for old data. Its events count as imported, so they cause only backfills. False says that it is only late. */
   history?: Optional<boolean>;
 }
 

@@ -20,20 +20,24 @@ const providerId = anyId.regex(/^[^\s,+]+$/, 'must have no space, comma or plus 
 const RESERVED_SOURCES = [TRACKING_SOURCE, 'append', 'file'];
 
 export const orderSchema = z.strictObject({
-  id: orderId,
-  placedAt: time.nullish(),
+  id: orderId.describe('`#1002` and `1002` are the same id.'),
+  placedAt: time.nullish().describe('Without it, the order counts from its arrival.'),
   currency,
   totalMinor: minor,
-  itemCount: itemCount.nullish().describe("Default: the sum of the items' quantities."),
+  itemCount: itemCount
+    .nullish()
+    .describe("Default: the sum of the items' quantities, or 1 for a new order without items."),
   items: items.unwrap().nullish(),
   paidMinor: minor.nullish().describe('All payments so far. Absent: unknown.'),
   refundedMinor: minor.nullish().describe('All refunds so far. Absent: unknown.'),
-  cancelledAt: time.nullish().describe('Absent: the order is not cancelled.'),
+  cancelledAt: time
+    .nullish()
+    .describe('Absent: the order is not cancelled. So a later report without it reopens the order.'),
   paymentId: providerId.nullish().describe("The provider's id of the order's payment."),
 });
 
 export const paymentSchema = z.strictObject({
-  id: providerId,
+  id: providerId.describe("The provider's id."),
   paidAt: time.nullish(),
   currency,
   amountMinor: minor,
@@ -43,7 +47,7 @@ export const paymentSchema = z.strictObject({
 });
 
 export const refundSchema = z.strictObject({
-  id: providerId,
+  id: providerId.describe("The provider's id."),
   refundedAt: time.nullish(),
   currency,
   amountMinor: minor,

@@ -19,7 +19,9 @@ export const Order = named(
     refundedMinor: sum,
     netSalesMinor: sum.describe('The total, less the greater of cancelled and refunded.'),
     itemCount: sum,
-    sources: names.describe('Empty for a masked account.'),
+    sources: names.describe(
+      'The named sources, and `append` or `file` for the others. Empty for a masked account.',
+    ),
     isDoubtful: z
       .boolean()
       .describe(
