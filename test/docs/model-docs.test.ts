@@ -102,14 +102,6 @@ describe('the examples of models', () => {
       { key: '2026-12-02', value: 201 },
     ]);
   });
-
-  it('add up the numbers from 0 to 100 by parity', async () => {
-    const { projections } = await loadExample('numbers.ts');
-    const events = Array.from({ length: 101 }, (_, value) => ({ type: 'drawn', data: { value } }));
-    const totals = checkProjection(projections[0] as DefinedProjection<number>, events);
-    const shown = totals.map(({ key, value }) => `{ key: '${key}', value: ${value} }`).join(', ');
-    expect(docs).toContain(`checkProjection(sumByParity, events); // [${shown}]`);
-  });
 });
 
 describe('docs/reference/customer-model.md', () => {

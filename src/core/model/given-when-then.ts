@@ -53,6 +53,9 @@ export interface Outcome<State> {
  * Each event is folded twice, from the state in memory and from its JSON, and the results must be equal. A failing fold,
  * rule or stage fails the test, and so does an invalid `history`. None of these counts as a refusal.
  *
+ * The first event is recorded at 2026-01-01T00:00:00Z, and each further one a second later. The customer id is
+ * `customer`. Size limits and timeouts do not apply. A `when` without an assertion causes an unhandled rejection.
+ *
  * @param history the events that are stored already. The upcasters convert an event of an older `version`, but the
  *   schema does not check it, as on a node. They pass no stages and no rules.
  * @param options.intake the stages that the events of `when` pass, as the model file exports them
