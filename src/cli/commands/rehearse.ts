@@ -55,7 +55,26 @@ This command changes nothing. It lists the states that differ, then what would
 happen to segments, masks, views and appends, and whether the deployment needs
 two steps. With --json it prints one line for each state, then the totals.
 Exit code 9: some states differ, or another change needs a look.
-Exit code 1: a lookup or a segment would fail, or a mask would be lost.`;
+Exit code 1: a lookup or a segment would fail, or a mask would be lost.
+
+Fields of "totals":
+  states, events, different, failing, seconds   counts, and the duration
+  missingAggregates, newAggregates              aggregates that are gone or new
+  sameStateVersion  aggregates that need a higher stateVersion
+  warnings          the number of findings, except "Views that would be built"
+                    and "Other changes"
+  deployment        one-step, two-steps, second-step, incompatible or unknown
+  changes           each difference between the models: aggregate, kind,
+                    message, and fields that depend on the kind
+  failingSegments   segment, reason
+  rebuiltSegments   names
+  unchecked         what, reason
+  refusedAppends    aggregate, event, count, latest, and a cause:
+    version         the new version's schema refuses it. This affects only
+                    programs that name no version
+    schema          the schema refuses it, even after upcasting
+    stage           a new or changed stage drops it, or fails
+    rule            its rule refuses it, on the state after the earlier events`;
 
 async function rehearse(
   session: Session,
