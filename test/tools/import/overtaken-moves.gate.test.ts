@@ -11,36 +11,55 @@ beforeEach(async () => {
 });
 afterEach(() => shop.close());
 
+const [ANA, BEN] = ['ana@example.com', 'ben@example.com'];
 const NOTE = { type: 'note-added', data: { text: 'hello' } };
+const [EARLIER, LATER] = ['2024-11-01T00:00:00Z', '2024-11-02T00:00:00Z'];
+const NOTHING = { orders: 0, placed: 0, paid: 0, refunded: 0 };
 
-/** Runs `overtake` between the import's plan and its first write. */
-async function importOvertaken(stdin: string, overtake: () => Promise<unknown>): Promise<void> {
+/** Runs `beforeWrite` before each of the import's writes, which count from 0. Returns how many appends have conflicted. */
+async function importOvertaken(stdin: string, beforeWrite: (place: number) => unknown): Promise<number> {
   const client = connect({ address: shop.node.address });
   const appendMany = client.appendMany.bind(client);
-  let overtaking: Promise<unknown> | undefined;
+  let [writeCount, conflictCount] = [0, 0];
   client.appendMany = async (items, options) => {
-    overtaking ??= overtake();
-    await overtaking;
-    return await appendMany(items, options);
+    await beforeWrite(writeCount++);
+    const outcomes = await appendMany(items, options);
+    conflictCount += outcomes.filter(({ ok }) => !ok).length;
+    return outcomes;
   };
-  const words = ['import', '-', '--as-of', '2024-11-02T00:00:00Z', '--on-change', 'correct'];
+  const words = ['import', '-', '--as-of', LATER, '--on-change', 'correct'];
   expect(await run(words, { stdin, connect: () => client })).toMatchObject({ exitCode: 0 });
+  return conflictCount;
 }
+
+const addNotes = (customerId: string, count: number) =>
+  shop.client.append(customerId, new Array(count).fill(NOTE));
 
 it.for(['former', 'new'] as const)(
   'all parts of the order move, however many events the %s buyer gets',
   async (which) => {
     for (let count = 1; count <= 6; count++) {
       const buyers = { former: `ana${count}@example.com`, new: `ben${count}@example.com` };
-      const orderOf = (email: string) => table([shopifyOrder(email, count, 50, { 'Refunded Amount': 10 })]);
-      await shop.import(orderOf(buyers.former), '--as-of', '2024-11-01T00:00:00Z');
-      await importOvertaken(orderOf(buyers.new), () =>
-        shop.client.append(buyers[which], new Array(count).fill(NOTE)),
-      );
+      const orderOf = (email: string) => table([shopifyOrder(email, count, 50)]);
+      await shop.import(orderOf(buyers.former), '--as-of', EARLIER);
+      // Only the store has the refund, so the file cannot bring it back.
+      const refund = { orderId: `#${count}`, amount: { amountMinor: 1000, currency: 'EUR' } };
+      await shop.client.append(buyers.former, { type: 'payment-refunded', data: refund });
+      await importOvertaken(orderOf(buyers.new), (place) => place === 0 && addNotes(buyers[which], count));
       expect([await shop.sums(buyers.former), await shop.sums(buyers.new)], `${count} events`).toMatchObject([
-        { orders: 0, placed: 0, paid: 0, refunded: 0 },
+        NOTHING,
         { orders: 1, placed: 50, paid: 50, refunded: 10 },
       ]);
     }
   },
 );
+
+it('an order leaves its former buyer although only its billing name has to be sent again', async () => {
+  const named = (email: string, name: string) => shopifyOrder(email, 2, 50, { 'Billing Name': name });
+  const unpaid = { 'Financial Status': 'pending', 'Paid at': '', 'Outstanding Balance': 20 };
+  await shop.import(table([named(ANA, 'Ana')]), '--as-of', EARLIER);
+  // The first two notes let the second order match by chance. The next two make its name conflict again.
+  const file = table([shopifyOrder(BEN, 1, 20, unpaid), named(BEN, 'Ben')]);
+  await importOvertaken(file, (place) => place < 2 && addNotes(BEN, 2));
+  expect([await shop.sums(ANA), await shop.sums(BEN)]).toMatchObject([NOTHING, { placed: 70, paid: 50 }]);
+});

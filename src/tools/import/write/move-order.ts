@@ -7,7 +7,10 @@ import { type NumberedAppend, type SourceRecord, streamOf } from '../imported-ap
  *
  * Expected revisions do not ensure that: an append can succeed after its predecessor has failed, if another writer has
  * added as many events. A payment would then be lost, or stay with a customer whom no search finds, because its order
- * has left. A move out that is not sent gets no fate, since the failed append stands for its record.
+ * has left.
+ *
+ * A move out that is not sent shares the conflict of its record or stream, so that its line is compared again. After
+ * another failure it gets no fate, since the failed append stands for its record.
  */
 export async function sendMovesInOrder(
   batch: readonly NumberedAppend[],
@@ -15,14 +18,29 @@ export async function sendMovesInOrder(
 ): Promise<Fates> {
   if (!batch.some(({ isMoveOut }) => isMoveOut)) return await send(batch);
   const fates: Fates = new Map();
-  const failedRecords = new Set<SourceRecord>();
+  /** The first failure of each record. */
+  const failures = new Map<SourceRecord, RingfoldError>();
+  const conflictsByStream = new Map<string, RingfoldError>();
+  const recordFailure = (append: NumberedAppend, error: RingfoldError) => {
+    if (!failures.has(append.record)) failures.set(append.record, error);
+    if (error.code !== 'REVISION_CONFLICT') return;
+    conflictsByStream.set(streamOf(append), error);
+    fates.set(append, error);
+  };
   for (let left = batch; left.length > 0; ) {
     const { wave, later } = nextWave(left);
     for (const [append, fate] of await send(wave)) {
       fates.set(append, fate);
-      if (fate instanceof RingfoldError) failedRecords.add(append.record);
+      if (fate instanceof RingfoldError) recordFailure(append, fate);
     }
-    left = later.filter(({ isMoveOut, record }) => !isMoveOut || !failedRecords.has(record));
+    const sendable: NumberedAppend[] = [];
+    for (const append of later) {
+      const error =
+        append.isMoveOut && (failures.get(append.record) ?? conflictsByStream.get(streamOf(append)));
+      if (error) recordFailure(append, error);
+      else sendable.push(append);
+    }
+    left = sendable;
   }
   return fates;
 }
