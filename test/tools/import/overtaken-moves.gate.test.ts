@@ -63,3 +63,12 @@ it('an order leaves its former buyer although only its billing name has to be se
   await importOvertaken(file, (place) => place < 2 && addNotes(BEN, 2));
   expect([await shop.sums(ANA), await shop.sums(BEN)]).toMatchObject([NOTHING, { placed: 70, paid: 50 }]);
 });
+
+it("the import's own batches do not keep overtaking each other at one former buyer", async () => {
+  const buyers = Array.from({ length: 24 }, (_, at) => `buyer${at}@example.com`);
+  await shop.import(table(buyers.map((_, at) => shopifyOrder(ANA, at + 1, 50))), '--as-of', EARLIER);
+  const file = table(buyers.map((email, at) => shopifyOrder(email, at + 1, 50)));
+  // A batch conflicts once at most: after it has waited for another one. It has at least one order.
+  expect(await importOvertaken(file, () => undefined)).toBeLessThan(buyers.length);
+  expect(await shop.sums(ANA)).toMatchObject(NOTHING);
+});

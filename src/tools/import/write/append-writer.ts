@@ -26,6 +26,7 @@ import type { NumberedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
 import { DeduplicatingWriter } from './deduplicating-writer.js';
 import { ExportRestorer } from './export-restorer.js';
+import { FormerHolderLocks, type Lock } from './former-holder-locks.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
 import { ValueRepairer } from './invalid-fields/value-repairer.js';
@@ -52,6 +53,7 @@ export class AppendWriter {
   /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
   readonly #refusedOrders = new RefusedOrders();
+  readonly #locks = new FormerHolderLocks();
 
   constructor(
     store: ImportStore,
@@ -83,12 +85,21 @@ export class AppendWriter {
     await this.#writer.applyOnRemovedExportLines(removed, fates);
     await this.#repairer.repair(others);
     await this.#sideFields.repair(others);
-    let left: readonly NumberedAppend[] = others.filter(hasContent);
+    await this.#locks.during((lock) => this.#writeInRounds(others.filter(hasContent), fates, lock));
+    await this.#sales.retractNames(others);
+    await this.#statements.write(this.#lists.statementsOf(others), fates);
+    await this.#statements.stateWithdrawals(fates, this.#people?.identities);
+    await this.#statements.restoreAfter(fates, this.#people?.identities);
+    return fates;
+  }
+
+  async #writeInRounds(batch: readonly NumberedAppend[], fates: Fates, lock: Lock): Promise<void> {
+    let left = batch;
     const written = new Set<NumberedAppend>();
     let perStreamMax = left.length;
     for (let round = 1; left.length > 0; ) {
       const sent = firstOfEachStream(left, perStreamMax);
-      const again = await this.#compareAndAppend(sent, fates, written, round < COMPARISONS_MAX);
+      const again = await this.#compareAndAppend(sent, fates, written, round < COMPARISONS_MAX, lock);
       const done = new Set(sent);
       for (const append of again) done.delete(append);
       left = left.filter((append) => !done.has(append));
@@ -97,11 +108,6 @@ export class AppendWriter {
       // and sending them all each time would take quadratic time.
       perStreamMax = Math.max(RETRIED_APPENDS_MIN, 2 * done.size);
     }
-    await this.#sales.retractNames(others);
-    await this.#statements.write(this.#lists.statementsOf(others), fates);
-    await this.#statements.stateWithdrawals(fates, this.#people?.identities);
-    await this.#statements.restoreAfter(fates, this.#people?.identities);
-    return fates;
   }
 
   /**
@@ -113,6 +119,7 @@ export class AppendWriter {
     fates: Fates,
     written: Set<NumberedAppend>,
     mayRepeat: boolean,
+    lock: Lock,
   ): Promise<NumberedAppend[]> {
     const originals = new Map<NumberedAppend, NumberedAppend>();
     let toSend = batch.filter((append) => !this.#refusedOrders.excludes(append));
@@ -131,6 +138,7 @@ export class AppendWriter {
       });
     }
     if (toSend.length === 0) return [];
+    await lock(toSend);
     const overtaken = new Set<NumberedAppend>();
     const changedStreams = new Set<string>();
     const outcomes = await sendMovesInOrder(toSend, (wave) => this.#writer.append(wave));
