@@ -32,6 +32,16 @@ export async function withFacts<Result>(work: () => Result): Promise<Result> {
   }
 }
 
+/** As `withFacts`, but without a promise if no fact is missing. */
+export function withFactsAtOnce<Result>(work: () => Result): Result | Promise<Result> {
+  try {
+    return work();
+  } catch (thrown) {
+    if (!(thrown instanceof MissingFact) || thrown.fetched === undefined) throw thrown;
+    return thrown.fetched.then(() => withFacts(work));
+  }
+}
+
 /** Turns a fact that could not be fetched into undefined. */
 export function unlessMissing(thrown: unknown): undefined {
   if (!(thrown instanceof MissingFact)) throw thrown;

@@ -3,9 +3,11 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { EventTypes } from '../../core/shop/state-dependencies.js';
 import { flatMap } from '../../lib/collections/flat-map.js';
+import type { TimeSlice } from '../../ports/time-slice.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import type { PersonAtHand } from '../identity/person-at-hand.js';
 import { isKnown } from '../identity/person-graph.js';
+import { MissingFact } from '../reading/missing-fact.js';
 import { ActivitySummary } from './activity-type-overflow.js';
 import { type KnownVerdict, knownVerdict } from './cached-verdicts.js';
 import { lastWithdrawalIn } from './consented-contact.js';
@@ -25,9 +27,33 @@ import type { EventPredicate } from './predicate.js';
 /** The facts of several times share a person, and so its sales, if no event was recorded in between. */
 const SALES = new WeakMap<PersonAtHand, SaleFacts>();
 
+const NONE: readonly never[] = [];
+
+/** Lets other work run between the conditions of one person. Each condition is short, but there can be thousands. */
+export class ConditionPauses {
+  readonly #slice: TimeSlice;
+  /** An evaluation starts again after a pause, so it must decide a condition before the next one. */
+  #hasProgress = false;
+
+  constructor(slice: TimeSlice) {
+    this.#slice = slice;
+  }
+
+  /** @throws MissingFact until the next time slice, if this one is over */
+  run(evaluate: () => Verdict): Verdict {
+    if (this.#hasProgress && this.#slice.isOver) {
+      this.#hasProgress = false;
+      throw new MissingFact('the next time slice', this.#slice.next());
+    }
+    const verdict = evaluate();
+    this.#hasProgress = true;
+    return verdict;
+  }
+}
+
 /**
- * The facts of a person whose streams are short and in memory. It fetches nothing: after a `MissingFact`, the work must
- * be done in a reading.
+ * The facts of a person whose streams are short and in memory. It fetches nothing: after a `MissingFact` other than a
+ * pause, the work must be done in a reading.
  */
 export class FactsAtHand implements PersonFacts {
   readonly customers: readonly CustomerIdentity[];
@@ -35,13 +61,20 @@ export class FactsAtHand implements PersonFacts {
   readonly verdicts = new Map<Leaf, KnownVerdict>();
   readonly memberships: PersonFacts['memberships'];
   readonly #person: PersonAtHand;
+  readonly #pauses: ConditionPauses | undefined;
   #earlier: Map<string, FactsAtHand> | undefined;
 
-  constructor(person: PersonAtHand, nowMs: number, memberships: PersonFacts['memberships']) {
+  constructor(
+    person: PersonAtHand,
+    nowMs: number,
+    memberships: PersonFacts['memberships'],
+    pauses?: ConditionPauses,
+  ) {
     this.#person = person;
     this.customers = person.customers;
     this.nowMs = nowMs;
     this.memberships = memberships;
+    this.#pauses = pauses;
   }
 
   get isKnown(): boolean {
@@ -56,12 +89,28 @@ export class FactsAtHand implements PersonFacts {
     const key = partKey(timeMs, part);
     this.#earlier ??= new Map();
     if (!this.#earlier.has(key))
-      this.#earlier.set(key, new FactsAtHand(this.#person.at(timeMs, part), timeMs, this.memberships));
+      this.#earlier.set(
+        key,
+        new FactsAtHand(this.#person.at(timeMs, part), timeMs, this.memberships, this.#pauses),
+      );
     return this.#earlier.get(key)!;
   }
 
   remembered(leaf: Leaf, evaluate: () => Verdict): Verdict {
-    const verdict = evaluate();
+    const known = this.verdicts.get(leaf);
+    if (known !== undefined) {
+      const { holds, untilMs } = known;
+      return {
+        kind: leaf.kind,
+        text: leaf.text,
+        holds,
+        untilMs,
+        value: undefined,
+        events: NONE,
+        parts: NONE,
+      };
+    }
+    const verdict = this.#pauses?.run(evaluate) ?? evaluate();
     this.verdicts.set(leaf, knownVerdict(leaf, verdict, this.nowMs));
     return verdict;
   }

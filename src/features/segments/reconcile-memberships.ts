@@ -4,19 +4,20 @@ import type { CallContext } from '../../core/customer-store.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import type { Trigger } from '../../core/shop/segment-trigger.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { identity } from '../identity/aggregates.js';
 import { areLinked } from '../identity/customer-identities.js';
 import { fetchPerson, type WantedOfPerson } from '../identity/fetch-person.js';
 import { isKnown } from '../identity/person-graph.js';
 import { type FirstStream, storedPerson } from '../identity/person-reading.js';
-import { unlessMissing, withFacts } from '../reading/missing-fact.js';
+import { unlessMissing, withFacts, withFactsAtOnce } from '../reading/missing-fact.js';
 import type { Reading } from '../reading/reading.js';
 import type { Dependency } from '../reading/result-cache.js';
 import { unchanged } from '../reserved-streams.js';
 import { isAdditive } from './cached-verdicts.js';
 import type { DefinitionStore, Definitions } from './definitions.js';
 import { cacheEvaluation, validEvaluation } from './evaluation-cache.js';
-import { FactsAtHand } from './facts-at-hand.js';
+import { ConditionPauses, FactsAtHand } from './facts-at-hand.js';
 import { type BuildOf, MembershipPlan, type SegmentEvent, type Stream } from './membership-plan.js';
 import type { FactSources, PersonFacts } from './person-facts.js';
 import { ReadingFacts } from './reading-facts.js';
@@ -131,9 +132,9 @@ async function planAtHand(evaluation: Evaluation): Promise<Reconciliation | Reco
     context,
   );
   if (fetched === undefined) return undefined;
-  const facts = new FactsAtHand(fetched.person, services.clock.nowMs(), () =>
-    fetched.reserved(segmentEvents),
-  );
+  const { clock } = services;
+  const pauses = new ConditionPauses(new TimeSlice(clock, 'segmentFacts', context));
+  const facts = new FactsAtHand(fetched.person, clock.nowMs(), () => fetched.reserved(segmentEvents), pauses);
   const planned = Reconciliation.begin(evaluation, definitions, facts.firstStream(), {
     facts,
     isAtHand: true,
@@ -141,7 +142,8 @@ async function planAtHand(evaluation: Evaluation): Promise<Reconciliation | Reco
     dependencies: () => fetched.dependencies(typesBehind(facts)),
   });
   try {
-    if (planned instanceof Reconciliation) planned.plan.decide();
+    const decided = planned instanceof Reconciliation && withFactsAtOnce(() => planned.plan.decide());
+    if (decided instanceof Promise) await decided;
     return planned;
   } catch (thrown) {
     return unlessMissing(thrown);

@@ -4,6 +4,7 @@ import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import type { Model } from '../../../src/core/model/model.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { countingScheduler } from '../../support/counting-scheduler.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { peopleOf } from '../../support/people.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
@@ -12,8 +13,7 @@ import { aGet, anAppend, anEvent, anOrder } from '../../support/store-requests.j
 const ADDRESS = 'jo@example.com';
 const agrees = anEvent('consent-given', { purpose: 'news' });
 
-async function openShop(model: Model, store = new MemoryStore()) {
-  const clock = movableClock();
+async function openShop(model: Model, store = new MemoryStore(), clock = movableClock()) {
   const node = await openTestNode({ model, clock, store, settings: { partitions: 1 } });
   onTestFinished(() => node.close());
   await node.start({ client: 'node:1', control: 'node:2' });
@@ -177,6 +177,38 @@ it('segments that change together share the facts of an earlier time', async () 
   const parsedCount = parsed.count;
   expect(await changes('ana')).toHaveLength(segmentCount);
   expect(parsedCount).toBeLessThan(segmentCount * orderCount);
+});
+
+it('other work runs between the conditions of one person, in a build and after an append', async () => {
+  const [conditionCount, orderCount] = [40, 60];
+  const clock = { ...movableClock(), scheduler: countingScheduler(1) };
+  const { append, built, settled, changes } = await openShop(builtInModel, new MemoryStore(), clock);
+  await append('ana', ...Array.from({ length: orderCount }, (_, at) => anOrder(`${at}`)));
+  const any = Array.from({ length: conditionCount }, (_, at) => ({
+    did: 'order-placed',
+    where: { orderId: `late-${at}` },
+  }));
+
+  // Each condition parses every order.
+  const parsed = countCalls('parse');
+  async function mostParsedInOneTurn(work: Promise<unknown>): Promise<number> {
+    let [most, isDone] = [0, false];
+    const done = work.finally(() => {
+      isDone = true;
+    });
+    while (!isDone) {
+      parsed.count = 0;
+      await new Promise(setImmediate);
+      most = Math.max(most, parsed.count);
+    }
+    await done;
+    return most;
+  }
+  const parsedMax = (conditionCount * orderCount) / 3;
+  expect.soft(await mostParsedInOneTurn(built('late', { any }))).toBeLessThan(parsedMax);
+  const appended = append('ana', anOrder(`late-${conditionCount - 1}`)).then(() => settled('late'));
+  expect.soft(await mostParsedInOneTurn(appended)).toBeLessThan(parsedMax);
+  expect(await changes('ana')).toEqual(['entered late']);
 });
 
 function countCalls(name: 'parse' | 'stringify') {

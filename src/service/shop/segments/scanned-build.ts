@@ -10,9 +10,10 @@ import { segmentEvents } from '../../../core/model/segment-events.js';
 import type { Trigger } from '../../../core/shop/segment-trigger.js';
 import { headOf } from '../../../core/stream/records.js';
 import { PersonAtHand } from '../../../features/identity/person-at-hand.js';
+import { withFactsAtOnce } from '../../../features/reading/missing-fact.js';
 import { unchanged } from '../../../features/reserved-streams.js';
 import type { Definitions } from '../../../features/segments/definitions.js';
-import { FactsAtHand } from '../../../features/segments/facts-at-hand.js';
+import { ConditionPauses, FactsAtHand } from '../../../features/segments/facts-at-hand.js';
 import { MembershipPlan, type SegmentEvent } from '../../../features/segments/membership-plan.js';
 import type { Home, ReconcileParts } from '../../../features/segments/reconcile-memberships.js';
 import type { PartitionScope } from '../../../partition/partition-scope.js';
@@ -28,6 +29,9 @@ interface PlannedAppend {
   readonly expected: ExpectedRevision;
   readonly guards: StreamGuard[];
 }
+
+/** Undefined if the customer needs an ordinary evaluation, which also reports any failure. */
+type Planned = PlannedAppend | 'unchanged' | undefined;
 
 /** What an append rests on, besides the streams that its guards cover. */
 interface Basis {
@@ -65,7 +69,8 @@ export class ScannedBuild {
     const planned = new Map<string, PlannedAppend>();
     const leftIds: string[] = [];
     for (let customer = customers.pop(); customer !== undefined; customer = customers.pop()) {
-      const plan = this.#plan(customer, basis.definitions, trigger);
+      const planning = this.#plan(customer, basis.definitions, trigger);
+      const plan = planning instanceof Promise ? await planning : planning;
       if (plan === undefined) leftIds.push(customer.customerId);
       else if (plan !== 'unchanged') planned.set(customer.customerId, plan);
       if (slice.isOver) await this.#scope.nextSlice();
@@ -96,20 +101,17 @@ export class ScannedBuild {
     );
   }
 
-  /** Undefined if the customer needs an ordinary evaluation, which also reports any failure. */
-  #plan(
-    customer: CustomerAtHand,
-    definitions: Definitions,
-    trigger: Trigger,
-  ): PlannedAppend | 'unchanged' | undefined {
+  /** Returns a promise only if the customer takes more than the rest of the time slice. */
+  #plan(customer: CustomerAtHand, definitions: Definitions, trigger: Trigger): Planned | Promise<Planned> {
     const { services } = this.#parts;
-    const { clock, model } = services;
+    const { clock } = services;
     // A pending evaluation may know the cause of a change, such as a removal.
     if (this.#evaluations.has(customer.customerId)) return undefined;
     try {
       const person = PersonAtHand.ifAlone(services, customer);
       if (person === undefined) return undefined;
-      const facts = new FactsAtHand(person, clock.nowMs(), () => person.reserved(segmentEvents));
+      const pauses = new ConditionPauses(this.#scope.slice);
+      const facts = new FactsAtHand(person, clock.nowMs(), () => person.reserved(segmentEvents), pauses);
       const buildOf = this.#home.admit(definitions);
       const plan = new MembershipPlan({
         definitions,
@@ -118,21 +120,26 @@ export class ScannedBuild {
         trigger,
         buildOf,
       });
-      if (!plan.decide().hasChanges) return 'unchanged';
-      const stream = plan.streams[0]!;
-      // The append fails if any stream that a condition can read has changed since the scan.
-      const guards = model.aggregates.map(({ type }) => ({
-        aggregateType: type,
-        expected: unchanged({ revision: headOf(customer, type)?.lastRevision }),
-      }));
-      return {
-        events: plan.eventsOf(stream),
-        expected: unchanged(stream),
-        guards: [...stream.guards, ...guards],
-      };
+      const planned = withFactsAtOnce(() => this.#appendOf(plan.decide(), customer));
+      return planned instanceof Promise ? planned.catch(() => undefined) : planned;
     } catch {
       return undefined;
     }
+  }
+
+  #appendOf(plan: MembershipPlan, customer: CustomerAtHand): Planned {
+    if (!plan.hasChanges) return 'unchanged';
+    const stream = plan.streams[0]!;
+    // The append fails if any stream that a condition can read has changed since the scan.
+    const guards = this.#parts.services.model.aggregates.map(({ type }) => ({
+      aggregateType: type,
+      expected: unchanged({ revision: headOf(customer, type)?.lastRevision }),
+    }));
+    return {
+      events: plan.eventsOf(stream),
+      expected: unchanged(stream),
+      guards: [...stream.guards, ...guards],
+    };
   }
 
   async #append(
