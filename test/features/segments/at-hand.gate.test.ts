@@ -4,13 +4,16 @@ import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
 import type { Model } from '../../../src/core/model/model.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import type { Condition } from '../../../src/core/shop/segments.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { peopleOf } from '../../support/people.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
-import { aGet, anAppend, anEvent, anOrder } from '../../support/store-requests.js';
+import { aGet, anAppend, anEvent, anOrder, eventsOf } from '../../support/store-requests.js';
+import { waitUntil } from '../../support/wait-until.js';
 
 const ADDRESS = 'jo@example.com';
+const BY_ID = { sort: 'id', descending: false, recount: true, partial: false, limit: 10 } as const;
 const agrees = anEvent('consent-given', { purpose: 'news' });
 
 async function openShop(model: Model, store = new MemoryStore(), clock = movableClock()) {
@@ -143,6 +146,149 @@ it('an event that a condition skips cannot fail it, and `segmentsOf` follows the
   const { names, staleSegments } = await node.store.getPersonSegments({ customerId: 'ana' }, anyCall);
   expect({ names, staleSegments }).toEqual({ names: ['vip'], staleSegments: ['vip'] });
   expect({ count, listed: await members('vip') }).toEqual({ count: 1, listed: ['ana'] });
+});
+
+type Shop = Awaited<ReturnType<typeof openShop>>;
+
+/** Expects a segment's count, export and list of persons to have these members, and `segmentsOf` to agree. */
+async function expectMembers(
+  shop: Shop,
+  name: string,
+  personIds: readonly string[],
+  expected: readonly string[],
+) {
+  const { count } = await shop.settled(name);
+  const onDemand: string[] = [];
+  for (const id of personIds)
+    if ((await shop.of(id)).includes(name)) onDemand.push((await shop.person(id)).ids.join('+'));
+  const { persons } = await shop.node.store.listPersons({ ...BY_ID, segment: name }, anyCall);
+  const listed = persons.map(({ customerIds }) => customerIds.toSorted().join('+'));
+  expect({ count, exported: await shop.members(name), listed, onDemand }, name).toEqual({
+    count: expected.length,
+    exported: expected,
+    listed: expected,
+    onDemand: expected,
+  });
+}
+
+it.each(['customer', 'activity'])(
+  'a truncated `%s` stream counts with its whole state',
+  async (aggregate) => {
+    const counter = (type: string) =>
+      defineAggregate({
+        type,
+        stateVersion: 1,
+        initial: { visits: 0 },
+        retain: { maxCount: 2 },
+        events: { visited: { schema: z.strictObject({}), fold: ({ visits }) => ({ visits: visits + 1 }) } },
+      });
+    const shop = await openShop(createModel([counter('customer'), counter('activity')]));
+    const { store } = shop.node;
+    const stream = { aggregateType: aggregate };
+    const visit = (id: string, count: number) =>
+      store.append(anAppend(id, new Array(count).fill(anEvent('visited', {})), stream), anyCall);
+    for (const [id, count] of Object.entries({ ana: 15, ben: 16, cem: 3, dee: 15, eva: 3 }))
+      await visit(id, count);
+    await shop.link('cem', 'dee');
+    // The streams become too long together, so one round truncates them all. Each keeps its last append.
+    const longIds = ['ana', 'ben', 'dee'];
+    await Promise.all(longIds.map((id) => visit(id, 17)));
+    for (const id of longIds) await waitUntil(async () => (await eventsOf(store, id, stream)).length === 17);
+
+    const ids = ['ana', 'ben', 'cem', 'eva'];
+    await shop.define('loyal', { state: 'visits', aggregate, gt: 32 });
+    await expectMembers(shop, 'loyal', ids, ['ben']);
+    for (const id of ['ana', 'dee']) await visit(id, 1);
+    await expectMembers(shop, 'loyal', ids, ['ana', 'ben', 'cem+dee']);
+    expect((await store.listPersons(BY_ID, anyCall)).count).toBe(ids.length);
+  },
+);
+
+it('a person whose fold throws, alone or only when merged, is no member but stays in the list', async () => {
+  const fragile = customer.extend({
+    stateVersion: 1,
+    initial: { isTagged: false },
+    events: {
+      tagged: {
+        fold({ tags }) {
+          if (tags.includes('oil') && tags.includes('fire')) throw new Error('too hot');
+          return { isTagged: true };
+        },
+      },
+    },
+  });
+  const store = new MemoryStore();
+  const before = await openShop(createModel([customer]), store);
+  const tagsById = { ana: ['oil'], ben: ['oil', 'fire'], cem: ['oil'], dee: ['fire'], eva: ['oil'], fay: [] };
+  for (const [id, tags] of Object.entries(tagsById))
+    await before.append(id, anOrder(id), ...tags.map((tag) => anEvent('tagged', { tag })));
+  await Promise.all([before.link('cem', 'dee'), before.link('eva', 'fay')]);
+  await before.node.close();
+
+  const shop = await openShop(createModel([fragile]), store);
+  const ids = ['ana', 'ben', 'cem', 'eva'];
+  await shop.define('tagged', { state: 'isTagged', eq: true });
+  await expectMembers(shop, 'tagged', ids, ['ana', 'eva+fay']);
+  expect((await shop.get('tagged')).problem).not.toBe('');
+  const { persons } = await shop.node.store.listPersons(BY_ID, anyCall);
+  expect(persons.map(({ id, orders, unreadable }) => [id, unreadable ? 'unreadable' : orders])).toEqual([
+    ['ana', 1],
+    ['ben', 'unreadable'],
+    ['cem', 'unreadable'],
+    ['dee', 'unreadable'],
+    ['eva', 2],
+  ]);
+
+  // A member whose fold begins to throw keeps its stored membership, but is not exported.
+  await shop.append('fay', anEvent('tagged', { tag: 'fire' }));
+  await shop.settled('tagged');
+  expect(await shop.node.store.getPersonSegments({ customerId: 'fay' }, anyCall)).toMatchObject({
+    names: ['tagged'],
+    staleSegments: ['tagged'],
+  });
+  expect([await shop.members('tagged'), await shop.changes('eva')]).toEqual([
+    ['ana'],
+    ['backfill-entered tagged: definition'],
+  ]);
+});
+
+it('conditions see an old event in its newest shape', async () => {
+  const initial = { stars: 0 };
+  const first = { schema: z.strictObject({ percent: z.number() }), fold: () => initial };
+  const store = new MemoryStore();
+  const before = await openShop(
+    createModel([customer.extend({ stateVersion: 1, initial, events: { 'shop.rated': first } })]),
+    store,
+  );
+  for (const [id, percent] of Object.entries({ ana: 100, ben: 20, dee: 100 }))
+    await before.append(id, anEvent('shop.rated', { percent }));
+  await before.append('cem', agrees);
+  await before.link('cem', 'dee');
+  await before.node.close();
+
+  const upcasting = customer.extend({
+    stateVersion: 2,
+    initial,
+    events: {
+      'shop.rated': {
+        version: 2,
+        schema: z.strictObject({ stars: z.number() }),
+        upcast: { 1: ({ percent }: { percent: number }) => ({ stars: percent / 20 }) },
+        fold: (_, { data }) => ({ stars: data.stars }),
+      },
+    },
+  });
+  const shop = await openShop(createModel([upcasting]), store);
+  const conditions: Record<string, Condition> = {
+    state: { state: 'stars', eq: 5 },
+    did: { did: 'shop.rated', where: { stars: 5 } },
+  };
+  const ids = ['ana', 'ben', 'cem'];
+  for (const [name, condition] of Object.entries(conditions)) await shop.define(name, condition);
+  for (const name of Object.keys(conditions)) await expectMembers(shop, name, ids, ['ana', 'cem+dee']);
+  await shop.append('ben', anEvent('shop.rated', { stars: 5 }));
+  await shop.append('cem', anOrder('1'));
+  for (const name of Object.keys(conditions)) await expectMembers(shop, name, ids, ['ana', 'ben', 'cem+dee']);
 });
 
 it("the search for a change's cause takes linear work in the person's devices", async () => {
