@@ -31,10 +31,15 @@ export function lastPersonIdOf({ cache }: Readings, customerId: string): string 
   return (cache.get(personKey(customerId))?.value as string | undefined) ?? customerId;
 }
 
+/** Returns the last evaluation of the customer's person on this node. It may be out of date. */
+export function lastEvaluationOf(readings: Readings, customerId: string): CachedEvaluation | undefined {
+  const key = evaluationKey(lastPersonIdOf(readings, customerId));
+  return readings.cache.get(key)?.value as CachedEvaluation | undefined;
+}
+
 /** Whether an evaluation or a check of the customer's person has begun after the tick, and has succeeded. */
 export function wasEvaluatedAfter(readings: Readings, customerId: string, tick: number): boolean {
-  const key = evaluationKey(lastPersonIdOf(readings, customerId));
-  const cachedEvaluation = readings.cache.get(key)?.value as CachedEvaluation | undefined;
+  const cachedEvaluation = lastEvaluationOf(readings, customerId);
   return (
     cachedEvaluation !== undefined &&
     cachedEvaluation.checkedAtTick > tick &&

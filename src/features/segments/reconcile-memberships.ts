@@ -16,7 +16,7 @@ import type { Dependency } from '../reading/result-cache.js';
 import { unchanged } from '../reserved-streams.js';
 import { isAdditive } from './cached-verdicts.js';
 import type { DefinitionStore, Definitions } from './definitions.js';
-import { cacheEvaluation, validEvaluation } from './evaluation-cache.js';
+import { cacheEvaluation, lastEvaluationOf, validEvaluation } from './evaluation-cache.js';
 import { ConditionPauses, FactsAtHand } from './facts-at-hand.js';
 import { type BuildOf, MembershipPlan, type SegmentEvent, type Stream } from './membership-plan.js';
 import type { FactSources, PersonFacts } from './person-facts.js';
@@ -82,9 +82,17 @@ export function reconcile(parts: RoutedParts, customerId: string, trigger: Trigg
   // A reading that starts over keeps the heads of unchanged customers, so its tick must precede the first attempt.
   const plan = async (tick = readings.tick()) => {
     const evaluation = { parts, customerId, trigger, context, tick };
+    // Without an earlier evaluation to check, a person with short streams needs no reading at all.
+    const hasEarlier = lastEvaluationOf(readings, customerId) !== undefined;
+    if (!hasEarlier) {
+      parts.onEvaluation?.();
+      const result = await planAtHand(evaluation);
+      if (result !== undefined) return { result, isCertain: true };
+    }
     const { result, isOfOneMoment } = await readings.attempt(
       context,
       async (reading) => {
+        if (!hasEarlier) return await planInReading(evaluation, reading);
         if (await isSettled(parts, customerId, tick, reading)) return { readEvents: 0 };
         parts.onEvaluation?.();
         return (await planAtHand(evaluation)) ?? (await planInReading(evaluation, reading));
