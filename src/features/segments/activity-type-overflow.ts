@@ -5,12 +5,13 @@
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { type ActivityState, type EventTypeActivity, keptData } from '../../core/shop/activity.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { StatePredicate } from './predicate.js';
 
 interface ActivityEvent {
   readonly type: string;
   readonly occurredAtMs: number;
-  parsedData(): unknown;
+  readonly data: Uint8Array;
 }
 
 /** The type of events whose entry the predicate reads. Undefined if it reads something else. */
@@ -59,7 +60,7 @@ export class ActivitySummary {
   /** Undefined if there were no events of the type. */
   get entry(): EventTypeActivity | undefined {
     if (this.#last === undefined) return undefined;
-    const lastData = keptData(this.#last.parsedData());
+    const lastData = keptData(parseJsonBytes(this.#last.data));
     return {
       events: this.#eventCount,
       firstAtMs: this.#firstAtMs,

@@ -2,7 +2,7 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Verdict } from './evaluate.js';
-import { EventMatches, factEvent } from './event-matches.js';
+import { EventMatches } from './event-matches.js';
 import type { EventPredicate, LeafPredicate } from './predicate.js';
 
 /** Roughly the memory of a known verdict. */
@@ -40,7 +40,7 @@ export function isAdditive(leaf: LeafPredicate): leaf is EventPredicate {
 
 /** Whether the event adds to the condition's total, now or later. */
 export function canMatch(predicate: EventPredicate, event: RecordedEvent, nowMs: number): boolean {
-  const { terms, horizonMs } = new EventMatches(predicate, nowMs).add([factEvent(event)]);
+  const { terms, horizonMs } = new EventMatches(predicate, nowMs).add([event]);
   return terms.length > 0 || Number.isFinite(horizonMs);
 }
 

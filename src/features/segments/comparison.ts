@@ -8,7 +8,15 @@ import { flatMap } from '../../lib/collections/flat-map.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { momentText } from '../../lib/time/moment.js';
 import { crossingsOf, isRelative, type RelativeTime } from './time-operands.js';
-import { isEqual, type Operand, orderOf, readOperand, readValue, type Value } from './value-coercion.js';
+import {
+  hasOneSpelling,
+  isEqual,
+  type Operand,
+  orderOf,
+  readOperand,
+  readValue,
+  type Value,
+} from './value-coercion.js';
 
 export interface Filter {
   readonly path: ValuePath;
@@ -45,6 +53,8 @@ export function valuesAt(value: unknown, path: ValuePath, depth = 0): unknown[] 
 export class Matcher {
   readonly kind: FieldKind;
   readonly clauses: readonly Clause[];
+  /** If it is set, only a value that contains one of these texts can satisfy the comparison. */
+  readonly requiredTexts: readonly string[] | undefined;
   /** The clauses that one and the same item must pass. */
   readonly #itemClauses: readonly Clause[];
   readonly #relativeTimes: readonly RelativeTime[];
@@ -62,6 +72,12 @@ export class Matcher {
     this.#itemClauses = this.clauses.filter(
       ({ operator }) => !['exists', 'ne', 'contains'].includes(operator),
     );
+    this.requiredTexts = this.clauses
+      .find(
+        ({ operator, operands }) =>
+          ['eq', 'in'].includes(operator) && operands.every((one) => hasOneSpelling(one, kind)),
+      )
+      ?.operands.map(({ raw, text }) => text ?? String(raw));
     const times = this.clauses.flatMap(({ operands }) =>
       operands.flatMap(({ time, year }) => time ?? year ?? []),
     );
@@ -140,6 +156,18 @@ export class Matcher {
 
 export function matcherByMeaning({ path, comparison }: Pick<Filter, 'path' | 'comparison'>): Matcher {
   return new Matcher(comparison, fieldKindOf(path));
+}
+
+/** An escape can stand for any character, and these three are the only ones whose composed form is ASCII. */
+const OTHER_SPELLING = /[\\\u037e\u1fef\u212a]/;
+
+/**
+ * Whether JSON lacks a text that one of the filters requires, such as an article number. Most events do, and parsing
+ * them would take most of a condition's time.
+ */
+export function cannotMatch(json: string, filters: readonly Filter[]): boolean {
+  const isLacking = ({ matcher }: Filter) => matcher.requiredTexts?.every((text) => !json.includes(text));
+  return filters.some(isLacking) && !OTHER_SPELLING.test(json);
 }
 
 export const NO_MATCH = Symbol('no match');

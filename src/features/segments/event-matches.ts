@@ -1,24 +1,14 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { EventReference } from '../../core/shop/segments.js';
-import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { utf8Text } from '../../lib/binary/bytes.js';
 import { type Decimal, nearestNumber, negated } from '../../lib/numbers/decimal.js';
-import { matchingPart, NO_MATCH, valuesAt } from './comparison.js';
+import { cannotMatch, matchingPart, NO_MATCH, valuesAt } from './comparison.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import type { EventPredicate } from './predicate.js';
 import { numberIn } from './value-coercion.js';
 import { adderOf, NEVER, type Term, upcoming } from './verdict-expiry.js';
 
-export interface FactEvent extends EventReference {
-  readonly recordedAtMs: number;
-  /** Parsed on demand, because most events are of other types. */
-  parsedData(): unknown;
-}
-
-export function factEvent(event: RecordedEvent): FactEvent {
-  const { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, data } = event;
-  const parsedData = () => parseJsonBytes(data);
-  return { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, parsedData };
-}
+export type FactEvent = EventReference & Pick<RecordedEvent, 'recordedAtMs' | 'data'>;
 
 interface EventTerm extends Term {
   readonly revision: number;
@@ -132,7 +122,12 @@ export class EventMatches implements Matches {
     const atMs = Math.min(event.occurredAtMs, event.recordedAtMs);
     const endMs = atMs + withinMs;
     if (this.#pass(endMs)) return false;
-    const data = where.length > 0 || sum !== undefined ? event.parsedData() : undefined;
+    let data: unknown;
+    if (where.length > 0 || sum !== undefined) {
+      const json = utf8Text(event.data);
+      if (cannotMatch(json, where)) return false;
+      data = JSON.parse(json);
+    }
     const timesMs = this.#crossingsOf(data, endMs);
     const present = this.#amountAt(data, this.#nowMs);
     if (present !== undefined)

@@ -12,7 +12,7 @@ import { ActivitySummary } from './activity-type-overflow.js';
 import { type KnownVerdict, knownVerdict } from './cached-verdicts.js';
 import { lastWithdrawalIn } from './consented-contact.js';
 import type { Leaf, Verdict } from './evaluate.js';
-import { type FactEvent, factEvent, MatchTally } from './event-matches.js';
+import { type FactEvent, MatchTally } from './event-matches.js';
 import {
   type EarlierMoment,
   type PersonFacts,
@@ -163,7 +163,7 @@ export class FactsAtHand implements PersonFacts {
     const found: FactEvent[] = [];
     const add = (events: readonly RecordedEvent[], voided?: SaleFacts['voided']) => {
       for (let at = events.length - 1; at >= 0; at--)
-        if (events[at]!.type === type && !voided?.get(events[at]!)) found.push(factEvent(events[at]!));
+        if (events[at]!.type === type && !voided?.get(events[at]!)) found.push(events[at]!);
     };
     const isCustomer = aggregate.type === CUSTOMER;
     const counted = isCustomer ? this.#person.countedEvents(aggregate) : undefined;

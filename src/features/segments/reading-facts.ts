@@ -19,7 +19,7 @@ import { type MatchedStream, visitCachedMatches } from './cached-matches.js';
 import { type KnownVerdict, knownVerdict, standsAt, VERDICT_BYTES, withEvents } from './cached-verdicts.js';
 import { lastWithdrawalMs } from './consented-contact.js';
 import type { FactOrder, Facts, Leaf, Verdict } from './evaluate.js';
-import { EventMatches, type FactEvent, factEvent, MatchTally, type OnMatches } from './event-matches.js';
+import { EventMatches, type FactEvent, MatchTally, type OnMatches } from './event-matches.js';
 import {
   type EarlierMoment,
   type FactSources,
@@ -314,7 +314,7 @@ export class ReadingFacts implements PersonFacts {
         for (const batch of batchesOf(counting, KEPT_EVENTS_MAX)) {
           if (!isFirst) await this.budget.spend(batch.length);
           isFirst = false;
-          yield batch.reverse().map(factEvent);
+          yield batch.reverse();
         }
       }
       return;
@@ -325,7 +325,7 @@ export class ReadingFacts implements PersonFacts {
         // Load the ledger only on meeting `order-voided`. Events come newest first, so that precedes the voided order.
         if (aggregate.type === 'customer' && events.some(({ type }) => type === 'order-voided'))
           ({ voided } = await this.#sales());
-        yield events.filter((event) => !voided?.get(event)).map(factEvent);
+        yield events.filter((event) => !voided?.get(event));
       }
   }
 
@@ -341,7 +341,7 @@ export class ReadingFacts implements PersonFacts {
     if (this.#asOf !== undefined || (await this.#dependsOnOtherEvents(predicate))) return false;
     for (const customerId of await this.#holdersOf(aggregate))
       for await (const events of this.#recordedAfter(customerId, aggregate.type, nowMs - withinMs)) {
-        if (onMatches(new EventMatches(predicate, nowMs).add(events.map(factEvent)))) return true;
+        if (onMatches(new EventMatches(predicate, nowMs).add(events))) return true;
         if (events.length < KEPT_EVENTS_MAX || isEnd(events.at(-1)!, nowMs - withinMs)) continue;
         // The cache gives the rest of a long stream.
         const rest = this.#before(events.at(-1)!);
@@ -428,7 +428,7 @@ export class ReadingFacts implements PersonFacts {
   async *#charged(batches: AsyncIterable<readonly RecordedEvent[]>) {
     for await (const events of batches) {
       await this.budget.spend(events.length);
-      yield events.map(factEvent);
+      yield events;
     }
   }
 

@@ -91,6 +91,12 @@ export function isEqual(value: Value, operand: Operand, kind: FieldKind, nowMs: 
   return compareDecimals(value.number, operand.number) === 0 && !isPadded(value) && !isPadded(operand);
 }
 
+/** Whether each value that equals the operand contains its ASCII text. Numbers, times, addresses and tags need not. */
+export function hasOneSpelling({ raw, number, time }: Operand, kind: FieldKind): boolean {
+  const isText = typeof raw === 'string' && number === undefined && time === undefined;
+  return isText && ['id', 'plain', 'literal'].includes(kind) && /^[ -~]*$/.test(raw) && !raw.includes('@');
+}
+
 /** Negative if the value is less than the operand, positive if it is more. NaN if they cannot be compared. */
 export function orderOf(value: Value, operand: Operand, kind: FieldKind, nowMs: number): number {
   if (kind === 'literal')

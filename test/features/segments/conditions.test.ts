@@ -12,6 +12,7 @@ import type { FactEvent } from '../../../src/features/segments/event-matches.js'
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { parsePredicate, type SalesPredicate } from '../../../src/features/segments/predicate.js';
 import { refusalOf } from '../../../src/features/segments/rights.js';
+import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { factsWith } from './facts.js';
 
 const DAY_MS = 86_400_000;
@@ -134,7 +135,7 @@ function ordersOf(...orders: Order[]): FactEvent[] {
       aggregateType: 'customer',
       type: 'order-placed',
       revision,
-      parsedData: () => data,
+      data: utf8Bytes(JSON.stringify(data ?? {})),
       occurredAtMs: NOW_MS - daysAgo * DAY_MS,
       recordedAtMs: NOW_MS,
     }),

@@ -1,6 +1,7 @@
 import { ActivitySummary } from '../../../src/features/segments/activity-type-overflow.js';
 import type { Facts } from '../../../src/features/segments/evaluate.js';
 import { type FactEvent, MatchTally } from '../../../src/features/segments/event-matches.js';
+import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 
 /** A person with one state, and events of the type `seen`, each in a batch of its own. */
 export function factsAt(
@@ -16,7 +17,7 @@ export function factsAt(
       revision,
       occurredAtMs: atMs,
       recordedAtMs: atMs,
-      parsedData: () => data,
+      data: utf8Bytes(JSON.stringify(data)),
     }),
   );
   return factsWith(

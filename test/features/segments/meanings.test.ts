@@ -9,8 +9,9 @@ import { checkPredicate } from '../../../src/features/segments/check-predicate.j
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import { SEGMENT_LIMITS } from '../../../src/features/segments/limits.js';
 import { parsePredicate } from '../../../src/features/segments/predicate.js';
+import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { DECIMAL_LENGTH_MAX } from '../../../src/lib/numbers/decimal.js';
-import { factsAt } from './facts.js';
+import { factsAt, factsWith } from './facts.js';
 
 const NOW_MS = Date.parse('2026-11-27T12:00:00Z');
 const OLDER = FEATURE_LEVELS.meanings - 1;
@@ -57,6 +58,12 @@ it.each<[field: string, value: unknown, Comparison, holds: boolean, heldBefore: 
   ['month', '09', { lt: 10 }, true, false],
   ['sku', '1.10', { eq: '1.1' }, false, false],
   ['sku', '2026-11-05', { eq: '2026-11' }, false, false],
+  ['sku', ' A-7 ', { in: ['B-1', 'A-7'] }, true, false],
+  ['sku', 'A-7', { eq: 'A-7 ' }, true, false],
+  ['sku', '\u212a-7', { eq: 'K-7' }, true, false],
+  ['sku', 'A-70', { eq: 'A-7' }, false, false],
+  ['title', 'A "B"', { eq: 'A "B"' }, true, true],
+  ['title', 'A-7', { ne: 'B-1' }, true, true],
   ['product_id', 7, { eq: '7' }, true, false],
   ['orderId', '1000', { gt: '999' }, true, false],
   ['App Version', '1.10.2', { gt: '1.9' }, true, false],
@@ -107,6 +114,23 @@ it.each([
   const condition = { ...seen, sum: 'price', eq: 0.8 };
   expect(evaluate(parse(condition), facts)).toMatchObject({ holds: true, value: 0.8 });
   expect(evaluate(parse(condition, OLDER), facts)).toMatchObject({ holds: false, value: before });
+});
+
+it('finds a text that the JSON of an event has escaped, or that has another composed form', () => {
+  const holds = (json: string, sku: string) => {
+    const times = { occurredAtMs: NOW_MS, recordedAtMs: NOW_MS };
+    const event = { customerId: 'ana', aggregateType: 'activity', type: 'seen', revision: 0, ...times };
+    const facts = factsWith(NOW_MS, {}, [[{ ...event, data: utf8Bytes(json) }]]);
+    return evaluate(parse({ ...seen, where: { sku } }), facts).holds;
+  };
+  expect(holds('{"sku":"A\\u002d7"}', 'A-7')).toBe(true);
+  expect(holds('{"sku":"A\\/7"}', 'A/7')).toBe(true);
+  const composingToAscii = Array.from({ length: 0x10000 - 0x80 }, (_, at) =>
+    String.fromCharCode(0x80 + at),
+  ).filter((character) => /^[ -~]+$/.test(character.normalize()));
+  expect(composingToAscii).toContain('\u212a');
+  for (const character of composingToAscii)
+    expect(holds(`{"sku":"A${character}"}`, `A${character.normalize()}`)).toBe(true);
 });
 
 it('a verdict on very many times ends before the ones that it has not examined', () => {
