@@ -60,7 +60,11 @@ export function overviewAnswer(customerId: string, overview: PersonOverview): An
       latest: orders?.orders.map(({ id, totalMinor }) => `${id} ${totalMinor}`) ?? [],
     },
   };
-  return { question: `person ${customerId}`, startIds: [customerId], shown, expected: expectedOverview };
+  const expected: Answer['expected'] = (startId, customers) => {
+    const whole = expectedOverview(startId, customers);
+    return { ...whole, segments: knownAmong(whole.segments, segments, overview.hasStaleDefinitions) };
+  };
+  return { question: `person ${customerId}`, startIds: [customerId], shown, expected };
 }
 
 function expectedOverview(customerId: string, customers: Customers) {
@@ -95,12 +99,22 @@ function expectedOverview(customerId: string, customers: Customers) {
   };
 }
 
-export function segmentsAnswer(customerId: string, names: readonly string[]): Answer {
+/** A node that says that its definitions are stale may not know of a segment yet. What it names must still be right. */
+function knownAmong(right: readonly string[], named: readonly string[], hasStaleDefinitions = false) {
+  return hasStaleDefinitions ? right.filter((name) => named.includes(name)) : right;
+}
+
+export function segmentsAnswer(
+  customerId: string,
+  names: readonly string[],
+  hasStaleDefinitions = false,
+): Answer {
   return {
     question: `segmentsOf ${customerId}`,
     startIds: [customerId],
     shown: names.toSorted(),
-    expected: (startId, customers) => segmentsOf(personOf(startId, customers)),
+    expected: (startId, customers) =>
+      knownAmong(segmentsOf(personOf(startId, customers)), names, hasStaleDefinitions),
   };
 }
 

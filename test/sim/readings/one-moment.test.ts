@@ -63,6 +63,13 @@ it('accepts the answer of each moment of the call', () => {
     expect(story.check(answer)).toEqual({ changedCount: 1, isOfOneMoment: true });
 });
 
+it('accepts a missing segment only with stale definitions, and a wrong one never', () => {
+  const story = new Story().order('al').beginCall();
+  expect(story.check(segmentsAnswer('al', ['buyers'], true)).isOfOneMoment).toBe(true);
+  expect(() => story.check(segmentsAnswer('al', ['buyers']))).toThrow(NO_HEADS);
+  expect(() => story.check(segmentsAnswer('al', ['contradiction'], true))).toThrow(NO_HEADS);
+});
+
 it('rejects the answer of a moment before the call', () => {
   expect(() => new Story().order('al').view('al').beginCall().check(AS_BUYER)).toThrow(NO_HEADS);
 });

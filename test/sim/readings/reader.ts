@@ -63,8 +63,10 @@ export class Reader implements Role {
     switch (kind) {
       case 'answer of person':
         return [await this.#person(customerId)];
-      case 'answer of segmentsOf':
-        return [segmentsAnswer(customerId, (await port.call('getPersonSegments', { customerId })).names)];
+      case 'answer of segmentsOf': {
+        const { names, hasStaleDefinitions } = await port.call('getPersonSegments', { customerId });
+        return [segmentsAnswer(customerId, names, hasStaleDefinitions)];
+      }
       case 'answer of why':
         return [whyAnswer(name, customerId, await port.call('explainSegment', { name, customerId }))];
       case 'answer of member': {
