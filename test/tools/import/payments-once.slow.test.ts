@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { connect } from '../../../src/client/index.js';
+import { type AppendOutcome, connect } from '../../../src/client/index.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { run } from '../../support/command-line.js';
 import type { FakeClient } from '../../support/fake-client.js';
@@ -210,14 +210,16 @@ describe('a charge', () => {
     );
     const client = connect({ address: shop.node.address });
     const appendMany = client.appendMany.bind(client);
+    // Earlier releases sent both halves of a move at once, so a kill could leave only the payer's.
+    const lost = { ok: true, firstRevision: 0n, lastRevision: 0n, repeated: false } as AppendOutcome;
     client.appendMany = async (items, options) => {
       const ofPayer = items.filter(({ customerId }) => customerId === payer);
-      if (ofPayer.length === 0) return await appendMany(items, options);
-      await appendMany(ofPayer, options);
-      throw new RingfoldError('CANCELLED', 'the import was killed');
+      const outcomes = await appendMany(ofPayer, options);
+      return items.map((item) => outcomes[ofPayer.indexOf(item)] ?? lost);
     };
     await run(['import', '-'], { stdin: orders, client: client as unknown as FakeClient });
     expect(await shop.sums(payer)).toMatchObject({ paid: 0, refunded: 0 });
+    expect(await shop.client.get(email)).toMatchObject({ status: 'not_found' });
     expect(await importAll([orders])).toMatchObject({ paid: 55, refunded: 5 });
   });
 
