@@ -79,8 +79,8 @@ export interface NumberedAppend extends ImportedAppend {
   writtenAs?: 'corrected';
   /** For a sale, the last revision that its comparison has read. Anything later comes from another writer. */
   comparedAtRevision?: bigint;
-  /** It takes a part of a sale from a customer, so it depends on the earlier appends of its record. */
-  isMoveOut?: boolean;
+  /** Set for a half of a sale's move. A move out depends on the earlier appends of its record. */
+  move?: 'in' | 'out' | undefined;
   /** How many of its events the model's filters have dropped. It is set when the node answers. */
   filteredEvents?: number;
   /** The warnings in the node's answer. */

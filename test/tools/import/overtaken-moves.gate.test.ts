@@ -1,6 +1,7 @@
 /** An import moves an order to another buyer, while another writer appends to one of the two customers. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
+import { customer, filter } from '../../../src/core/model/index.js';
 import { run } from '../../support/command-line.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
@@ -71,4 +72,24 @@ it("the import's own batches do not keep overtaking each other at one former buy
   // A batch conflicts once at most: after it has waited for another one. It has at least one order.
   expect(await importOvertaken(file, () => undefined)).toBeLessThan(buyers.length);
   expect(await shop.sums(ANA)).toMatchObject(NOTHING);
+});
+
+it("a refund stays with the former buyer if a filter drops the new buyer's copy, and each import says so", async () => {
+  let dropsRefunds = false;
+  const keep = ({ type }: { type: string }) => !dropsRefunds || type !== 'payment-refunded';
+  await shop.close();
+  shop = new ImportedShop(
+    await startRealNode({ partitions: 2, intake: [filter({ name: 'no-refunds', of: customer, keep })] }),
+  );
+  const orderOf = (email: string) => table([shopifyOrder(email, 1, 50)]);
+  await shop.import(orderOf(ANA), '--as-of', EARLIER);
+  const refund = { orderId: '#1', amount: { amountMinor: 1000, currency: 'EUR' } };
+  await shop.client.append(ANA, { type: 'payment-refunded', data: refund });
+  dropsRefunds = true;
+  for (const attempt of ['first', 'second']) {
+    const { exitCode, output } = await shop.import(orderOf(BEN), '--as-of', LATER, '--on-change', 'correct');
+    expect(await shop.sums(ANA), attempt).toMatchObject({ refunded: 10 });
+    expect(output, attempt).toContain('a filter of the model drops a stored payment-refunded');
+    expect(exitCode, attempt).not.toBe(0);
+  }
 });

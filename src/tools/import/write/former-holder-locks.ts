@@ -21,7 +21,7 @@ export class FormerHolderLocks {
     const streams = new Set<string>();
     const lock: Lock = async (appends) => {
       if (streams.size > 0) return;
-      for (const append of appends) if (append.isMoveOut) streams.add(streamOf(append));
+      for (const append of appends) if (append.move === 'out') streams.add(streamOf(append));
       const earlier = Array.from(streams, (stream) => this.#releases.get(stream));
       for (const stream of streams) this.#releases.set(stream, released);
       await Promise.all(earlier);

@@ -16,7 +16,7 @@ export async function sendMovesInOrder(
   batch: readonly NumberedAppend[],
   send: (wave: readonly NumberedAppend[]) => Promise<Fates>,
 ): Promise<Fates> {
-  if (!batch.some(({ isMoveOut }) => isMoveOut)) return await send(batch);
+  if (!batch.some(({ move }) => move === 'out')) return await send(batch);
   const fates: Fates = new Map();
   /** The first failure of each record. */
   const failures = new Map<SourceRecord, RingfoldError>();
@@ -29,20 +29,29 @@ export async function sendMovesInOrder(
   };
   for (let left = batch; left.length > 0; ) {
     const { wave, later } = nextWave(left);
-    for (const [append, fate] of await send(wave)) {
+    for (const [append, sent] of await send(wave)) {
+      const fate = sent === 'filtered' && append.move === 'in' ? droppedMove(append) : sent;
       fates.set(append, fate);
       if (fate instanceof RingfoldError) recordFailure(append, fate);
     }
     const sendable: NumberedAppend[] = [];
     for (const append of later) {
       const error =
-        append.isMoveOut && (failures.get(append.record) ?? conflictsByStream.get(streamOf(append)));
+        append.move === 'out' && (failures.get(append.record) ?? conflictsByStream.get(streamOf(append)));
       if (error) recordFailure(append, error);
       else sendable.push(append);
     }
     left = sendable;
   }
   return fates;
+}
+
+function droppedMove({ customerId, events }: NumberedAppend): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `a filter of the model drops a stored ${events[0]!.type} that must move to customer ${JSON.stringify(customerId)}. ` +
+      'It stays with its former customer, and the sale may count twice. If the two are one person, link them',
+  );
 }
 
 /** Each stream keeps its order, so whatever follows a waiting append waits too. */
@@ -53,7 +62,7 @@ function nextWave(appends: readonly NumberedAppend[]) {
   const waitingStreams = new Set<string>();
   for (const append of appends) {
     const stream = streamOf(append);
-    if (append.isMoveOut && unsentRecords.has(append.record)) waitingStreams.add(stream);
+    if (append.move === 'out' && unsentRecords.has(append.record)) waitingStreams.add(stream);
     (waitingStreams.has(stream) ? later : wave).push(append);
     unsentRecords.add(append.record);
   }

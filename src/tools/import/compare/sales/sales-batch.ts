@@ -371,7 +371,7 @@ export class SalesBatch {
         report.entrance !== 'file' || isRepair
           ? extraAppend(cause, customerId, stream.nextRevision, events)
           : appendFor(line, customerId, stream.versionsOf(line), events, 'fail');
-      this.#add(cause, [stream.plan({ ...append, isMoveOut: report.move === 'out' })]);
+      this.#add(cause, [stream.plan({ ...append, move: report.move })]);
     }
     if (report.move === 'in') {
       if (report.source === record.report.source && record.report.asOfMs !== undefined)
