@@ -225,6 +225,10 @@ export class LoggedStorage implements Storage, EntryLog {
     return this.#log !== undefined;
   }
 
+  get lastBatch(): number {
+    return this.#log?.durableSequence ?? 0;
+  }
+
   begin(): Promise<void> {
     return this.#inTurn(async () => {
       this.#log ??= await WriteAheadLog.begin(this.#logOptions, this.#newLogId());

@@ -1,5 +1,5 @@
 /** Frames between nodes ↔ bytes: proto/ringfold/internal/replication.proto. */
-import type { GroupMessage, HealthReport, LeaderUpdate, PeerFrame } from '../core/raft/frame.js';
+import type { DiskReport, GroupMessage, HealthReport, LeaderUpdate, PeerFrame } from '../core/raft/frame.js';
 import type { Entry, Message } from '../core/raft/types.js';
 import { ringfold } from './generated/messages.js';
 import {
@@ -38,6 +38,7 @@ export function encodePeerFrame(frame: PeerFrame<EncodedPayload>): Uint8Array {
       configuration: configurationToMessage(update.configuration),
     })),
     health: frame.health as ringfold.internal.IHealthReport | undefined,
+    disks: frame.disks,
   }).finish();
 }
 
@@ -63,6 +64,7 @@ export function decodePeerFrame<Payload>(
     })),
     leaders: frame.leaders.map(leaderUpdateFromWire),
     health: (frame.health ?? undefined) as HealthReport | undefined,
+    disks: (frame.disks ?? undefined) as DiskReport | undefined,
   };
 }
 

@@ -134,6 +134,11 @@ export interface NodeView {
   readonly sicknesses?: readonly Sickness[];
   /** Other nodes that this node has seen fail several times in a row. Absent if there are none. */
   readonly unsteadyNodeIds?: readonly string[];
+  /**
+   * Partitions that have lost writes within the last day: the node is their only voter, and its data directory is an
+   * old copy. Absent if there are none.
+   */
+  readonly rolledBackPartitions?: readonly number[];
   /** The busiest customers of the partitions that the node leads. Absent unless it was asked for, or if the node is too old. */
   readonly busiest?: { readonly customers: readonly BusyCustomer[] };
   /** Absent if the node is too old to report it. */

@@ -158,6 +158,8 @@ export const FEATURE_LEVELS = {
   eagerIndexes: 11,
   /** Nodes ask each other how far their indexes are built. Older software lacks that call. */
   buildSurveys: 11,
+  /** Nodes mark their starts, and store those of the others. Older software marks none, so it would pass for an old copy. */
+  diskWitnesses: 11,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

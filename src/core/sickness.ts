@@ -4,6 +4,7 @@ export const SICKNESS_CAUSES = [
   'disk_slow',
   'cut_off',
   'other_cluster',
+  'old_copy',
   'database_unavailable',
 ] as const;
 

@@ -187,6 +187,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   readonly movesInProgress: number;
   /** Nodes that have failed several times in a row. On PostgreSQL, a node counts only its own failures. */
   readonly unsteadyNodeIds?: readonly string[];
+  /** Partitions whose only voter has recently been found to run on an old copy of its data directory. */
+  readonly rolledBackPartitions?: readonly number[];
   /** This node's files may have rows outside its open copies: of a replica that is arriving, has left, or cannot be opened. */
   readonly hasUnservedRows: boolean;
   /** Whether the rows of a copy that was given up are still in the files. Absent if the engine leaves no such rows. */

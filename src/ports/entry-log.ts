@@ -17,6 +17,8 @@ export interface LoggedEntry {
 export interface EntryLog {
   /** Whether the store has a write-ahead log. It then keeps it for good. Until then, entries are rows. */
   readonly isInUse: boolean;
+  /** A number that grows with each durable batch, also across restarts. 0 until the log is in use. */
+  readonly lastBatch: number;
   /**
    * Starts the log between two batches. Older software would ignore the log, so first make sure that it cannot open the
    * store. Idempotent.

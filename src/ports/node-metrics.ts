@@ -347,6 +347,10 @@ export const NODE_METRICS = {
     'ringfold_moves_in_progress',
     'Replica moves in progress for partitions led by this node.',
   ),
+  rolledBackPartitions: gauge(
+    'ringfold_rolled_back_partitions',
+    'Partitions that have lost writes within the last day, because this node is their only voter and was started on an old copy of its data directory.',
+  ),
   snapshotSentBytes: counter('ringfold_snapshot_sent_bytes_total', 'Snapshot bytes sent.'),
   snapshotReceivedBytes: counter('ringfold_snapshot_received_bytes_total', 'Snapshot bytes received.'),
 

@@ -175,6 +175,7 @@ export class NodeAdmin implements ClusterAdmin {
       ...features.status,
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
+      rolledBackPartitions: admin.rolledBackPartitions ?? [],
       ...this.exposure(),
       ...(tls && { tls: tls.status }),
       ...(admin.overgrownManifestBytes && { overgrownManifestBytes: admin.overgrownManifestBytes }),

@@ -31,6 +31,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   deletedEmails: 1,
   deletionCauses: 1,
   directWrites: 1,
+  diskWitnesses: 2,
   eagerIndexes: 2,
   foldFingerprints: 2,
   historyMarks: 1,

@@ -20,6 +20,7 @@ export const GUARANTEES: Guards = {
     ['adapters/storage/syncs', 'syncs LevelDB before it overwrites'],
     ['adapters/storage/write-ahead-log', 'serves the appends that only its log has'],
     ['engines/raft/commit/power-loss', 'lose nothing that was acknowledged'],
+    ['engines/raft/cluster/old-copies', 'elects nobody with a node that lacks acknowledged writes'],
     ['engines/postgres/tenures', 'is not acknowledged unless it is stored'],
     SIMULATION,
   ],

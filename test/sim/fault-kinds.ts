@@ -17,6 +17,7 @@ export const FAULT_KINDS = [
   'failed write',
   'failed read',
   'lost disk',
+  'old disk',
   'damaged row',
   'damaged record',
   'drain',

@@ -48,6 +48,8 @@ export interface FaultProfile {
   layout?: ClusterLayout;
   /** After the faults a minority stays sick, and the cluster must work all the same. */
   hasSickMinority?: boolean;
+  /** A node is started on an earlier copy of its disk. No seed draws this: the world `oldDisks` has it. */
+  hasOldDisks?: boolean;
   /** The run needs no minimum of faults or operations, so it skips the random faults. */
   isBrief?: boolean;
   clientCount: number;

@@ -7,6 +7,7 @@ import { DiskFaults } from './disk-faults.js';
 import { exponential } from './exponential.js';
 import { type FaultKind, noFaultsYet } from './fault-kinds.js';
 import { ELECTION_TIMEOUT_MS, type FaultProfile } from './fault-profile.js';
+import { OldDisks } from './old-disks.js';
 import { Operator } from './operator.js';
 import type { Pace } from './pace.js';
 import type { SimMachine } from './sim-machine.js';
@@ -42,6 +43,7 @@ export class Nemesis {
   private readonly operator: Operator;
   private readonly cuts: Cuts;
   private readonly disks: DiskFaults;
+  private readonly oldDisks: OldDisks;
   private readonly pace: Pace;
   /** How often each has happened. */
   readonly counts = noFaultsYet();
@@ -75,6 +77,15 @@ export class Nemesis {
     const outageMs = () => this.outageMs();
     this.cuts = new Cuts(network, machines, random, this.counts, outageMs);
     this.disks = new DiskFaults(network, random, this.counts, outageMs);
+    this.oldDisks = new OldDisks({
+      network,
+      machines,
+      random,
+      pace,
+      canSpareVoter: () => this.canSpareVoter(),
+      restart: (machine, why) => this.restart(machine, why),
+      onRevert: () => this.counts['old disk']++,
+    });
     this.huntSnapshots();
     for (const machine of machines) {
       machine.onDiskFailed = () => this.restart(machine, 'its disk failed');
@@ -107,13 +118,20 @@ export class Nemesis {
     this.every(intervals.divideMs, () => this.divide());
     this.every(intervals.damageMs, () => this.whenSpared('damaged row', () => this.damageRow()));
     this.every(intervals.logDamageMs, () => this.whenSpared('damaged record', () => this.damageRecord()));
+    if (this.profile.hasOldDisks) this.oldDisks.start();
+  }
+
+  /** Whether a fault that the world is named after has not happened yet. */
+  get owesFault(): boolean {
+    return this.profile.hasOldDisks === true && this.counts['old disk'] === 0;
   }
 
   /** Somebody was elected: the moment at which much is undecided. */
   leaderElected(nodeId: string): void {
     const leader = this.machines.find((machine) => machine.nodeId === nodeId)!;
     this.lastLeader = leader;
-    if (this.isStopped || !this.random.chance(this.profile.huntProbability)) return;
+    if (this.isStopped || this.oldDisks.needsCalm || !this.random.chance(this.profile.huntProbability))
+      return;
     this.hunted.add(nodeId);
     this.network.time.schedule(exponential(this.random, this.profile.huntMsMean), () => {
       this.hunted.delete(nodeId);
@@ -140,6 +158,7 @@ export class Nemesis {
   stop(): void {
     this.isStopped = true;
     this.cuts.stop();
+    this.oldDisks.stop();
     this.disks.stop(this.machines);
     for (const machine of this.machines) {
       machine.store.onWriteStarted = () => undefined;
@@ -152,7 +171,7 @@ export class Nemesis {
     if (meanMs === 0) return;
     this.network.time.schedule(exponential(this.random, meanMs), () => {
       if (this.isStopped) return;
-      if (!this.pace.areFaultsAhead) act();
+      if (!this.pace.areFaultsAhead && !this.oldDisks.needsCalm) act();
       this.every(meanMs, act);
     });
   }
@@ -180,7 +199,7 @@ export class Nemesis {
       cut: (from: string, to: string) => this.cuts.cutWays([[from, to]]),
       handOver: (snapshot: SnapshotCall) => this.transfer(groupOf(snapshot)),
     };
-    const isToHit = () => !this.isStopped && !this.pace.areFaultsAhead;
+    const isToHit = () => !this.isStopped && !this.oldDisks.needsCalm && !this.pace.areFaultsAhead;
     new SnapshotHunt(profile, network, random, blows, isToHit);
   }
 
@@ -313,7 +332,7 @@ export class Nemesis {
   /** As soon as all groups can do without one of their voters for good. */
   private whenSpared(kind: FaultKind, act: () => void): void {
     if (this.isStopped || this.waiting.has(kind)) return;
-    if (canSpareVoter(this.machines, this.groupCount + this.counts['partition split'])) {
+    if (!this.oldDisks.isUnderWay && this.canSpareVoter()) {
       act();
       return;
     }
@@ -322,6 +341,10 @@ export class Nemesis {
       this.waiting.delete(kind);
       this.whenSpared(kind, act);
     });
+  }
+
+  private canSpareVoter(): boolean {
+    return canSpareVoter(this.machines, this.groupCount + this.counts['partition split']);
   }
 
   private anyMachine(): SimMachine {

@@ -18,6 +18,8 @@ export class Pace {
   private readonly options: PaceOptions;
   /** From then on nobody waits. */
   isCalm = false;
+  /** A fault is under way that does harm only if clients write and read meanwhile. */
+  needsOperations = false;
 
   constructor(options: PaceOptions) {
     this.options = options;
@@ -25,7 +27,7 @@ export class Pace {
 
   /** There were enough of both. */
   get isEnough(): boolean {
-    return this.faultShare >= 1 && this.operationShare >= 1;
+    return !this.needsOperations && this.faultShare >= 1 && this.operationShare >= 1;
   }
 
   get areFaultsAhead(): boolean {
@@ -33,7 +35,7 @@ export class Pace {
   }
 
   get areOperationsAhead(): boolean {
-    return !this.isCalm && this.operationShare > this.faultShare + AHEAD_MAX;
+    return !this.isCalm && !this.needsOperations && this.operationShare > this.faultShare + AHEAD_MAX;
   }
 
   private get faultShare(): number {

@@ -64,7 +64,8 @@ export class SeedTotals {
 
   /** Kinds of faults that never happened, and of what happens to snapshots. */
   get missing(): string[] {
-    const faults = FAULT_KINDS.filter((kind) => this.faults[kind] === 0);
+    // Only a world of its own puts disks back.
+    const faults = FAULT_KINDS.filter((kind) => this.faults[kind] === 0 && kind !== 'old disk');
     const hits = SNAPSHOT_HITS.filter((kind) => this.snapshots[kind] === 0);
     return [...faults, ...hits.map((kind) => `${kind} while a snapshot is sent`)];
   }

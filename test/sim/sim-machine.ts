@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../src/core/errors.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import type { Logger } from '../../src/ports/logger.js';
+import type { DiskImage } from '../support/disk-image.js';
 import type { Checkers } from './checkers/checkers.js';
 import { Violation } from './checkers/violation.js';
 import { ClientPort } from './client-port.js';
@@ -137,10 +138,23 @@ export class SimMachine {
 
   /** It gets an empty disk, and so it is a new node from its next start on. */
   loseDisk(): void {
-    const { world, at, store } = this;
     this.crash('its disk is lost');
     this.nodeId = `${this.name}.${this.disks}`;
-    world.currentIds[at] = this.nodeId;
+    this.world.currentIds[this.at] = this.nodeId;
+    this.changeDisk();
+  }
+
+  /** Its disk is put back to an earlier state, as when a virtual machine is reverted. */
+  revertDisk(image: DiskImage): void {
+    this.crash('its disk is put back');
+    this.world.network.trace.tell(this.nodeId, 'revert', 'to the copy of its disk');
+    this.world.checkers.promisesKept.excuseDisk(this.nodeId);
+    this.changeDisk();
+    this.store.restore(image);
+  }
+
+  private changeDisk(): void {
+    const { world, at, store } = this;
     this.store = new SimStore(
       world.network.time,
       Prng.seeded(world.seed, 200 + at, this.disks),

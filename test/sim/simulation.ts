@@ -196,7 +196,8 @@ class Simulation {
       for (const one of [...this.subscribers, ...this.valueClients, ...this.askers, ...this.consumers])
         one.start();
       this.nemesis.start();
-      await this.until(this.time.nowMs + safetyMs, () => this.pace.isEnough || this.profile.isBrief === true);
+      const isEnough = () => this.pace.isEnough && !this.nemesis.owesFault;
+      await this.until(this.time.nowMs + safetyMs, () => isEnough() || this.profile.isBrief === true);
       this.calm();
       await this.sickPhase?.run();
       await this.workOn();

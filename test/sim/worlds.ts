@@ -200,6 +200,20 @@ export function fullDisks(profile: FaultProfile): FaultProfile {
   return { ...profile, intervals: { ...profile.intervals, fullDiskMs: 700 } };
 }
 
+/** Nodes are started on earlier copies of their disks, in addition to the faults that the seed drew. */
+export function oldDisks(profile: FaultProfile): FaultProfile {
+  const nodeCount = Math.max(3, profile.nodeCount);
+  return {
+    ...profile,
+    hasOldDisks: true,
+    nodeCount,
+    founderCount: Math.max(3, profile.founderCount),
+    beginsWhole: true,
+    // Some copies date from before the upgrade.
+    featureLevel: profile.upgradeAfterMs > 0 ? profile.featureLevel : FEATURE_LEVEL,
+  };
+}
+
 /** Writes often hang, in addition to the faults that the seed drew. */
 export function hungDisks(profile: FaultProfile): FaultProfile {
   const { electionTimeoutMs = ELECTION_TIMEOUT_MS } = profile.tuning;

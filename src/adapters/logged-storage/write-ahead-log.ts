@@ -31,6 +31,8 @@ export class WriteAheadLog {
   /** The rows of the generation before, until they are flushed. */
   unflushed: RowTable | undefined;
   generation: number;
+  /** The sequence number of the last batch on the disk. */
+  durableSequence: number;
   /** While this is above 0, each segment is zeroed as soon as it is flushed. */
   erasureCount = 0;
   /** The failure of background work. */
@@ -52,6 +54,7 @@ export class WriteAheadLog {
     this.#logId = replayed.logId;
     this.#usedSizeBytes = replayed.usedSizeBytes;
     this.#nextSequence = replayed.nextSequence;
+    this.durableSequence = replayed.nextSequence - 1;
     this.#position = replayed.position;
     this.entries = replayed.entries;
     this.table = replayed.table;
@@ -82,6 +85,7 @@ export class WriteAheadLog {
     const end = this.#position - this.#start + HEADER_BYTES + batch.sizeBytes;
     if (end > this.#options.segmentSizeBytes && this.#position > this.#start) await this.nextGeneration();
     this.#position = await this.#writeRecord(batch, this.generation, this.#position);
+    this.durableSequence = this.#nextSequence - 1;
     this.table.add(batch.rows.bytes);
     for (const change of batch.changes) this.entries.apply(change);
   }

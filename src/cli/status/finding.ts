@@ -33,6 +33,8 @@ export type FindingKind =
   | 'member_sick'
   | 'member_unsteady'
   | 'replica_problem'
+  | 'old_copies_block'
+  | 'rolled_back'
   | 'being_restored'
   | 'job_stalled'
   | 'erasure_late'

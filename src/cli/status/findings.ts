@@ -14,6 +14,7 @@ import { healthFindings } from './health-findings.js';
 import { lossFindings } from './loss-findings.js';
 import { modelFindings } from './model-findings.js';
 import { partitionNames } from './number-ranges.js';
+import { oldCopyFindings } from './old-copy-findings.js';
 import { tlsFindings } from './tls-findings.js';
 import { criticalZoneWarnings } from './zone-findings.js';
 
@@ -33,6 +34,7 @@ export function findingsOf(status: ClusterStatus): Finding[] {
     ...members(status),
     ...healthFindings(status),
     ...damaged(status),
+    ...oldCopyFindings(status),
     ...stalledJobs(status),
     ...erasureFindings(status),
     ...unfinishedSales(status),

@@ -30,6 +30,7 @@ export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: bool
     stalledJobs: ABSENT_IF_EMPTY,
     sicknesses: ABSENT_IF_EMPTY,
     unsteadyNodeIds: ABSENT_IF_EMPTY,
+    rolledBackPartitions: ABSENT_IF_EMPTY,
     overgrownManifestBytes: ABSENT_IF_EMPTY,
   }),
 );

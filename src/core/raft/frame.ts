@@ -1,3 +1,4 @@
+import type { DiskPosition } from './disk-history.js';
 import type { Configuration, Message, ReplicaId } from './types.js';
 
 /** Everything that a node sends to another node in one event loop turn. */
@@ -8,6 +9,18 @@ export interface PeerFrame<Payload> {
   readonly troubles: readonly ReplicaFailure[];
   readonly leaders: readonly LeaderUpdate[];
   readonly health?: HealthReport;
+  readonly disks?: DiskReport;
+}
+
+/** What lets a node notice that its data directory is an old copy. */
+export interface DiskReport {
+  /** How far the sender's disk has come. */
+  readonly own?: DiskPosition | null;
+  /** The latest position that the receiver has announced to the sender. */
+  readonly seen?: DiskPosition | null;
+  /** The voters that the sender's record wants for the cluster group, and for a partition. 0 without a record. */
+  readonly clusterVoterCount: number;
+  readonly partitionVoterCount: number;
 }
 
 /** What a node says about its own health, and about its links to the other members. */

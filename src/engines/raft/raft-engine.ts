@@ -44,6 +44,7 @@ import { OutgoingFrames } from './commit/outgoing-frames.js';
 import { StorageSupervisor } from './commit/storage-supervisor.js';
 import { CLUSTER_GROUP, partitionOf } from './group-ids.js';
 import { HealthJudge } from './health/health-judge.js';
+import { OldCopyGuard } from './old-copy/old-copy-guard.js';
 import { PeerService } from './peer-service.js';
 import type { NodeSelf, RaftParts, RaftSettings } from './raft-dependencies.js';
 import { type RaftNumbers, reportRaft } from './raft-metrics.js';
@@ -91,6 +92,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
   private readonly readiness: RaftReadiness;
+  private readonly oldCopy: OldCopyGuard;
   private localPartitions: LocalPartitions | undefined;
 
   /** @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED */
@@ -116,7 +118,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
 
     // The store and its write loop.
     const storage = new StorageSupervisor(parts.storage, { ...parts, onReopened: () => this.resume() });
-    const frames = new OutgoingFrames({ clock, peers });
+    const frames = new OutgoingFrames({ clock, peers, diskReportFor: (to) => oldCopy.reportFor(to) });
     const groupCommit = new GroupCommit({
       storage,
       clock,
@@ -133,6 +135,15 @@ export class RaftEngine implements Engine<LocalPartitions> {
 
     // The Raft groups.
     const seed = Buffer.from(random.uuid()).readUInt32BE();
+    const placement = new CurrentPlacement(cluster, parts.makeRing);
+    const oldCopy: OldCopyGuard = new OldCopyGuard({
+      ...common,
+      commits: groupCommit.totals,
+      health: this.health,
+      placement,
+      replicas: () => groups.replicas,
+      mark: seed,
+    });
     const groups: GroupRuntime = new GroupRuntime({
       ...settings,
       ...common,
@@ -145,7 +156,11 @@ export class RaftEngine implements Engine<LocalPartitions> {
       onReplica: (group, replica) => this.applyReplica(group, replica),
       hasMissedSplit: (group) => this.splitter.hasMissed(group),
       isSick: () => this.health.isSick,
-      onFrame: (fromNodeId, report) => judge.recordFrame(fromNodeId, report),
+      oldReplicas: oldCopy,
+      onFrame: (fromNodeId, { health, disks }) => {
+        judge.recordFrame(fromNodeId, health);
+        oldCopy.recordFrame(fromNodeId, disks);
+      },
     });
     const judge = new HealthJudge({
       ...common,
@@ -156,12 +171,12 @@ export class RaftEngine implements Engine<LocalPartitions> {
       onChange: () => this.peers.refresh(),
     });
     const { replicas, snapshots } = groups;
-    const opening = new ReplicaOpener({ replicas, clock, onFatal: parts.onFatal });
+    const opening = new ReplicaOpener({ replicas, oldReplicas: oldCopy, clock, onFatal: parts.onFatal });
     this.groups = groups;
     this.opening = opening;
+    this.oldCopy = oldCopy;
 
     // The cluster.
-    const placement = new CurrentPlacement(cluster, parts.makeRing);
     const ownership = new RaftOwnership({ nodeId, groups, judge, gossip: membership, placement });
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
@@ -201,6 +216,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       reconciler,
       judge,
       slots,
+      oldCopy,
       hurryClearing: () => this.eraseSchedule.hurry(),
       storage,
       gossip: membership,
@@ -247,6 +263,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       new Ticker(clock, pollIntervalMs(identity.nodeId), () => void growth.poll(this.partitions.served())),
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
+        oldCopy.tick();
         judge.tick();
         this.reconciler.tick();
         this.readiness.poll();
@@ -288,6 +305,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     return (
       this.readiness.isPartlyReady &&
       this.health.messageOf('other_cluster') === undefined &&
+      this.health.messageOf('old_copy') === undefined &&
       this.partitions.all().every(({ quarantine }) => quarantine === undefined)
     );
   }
@@ -313,6 +331,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       replicas: this.admin.localCopies(),
       clusterReplica: clusterReplica && statusOf(clusterReplica),
       movesInProgress: this.reconciler.movesInProgress,
+      rolledBackPartitionCount: this.oldCopy.rolledBackPartitions.length,
       raft: groups,
       snapshots: groups.snapshots,
       peers: this.transport.traffic,
@@ -326,7 +345,9 @@ export class RaftEngine implements Engine<LocalPartitions> {
   async open(partitions: LocalPartitions): Promise<void> {
     this.localPartitions = partitions;
     try {
+      this.oldCopy.open();
       await this.opening.begin();
+      this.oldCopy.tick();
       for (const partition of partitions.all()) await partition.checkTruncations();
       // Only a node that is set up for a cluster pays for the wait.
       if (this.transport.isAuthenticated) await this.callGate.holdFirstCalls();
@@ -384,6 +405,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     await this.eraseSchedule.stop();
     await this.membership.close();
     await this.groups.snapshots.stop();
+    this.oldCopy.close();
     await this.groupCommit.close();
     this.groups.close(new RingfoldError('UNAVAILABLE', 'the node has stopped'));
     await this.transport.close();
@@ -396,6 +418,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.partitions.clearCaches();
     this.slots.reload();
     this.groupCommit.resume();
+    this.oldCopy.tick();
     this.opening.reopenAll();
   }
 

@@ -12,6 +12,7 @@ export interface RaftNumbers extends PartitionNumbers {
   /** Undefined if this node has no replica of the cluster group. */
   clusterReplica: ReplicaStatus | undefined;
   movesInProgress: number;
+  rolledBackPartitionCount: number;
   /** These and the following counters are totals since the node started. */
   raft: { readonly elections: number; readonly leaderChanges: number; readonly readRounds: number };
   snapshots: { readonly bytesSent: number; readonly bytesReceived: number };
@@ -33,6 +34,7 @@ export function reportRaft(report: Report, numbers: RaftNumbers): void {
   report(NODE_METRICS.leaderChanges, raft.leaderChanges);
   report(NODE_METRICS.readRounds, raft.readRounds);
   report(NODE_METRICS.movesInProgress, numbers.movesInProgress);
+  report(NODE_METRICS.rolledBackPartitions, numbers.rolledBackPartitionCount);
   report(NODE_METRICS.snapshotSentBytes, snapshots.bytesSent);
   report(NODE_METRICS.snapshotReceivedBytes, snapshots.bytesReceived);
   reportNetwork(report, numbers);

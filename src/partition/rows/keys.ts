@@ -8,6 +8,7 @@
  * | replica | group (slot 0) | which replica of the group is here, and in which slot |
  * | slots | (slot 0) | slots to be used and to be cleared |
  * | flushMark | (slot 0) | how much of the write-ahead log the store has |
+ * | disks | 0 or 1 (slot 0) | the starts of this data directory, or the latest that it has seen of the others |
  * | quarantine | | why the replica is not served |
  * | entry | index | an entry of the log, until the store has a write-ahead log |
  * | replicaState | | term, vote, and where the log starts |
@@ -393,6 +394,12 @@ export const UNUSED_KEY: Uint8Array = Buffer.of(...FOUNDING_KEY, 0);
 
 /** The key of the one row that says which slots are free, and which are to be cleared. */
 export const SLOTS_KEY: Uint8Array = Buffer.of(FORMAT_VERSION, ROW_KINDS.slots, 0, 0, 0, 0);
+
+/** The key of the row with the history of this data directory. */
+export const OWN_DISK_KEY: Uint8Array = Buffer.of(FORMAT_VERSION, ROW_KINDS.disks, 0, 0, 0, 0, 0);
+
+/** The key of the row that says how far the data directories of the other nodes have come. */
+export const SEEN_DISKS_KEY: Uint8Array = Buffer.of(FORMAT_VERSION, ROW_KINDS.disks, 0, 0, 0, 0, 1);
 
 /** The key of the row that says which replica of a group is here. */
 export function replicaKey(group: number): Buffer {

@@ -14,6 +14,7 @@ const TABLE = {
   replica:       [0x04, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   slots:         [0x05, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   flushMark:     [0x06, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
+  disks:         [0x07, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
 
   quarantine:    [0x03, 'replica',   'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   entry:         [0x10, 'replica',   'other',  'log',     'stays',   'local', 'layout',    'ignored',  'none'],

@@ -127,6 +127,7 @@ export class ReplicasAlone {
     this.slots = new SlotRegistry(shown, this.writes);
     const replicas = new Replicas({
       cluster,
+      oldReplicas: { hasLostWrites: false, isOld: () => false },
       open,
       frames,
       clock,

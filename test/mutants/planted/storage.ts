@@ -4,6 +4,21 @@ import { leftOutOfSnapshots, NEW_APPEND_ID, type PlantedBug } from './planted-bu
 /** Bugs in applying entries, in snapshots and in the handling of failed writes. */
 export const STORAGE_BUGS: readonly PlantedBug[] = [
   {
+    name: 'an old copy of a disk goes on voting',
+    patches: [
+      replace('src/engines/raft/old-copy/old-copy-guard.ts', 'else oldReplicas.set(group, replicaId);', ''),
+    ],
+    caughtBy: [
+      'leader-commits',
+      'log-matching',
+      'same-state',
+      'appends-kept',
+      'promises-kept',
+      'one-leader-per-term',
+    ],
+    world: 'oldDisks',
+  },
+  {
     name: 'append ids are forgotten',
     patches: [
       insertAfter(

@@ -23,6 +23,13 @@ export class PromisesKept {
   private readonly promises = new Map<string, Promised>();
   /** Of replicas whose addition was undone: the first term in which they are bound, if they are added once more. */
   private readonly boundFrom = new Map<string, number>();
+  /** Replicas whose disk was put back. They have forgotten their promises, and still must not break them. */
+  private readonly forgetful = new Set<string>();
+
+  /** The node's disk was put back to an earlier state. */
+  excuseDisk(nodeId: string): void {
+    for (const key of this.promises.keys()) if (key.split(' ')[1] === nodeId) this.forgetful.add(key);
+  }
 
   /** It sent a message of this term. */
   saidTerm(who: PromisingReplica, term: number): void {
@@ -57,7 +64,7 @@ export class PromisesKept {
   /** It found this on its disk. */
   restored(who: PromisingReplica, hardState: HardState, lastIndex: number): void {
     const promised = this.promises.get(keyOf(who));
-    if (promised === undefined) return;
+    if (promised === undefined || this.forgetful.has(keyOf(who))) return;
     const { term, votedFor } = hardState;
     const name = nameOf(who);
     if (term < promised.term) {

@@ -21,6 +21,7 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { Storage } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
 import type { HealthJudge } from '../health/health-judge.js';
+import type { OldCopyGuard } from '../old-copy/old-copy-guard.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionMachine } from '../replica/partition-state-machine.js';
 import type { Replica } from '../replica/replica.js';
@@ -44,6 +45,7 @@ export interface RaftAdminOptions {
   judge: Pick<HealthJudge, 'unsteadyNodeIds'>;
   commands: PartitionCommands;
   slots: Pick<SlotRegistry, 'hasDiscarded' | 'isDiscarded'>;
+  oldCopy: Pick<OldCopyGuard, 'rolledBackPartitions'>;
   hurryClearing: () => void;
   storage: Pick<Storage, 'overgrownManifestBytes'>;
   stopping: AbortSignal;
@@ -70,6 +72,10 @@ export class RaftAdmin implements EngineAdmin {
 
   get unsteadyNodeIds(): string[] {
     return this.options.judge.unsteadyNodeIds;
+  }
+
+  get rolledBackPartitions(): number[] {
+    return this.options.oldCopy.rolledBackPartitions;
   }
 
   get hasUnservedRows(): boolean {

@@ -1,5 +1,6 @@
 import { type EncodedPayload, encodePeerFrame } from '../../../codec/peer-frame.js';
 import type {
+  DiskReport,
   GroupMessage,
   HealthReport,
   LeaderUpdate,
@@ -14,6 +15,8 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 export interface OutgoingFramesOptions {
   clock: Clock;
   peers: PeerTransport;
+  /** Called as a frame is sent, so that the report covers every batch that the frame's messages rest on. */
+  diskReportFor: (nodeId: string) => DiskReport | undefined;
 }
 
 /** Entries beyond this size go into another frame. A single message may be larger. */
@@ -29,6 +32,7 @@ interface Draft {
   troubles: ReplicaFailure[];
   leaders: LeaderUpdate[];
   health?: HealthReport;
+  disks?: DiskReport;
 }
 
 /** Collects the outgoing messages of one event loop turn into one frame per node, across all groups. */
@@ -141,6 +145,7 @@ export class OutgoingFrames {
     const draft = this.drafts.get(nodeId);
     if (draft === undefined) return;
     this.drafts.set(nodeId, undefined);
+    draft.disks = this.options.diskReportFor(nodeId);
     const frame: PeerFrame<EncodedPayload> = draft;
     if (this.options.peers.send(nodeId, encodePeerFrame(frame))) return;
     for (const listener of this.unsentListeners) for (const message of draft.messages) listener(message);

@@ -17,8 +17,10 @@ import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../../../core/key-range.js';
 import {
   indexOfEntryKey,
+  OWN_DISK_KEY,
   REPLICA_KEYS,
   replicaKey,
+  SEEN_DISKS_KEY,
   SLOTS_KEY,
   SlotKeys,
 } from '../../../partition/rows/keys.js';
@@ -232,6 +234,9 @@ export async function repairRaftRows(
     for (const row of page)
       if (isNewCluster || decodeIntact(row, decodeReplicaPlace) === undefined) recovery.delete(row.key);
   }
+  // No other node has a replica any more, and the batches are numbered anew.
+  recovery.delete(OWN_DISK_KEY);
+  recovery.delete(SEEN_DISKS_KEY);
   await recovery.flush();
   const { replicas, record, nextSlot, unusedSlots } = layout;
   const { divided = [] } = layout;

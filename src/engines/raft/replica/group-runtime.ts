@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
-import type { HealthReport, LeaderUpdate } from '../../../core/raft/frame.js';
+import type { LeaderUpdate, PeerFrame } from '../../../core/raft/frame.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { ReadRounds } from '../commit/read-index-rounds.js';
@@ -26,8 +26,8 @@ export interface GroupRuntimeOptions
   messageBounds?: MessageBounds;
   /** Called when the local replica of a group is opened, replaced or removed. */
   onReplica: (group: number, replica: Replica | undefined) => void;
-  /** Called for each frame from another node. */
-  onFrame: (fromNodeId: string, report: HealthReport | undefined) => void;
+  /** Called for each frame from another node, before its messages are delivered. */
+  onFrame: (fromNodeId: string, frame: Pick<PeerFrame<unknown>, 'health' | 'disks'>) => void;
 }
 
 /** Ticks are finer than heartbeats so that election timeouts can differ. Each tick wakes the process. */
@@ -119,7 +119,7 @@ export class GroupRuntime {
       logger.warn({ from: fromNodeId }, `a frame cannot be read: ${RingfoldError.from(thrown).message}`);
       return;
     }
-    this.options.onFrame(fromNodeId, frame.health);
+    this.options.onFrame(fromNodeId, frame);
     for (const update of frame.leaders) {
       this.announcedMs.set(update.group, clock.monotonicMs());
       this.table.update(update);

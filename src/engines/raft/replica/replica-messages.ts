@@ -5,10 +5,11 @@ import type { Message } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
+import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import { Command, type CommandCodec } from './command.js';
 import { isFromRemoved, isFromUndone } from './removed-replica-detector.js';
 import type { Replica } from './replica.js';
-import type { Replicas } from './replicas.js';
+import type { OldReplicas, Replicas } from './replicas.js';
 import type { AnyLog } from './replicated-log.js';
 import type { Snapshots } from './snapshots.js';
 
@@ -16,6 +17,7 @@ export interface ReplicaMessagesOptions {
   clock: Clock;
   cluster: KnownCluster;
   replicas: Replicas;
+  oldReplicas: OldReplicas;
   snapshots: Pick<Snapshots, 'fetch'>;
   frames: OutgoingFrames;
   /** Whether the group was split off without this node creating its replica. */
@@ -101,12 +103,12 @@ export class ReplicaMessages {
     fromNodeId: string,
     { group, message, isToLearner }: GroupMessage<Command<unknown>>,
   ): void {
-    const { replicas, frames, cluster, hasMissedSplit } = this.options;
+    const { replicas, frames, cluster, hasMissedSplit, oldReplicas } = this.options;
     const { places, failedReads } = replicas;
     const { slot, replicaId, removedReplicaId } = places.of(group);
     if (replicas.isStoreStopped || message.to <= removedReplicaId || message.to < replicaId) return;
     if (message.to === replicaId) {
-      if (slot !== 0 && failedReads.isLasting(group))
+      if (slot !== 0 && (failedReads.isLasting(group) || oldReplicas.isOld(group, replicaId)))
         frames.failure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
       return;
     }
@@ -118,11 +120,23 @@ export class ReplicaMessages {
         frames.failure(fromNodeId, { group, replica: message.to, isQuarantined: true });
       return;
     }
+    // The voter may have been among the lost writes. Unless a split can still create it here, it must be replaced.
+    if (!isToLearner && oldReplicas.hasLostWrites) {
+      if (this.isFounded(group) || hasMissedSplit(group))
+        frames.failure(fromNodeId, { group, replica: message.to, isQuarantined: true });
+      return;
+    }
     // A voter that lost its disk must not vote as if it were new. A voter that a split never created here has promised
     // nothing, so it starts empty and keeps its vote. Without it, the group would survive one failure fewer.
     if (!isToLearner && !(hasMissedSplit(group) && places.wasNeverHere(group))) return;
     replicas.logs.recordSender(group, message.from, fromNodeId);
     void replicas.make(group, message.to);
+  }
+
+  /** Whether the group exists since the cluster's founding, and not since a split. */
+  private isFounded(group: number): boolean {
+    const foundedCount = this.options.cluster.record?.foundedPartitionCount ?? 0;
+    return group === CLUSTER_GROUP || partitionOf(group) < foundedCount;
   }
 
   private codecOf(group: number): CommandCodec<unknown> {

@@ -2,10 +2,11 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import { CLUSTER_GROUP } from '../group-ids.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from './reopen-after-failed-read.js';
-import type { Replicas } from './replicas.js';
+import type { OldReplicas, Replicas } from './replicas.js';
 
 export interface ReplicaOpenerOptions {
   replicas: Replicas;
+  oldReplicas: OldReplicas;
   clock: Clock;
   /** Called when the node cannot continue. */
   onFatal: (error: RingfoldError) => void;
@@ -29,7 +30,8 @@ export class ReplicaOpener {
     // The cluster group comes first, because its record lists the partitions.
     await replicas.open((group) => group === CLUSTER_GROUP);
     await replicas.open();
-    for (const { log } of replicas.all()) {
+    for (const { group, replicaId, log } of replicas.all()) {
+      if (this.options.oldReplicas.isOld(group, replicaId)) continue;
       if (log?.isOnlyVoter) await log.caughtUp(log.raft.lastIndex).catch(refuseToStart);
     }
   }

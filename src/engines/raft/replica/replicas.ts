@@ -10,7 +10,7 @@
 import type { ReplicaPlace } from '../../../codec/replica-rows.js';
 import { decodeSplitCopy } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { SnapshotMetadata } from '../../../core/raft/types.js';
+import type { ReplicaId, SnapshotMetadata } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
@@ -24,6 +24,14 @@ import { ReplicaSlotMap } from './replica-slot-map.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { findUnnamedCopies, holdsNoReplica, putMissedSplit } from './split-off-replica.js';
 
+/** The verdict on a data directory that is an old copy (`old-copy/`). */
+export interface OldReplicas {
+  /** Whether the directory was ever found to be one. The node may then have had replicas of which no row is left. */
+  readonly hasLostWrites: boolean;
+  /** Whether the replica may have forgotten votes or entries, and must be replaced. */
+  isOld(group: number, replicaId: ReplicaId): boolean;
+}
+
 export interface ReplicasOptions
   extends Omit<ReplicaHost, 'nodeId' | 'logs'>,
     Omit<LogHostOptions, 'failedReads'> {
@@ -31,6 +39,7 @@ export interface ReplicasOptions
   open: Map<number, Replica>;
   writes: BackgroundWrites;
   slots: SlotRegistry;
+  oldReplicas: OldReplicas;
   /** Creates the state machine for a slot. Returns undefined until the node knows the group's range. */
   machineOf: (group: number, slot: number) => AnyMachine | undefined;
 }
@@ -141,6 +150,11 @@ export class Replicas {
 
   tick(): void {
     for (const { log } of this.replicas.values()) log?.tick();
+  }
+
+  /** Takes the replicas of an old copy out of their groups. Their rows stay until their leaders have removed them. */
+  suspendOld(): void {
+    for (const replica of [...this.replicas.values()]) this.suspendIfOld(replica);
   }
 
   /** Reports that a node's process seems to have ended. */
@@ -327,13 +341,25 @@ export class Replicas {
     this.replicas.delete(replica.group);
   }
 
+  private suspendIfOld(replica: Replica): void {
+    const { group, replicaId, log } = replica;
+    if (!this.options.oldReplicas.isOld(group, replicaId)) return;
+    const reason = "this node's data directory is an old copy";
+    // The node needs even an old record, to find the other nodes and to answer `status`.
+    if (group === CLUSTER_GROUP) log?.stop(new RingfoldError('UNAVAILABLE', `${reason}; try another node`));
+    else this.end(replica, reason);
+    this.logs.onChange(group);
+  }
+
   private async openReplica(group: number, place: ReplicaPlace): Promise<void> {
+    if (group !== CLUSTER_GROUP && this.options.oldReplicas.isOld(group, place.replicaId)) return;
     const state = this.options.machineOf(group, place.slot);
     if (state === undefined) return;
     const replica = new Replica(this.host, group, place, state);
     await replica.read();
     replica.run();
     this.replicas.set(group, replica);
+    this.suspendIfOld(replica);
     replica.log?.pump();
     this.logs.onChange(group);
   }

@@ -102,6 +102,7 @@ describe('the outbox', () => {
     clock = new ManualClock();
     [frames, isReachable, unsent] = [[], true, []];
     outbox = new OutgoingFrames({
+      diskReportFor: () => undefined,
       clock,
       peers: {
         ...nobody,

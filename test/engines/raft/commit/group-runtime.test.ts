@@ -30,12 +30,13 @@ async function openRuntime(store: CrashStore) {
     return true;
   };
   const peers = { ...nobody, send };
-  const frames = new OutgoingFrames({ clock, peers });
+  const frames = new OutgoingFrames({ clock, peers, diskReportFor: () => undefined });
   const supervised = Object.assign(storage, { handleFailure: () => undefined });
   const groupCommit = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
   const writes = new BackgroundWriter(groupCommit, new ManualClock());
   const runtime = new GroupRuntime({
     cluster: knownCluster('self'),
+    oldReplicas: { hasLostWrites: false, isOld: () => false },
     hasMissedSplit: () => false,
     random: seededRandom,
     frames,

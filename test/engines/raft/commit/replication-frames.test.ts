@@ -29,7 +29,7 @@ describe('frames between replicas', () => {
     const groupsByFrame: number[][] = [];
     const send = (_: string, bytes: Uint8Array) =>
       groupsByFrame.push(decodePeerFrame(bytes, () => undefined).messages.map(({ group }) => group)) > 0;
-    const frames = new OutgoingFrames({ clock, peers: { ...nobody, send } });
+    const frames = new OutgoingFrames({ clock, peers: { ...nobody, send }, diskReportFor: () => undefined });
     const batch = { put: () => undefined, delete: () => undefined, sizeBytes: 1, rowCount: 1 };
     const storage = {
       batch: () => batch,

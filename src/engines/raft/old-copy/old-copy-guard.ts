@@ -1,0 +1,200 @@
+/**
+ * Notices that the node runs on an old copy of its data directory, as after the revert of a virtual machine. Such a node
+ * has forgotten votes and acknowledged entries, so it could help to elect a leader that lacks them.
+ *
+ * Every frame says how far the sender's disk has come, and how far the sender has seen the receiver's. The receiver checks
+ * that before it reads the frame's messages, so no witness ever gets a vote from an old copy. A node waits for no absent
+ * witness. See docs/internals/decisions/0094-peers-witness-a-disk.md.
+ */
+
+import { decodeOwnDisk, encodeOwnDisk, type OldCopyVerdict } from '../../../codec/disk-rows.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import {
+  type DiskPosition,
+  EMPTY_HISTORY,
+  hasReached,
+  historyAfterLoss,
+  openStartOf,
+  withEndedStart,
+  withNewStart,
+} from '../../../core/raft/disk-history.js';
+import type { DiskReport } from '../../../core/raft/frame.js';
+import type { ReplicaId } from '../../../core/raft/types.js';
+import { shortId } from '../../../core/short-id.js';
+import { counted } from '../../../lib/text/printable.js';
+import { OWN_DISK_KEY } from '../../../partition/rows/keys.js';
+import type { Logger } from '../../../ports/logger.js';
+import type { NodeHealth } from '../../../ports/node-health.js';
+import type { CurrentPlacement } from '../cluster/current-placement.js';
+import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
+import type { OldReplicas, Replicas } from '../replica/replicas.js';
+import { DiskWitness, type DiskWitnessOptions } from './disk-witness.js';
+import { intactRow, KeptRow } from './kept-row.js';
+
+export interface OldCopyGuardOptions extends DiskWitnessOptions {
+  logger: Logger;
+  health: NodeHealth;
+  placement: Pick<CurrentPlacement, 'wantedOf'>;
+  replicas: () => Replicas;
+  /** A random 32-bit number. */
+  mark: number;
+}
+
+/** @limit cluster Time for which `status` warns that a partition's only voter has lost writes. The node's log keeps it. */
+const WARNING_MS = 24 * 3_600_000;
+
+export class OldCopyGuard implements OldReplicas {
+  readonly #options: OldCopyGuardOptions;
+  readonly #witness: DiskWitness;
+  readonly #row: KeptRow;
+  /** The nodes whose knowledge was checked in this start. Any other would overwrite its evidence with this start's mark. */
+  readonly #checkedNodeIds = new Set<string>();
+  #history = EMPTY_HISTORY;
+  #verdict: OldCopyVerdict | undefined;
+  #voterCounts = { clusterVoterCount: 0, partitionVoterCount: 0 };
+
+  constructor(options: OldCopyGuardOptions) {
+    this.#options = options;
+    this.#witness = new DiskWitness(options);
+    this.#row = new KeptRow(options.writes, OWN_DISK_KEY, () =>
+      encodeOwnDisk({ history: this.#history, verdict: this.#verdict }),
+    );
+  }
+
+  /**
+   * Call it before this start writes anything. A damaged history counts as none, so any witness makes the directory an
+   * old copy.
+   * @throws STORAGE_FAILED
+   */
+  open(): void {
+    this.#witness.open();
+    const row = intactRow(this.#options.storage, OWN_DISK_KEY);
+    if (row === undefined) return;
+    const { history, verdict } = decodeOwnDisk(row);
+    this.#history = withEndedStart(history, this.#batch);
+    this.#verdict = verdict;
+    if (openStartOf(history) !== undefined) void this.#row.store();
+  }
+
+  /** Call it periodically, and before the first batch after the store was reopened. */
+  tick(): void {
+    const { placement } = this.#options;
+    this.#row.retry();
+    this.#witness.tick();
+    this.#voterCounts = {
+      clusterVoterCount: placement.wantedOf(CLUSTER_GROUP)?.voters.length ?? 0,
+      partitionVoterCount: placement.wantedOf(groupOf(0))?.voters.length ?? 0,
+    };
+    this.#judgeHealth();
+  }
+
+  /** Call it before the last batch. */
+  close(): void {
+    this.#witness.store();
+  }
+
+  get hasLostWrites(): boolean {
+    return this.#verdict !== undefined;
+  }
+
+  isOld(group: number, replicaId: ReplicaId): boolean {
+    return this.#verdict?.oldReplicas.get(group) === replicaId;
+  }
+
+  /** The partitions that have recently gone on from an old copy, because this node is their only voter. */
+  get rolledBackPartitions(): number[] {
+    const verdict = this.#verdict;
+    if (verdict === undefined || this.#options.clock.nowMs() - verdict.foundAtMs >= WARNING_MS) return [];
+    return verdict.keptGroups.filter((group) => group !== CLUSTER_GROUP).map(partitionOf);
+  }
+
+  /** Returns the report for a frame that is being sent. */
+  reportFor(nodeId: string): DiskReport | undefined {
+    const own = this.#checkedNodeIds.has(nodeId) ? this.#position : undefined;
+    const seen = this.#witness.positionOf(nodeId);
+    if (own === undefined && seen === undefined) return undefined;
+    const { clusterVoterCount, partitionVoterCount } = this.#voterCounts;
+    return { own, seen, clusterVoterCount, partitionVoterCount };
+  }
+
+  /** Call it for each frame, before its messages are delivered. */
+  recordFrame(fromNodeId: string, report: DiskReport | undefined): void {
+    const { cluster, mark } = this.#options;
+    if (report?.own) this.#recordPosition(fromNodeId, report.own);
+    if (report?.seen && !hasReached(this.#history, report.seen, this.#batch))
+      this.#giveUpReplicas(fromNodeId, report.seen, report);
+    this.#checkedNodeIds.add(fromNodeId);
+    // A start gets its mark only now, so that a node which crashes before it meets anybody forgets no earlier start.
+    if (openStartOf(this.#history) !== undefined || cluster.featureLevel < FEATURE_LEVELS.diskWitnesses)
+      return;
+    this.#history = withNewStart(this.#history, mark);
+    void this.#row.store();
+  }
+
+  get #batch(): number {
+    return this.#options.storage.entryLog?.lastBatch ?? 0;
+  }
+
+  get #position(): DiskPosition | undefined {
+    const open = this.#row.isStored ? openStartOf(this.#history) : undefined;
+    return open && { epoch: this.#history.epoch, start: open.start, mark: open.mark, batch: this.#batch };
+  }
+
+  #recordPosition(nodeId: string, position: DiskPosition): void {
+    const known = this.#witness.positionOf(nodeId);
+    this.#witness.record(nodeId, position);
+    if (known !== undefined && position.epoch > known.epoch) this.#giveUpLearnersOf(nodeId);
+  }
+
+  /** An only voter that goes on from an old copy uses terms and indexes again, so Raft cannot see where its learners differ. */
+  #giveUpLearnersOf(nodeId: string): void {
+    const reason = `its only voter, node ${shortId(nodeId)}, was started on an old copy of its data directory`;
+    for (const replica of [...this.#options.replicas().all()]) {
+      const voters = replica.activeLog?.raft.configuration.replicas.filter(({ role }) => role === 'voter');
+      if (voters?.length === 1 && voters[0]!.nodeId === nodeId)
+        replica.quarantine(new RingfoldError('STORAGE_DAMAGED', reason));
+    }
+  }
+
+  #giveUpReplicas(witnessNodeId: string, seen: DiskPosition, report: DiskReport): void {
+    const { clock, logger } = this.#options;
+    const replicas = this.#options.replicas();
+    const oldReplicas = new Map<number, ReplicaId>();
+    const keptGroups: number[] = [];
+    for (const group of replicas.places.groups()) {
+      const { replicaId, log } = replicas.stored(group)!;
+      // The replica's own configuration may date from before the other voters joined.
+      const voterCount = group === CLUSTER_GROUP ? report.clusterVoterCount : report.partitionVoterCount;
+      const isOnlyVoter = voterCount <= 1 && log?.raft.isOnlyVoter !== false;
+      if (isOnlyVoter && !this.isOld(group, replicaId)) keptGroups.push(group);
+      else oldReplicas.set(group, replicaId);
+    }
+    this.#history = historyAfterLoss(this.#history, seen);
+    this.#verdict = { foundAtMs: clock.nowMs(), oldReplicas, keptGroups };
+    void this.#row.store();
+    const partitions = this.rolledBackPartitions;
+    const loss =
+      partitions.length === 0
+        ? ''
+        : `. It is the only voter of ${counted(partitions.length, 'partition')}, whose later writes are lost`;
+    logger.error(
+      { witnessNodeId, partitions },
+      `this data directory is an old copy: node ${shortId(witnessNodeId)} has seen a later state of it${loss}`,
+    );
+    replicas.suspendOld();
+    this.#judgeHealth();
+  }
+
+  #judgeHealth(): void {
+    if (this.#verdict === undefined) return;
+    const replicas = this.#options.replicas();
+    const left = [...this.#verdict.oldReplicas].filter(
+      ([group, id]) => replicas.stored(group)?.replicaId === id,
+    );
+    const message =
+      `its data directory is an old copy. It neither votes nor serves with ${counted(left.length, 'replica')} ` +
+      'until the other nodes have replaced them. Start all nodes that are down';
+    this.#options.health.set('old_copy', left.length === 0 ? undefined : message);
+  }
+}
