@@ -175,6 +175,17 @@ tests:
           - { labels: '{alertname="RingfoldNodeSick", job="ringfold", instance="a", cause="disk_stalled"}', value: 1 }
           - { labels: '{alertname="RingfoldNodeUnsteady", job="ringfold"}', value: 1 }
 
+  - name: the only voter of some partitions is started on an old copy
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_rolled_back_partitions{job="ringfold", instance="a"}', values: 0x9 8x6 }
+      - { series: 'ringfold_rolled_back_partitions{job="ringfold", instance="b"}', values: 0x15 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldRolledBack", job="ringfold", instance="a"}', value: 1 }
+
   - name: one target does not answer, and another has created its own cluster
     interval: 1m
     input_series:

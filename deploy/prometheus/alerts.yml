@@ -48,6 +48,14 @@ groups:
           summary: "Node {{ $labels.instance }} is sick: {{ $labels.cause }}."
           description: Other nodes take over its partitions if they can. `ringfold status` says what to check.
 
+      - alert: RingfoldRolledBack
+        expr: ringfold_rolled_back_partitions > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.instance }} serves {{ $value }} partitions from an old copy of its data directory.
+          description: Later writes and removals there are lost. Repeat them, or restore a newer backup.
+
       - alert: RingfoldNodeUnsteady
         expr: max by (job, namespace) (ringfold_unsteady_members) > 0
         for: 2m

@@ -123,7 +123,7 @@ export class Nemesis {
 
   /** Whether a fault that the world is named after has not happened yet. */
   get owesFault(): boolean {
-    return this.profile.hasOldDisks === true && this.counts['old disk'] === 0;
+    return this.oldDisks.isOwed;
   }
 
   /** Somebody was elected: the moment at which much is undecided. */

@@ -32,6 +32,8 @@ type Position = Omit<DiskPosition, 'mark'>;
 /** The time in which two nodes acknowledge writes that the third misses, and in which that one could be elected. */
 const PHASE_MS = 5 * ELECTION_TIMEOUT_MS;
 const POLL_MS = 100;
+/** On a very bad network the cluster never becomes whole. */
+const CALM_MS_MAX = 4000;
 
 /**
  * Copies a node's disk, and later starts the node on that copy. Ringfold promises to notice this only while a node runs
@@ -42,7 +44,8 @@ export class OldDisks {
   #copy: Copy | undefined;
   /** The copy in use, until its replicas are replaced. */
   #reverted: Copy | undefined;
-  #calmFromMs = Number.POSITIVE_INFINITY;
+  #calmFromMs = Number.NEGATIVE_INFINITY;
+  #hasReverted = false;
   #isStopped = false;
 
   constructor(options: OldDisksOptions) {
@@ -56,7 +59,13 @@ export class OldDisks {
 
   /** Whether the other faults must rest. The next step needs a whole cluster, which they seldom allow. */
   get needsCalm(): boolean {
-    return this.#options.network.time.nowMs > this.#calmFromMs;
+    const calmMs = this.#options.network.time.nowMs - this.#calmFromMs;
+    return calmMs > 0 && calmMs < CALM_MS_MAX;
+  }
+
+  /** Whether it has not happened yet, and is still worth waiting for. */
+  get isOwed(): boolean {
+    return !this.#hasReverted && this.#options.network.time.nowMs < this.#calmFromMs + CALM_MS_MAX;
   }
 
   start(): void {
@@ -71,11 +80,7 @@ export class OldDisks {
 
   #step(): void {
     const { machines, canSpareVoter, restart } = this.#options;
-    if (machines.some(({ store }) => store.isDamaged)) {
-      // Damage can stay for the whole run.
-      this.#allowFaults(POLL_MS);
-      return;
-    }
+    if (machines.some(({ store }) => store.isDamaged)) return;
     const copy = this.#copy;
     if (this.#reverted !== undefined) {
       const { machine, position } = this.#reverted;
@@ -134,6 +139,7 @@ export class OldDisks {
   #revert({ machine, image }: Copy): void {
     machine.revertDisk(image);
     machine.start();
+    this.#hasReverted = true;
     this.#options.onRevert();
   }
 

@@ -209,6 +209,8 @@ export function oldDisks(profile: FaultProfile): FaultProfile {
     nodeCount,
     founderCount: Math.max(3, profile.founderCount),
     beginsWhole: true,
+    // A damaged row can stay for the whole run, and no other voter may be lost meanwhile.
+    intervals: { ...profile.intervals, damageMs: 0 },
     // Some copies date from before the upgrade.
     featureLevel: profile.upgradeAfterMs > 0 ? profile.featureLevel : FEATURE_LEVEL,
   };
