@@ -1,10 +1,22 @@
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 
 interface Http2Maker {
+  commonServerOptions?: object;
   createHttp2Server?(credentials: unknown): Http2Server;
 }
 
 export type StreamListener = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
+
+/**
+ * Adds options of `node:http2` to the servers that a grpc-js server creates from now on. It has no public way to do so.
+ * Returns false if this version of grpc-js lacks the private one.
+ */
+export function addHttp2Options(grpcServer: object, options: object): boolean {
+  const { commonServerOptions } = grpcServer as Http2Maker;
+  if (commonServerOptions === undefined) return false;
+  Object.assign(commonServerOptions, options);
+  return true;
+}
 
 /**
  * Calls `listener` with each HTTP/2 server that a grpc-js server creates from now on. It has no public way to them.

@@ -22,7 +22,7 @@ import { MemoryBudget } from '../memory-budget.js';
 import { OpenPort } from '../open-port.js';
 import { checkLargeSender } from './call-context.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
-import { renewConnections } from './connection-renewal.js';
+import { tolerateCancelledCalls } from './cancelled-calls.js';
 import { answerDirectly } from './direct-calls.js';
 import { withEncodedRequests } from './encoded-request.js';
 import { addReflection } from './reflection.js';
@@ -93,7 +93,7 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   const handlers = plane.handlers({ logger, clock, openCalls, gate, monitoring: options.monitoring });
   server.addService(service, handlers);
   answerDirectly(server, { service, handlers, memoryOf, clock, logger });
-  renewConnections(server);
+  tolerateCancelledCalls(server);
   const health = new HealthService(server, plane.serviceName);
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);
