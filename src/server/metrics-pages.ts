@@ -20,6 +20,11 @@ export interface Readiness {
   readonly reasons: readonly string[];
 }
 
+/** Whether `/readyz?partial` passes. */
+export function deservesCallers({ isReady, isPartlyReady }: Readiness): boolean {
+  return isReady || isPartlyReady === true;
+}
+
 interface Page {
   status: number;
   contentType: string;

@@ -40,6 +40,7 @@ import { type GrpcServer, startControlServer, startGrpcServer } from '../server/
 import type { HttpServer } from '../server/http/http-server.js';
 import { refuseTaken } from '../server/listen.js';
 import { MemoryBudget } from '../server/memory-budget.js';
+import { deservesCallers } from '../server/metrics-pages.js';
 import { type MetricsServer, startMetricsServer } from '../server/metrics-server.js';
 import { CallMeters } from '../service/call-meters.js';
 import { LongTurns } from '../service/long-turns.js';
@@ -274,11 +275,13 @@ async function startServers(
     connectionBudget,
     monitoring: { metrics, slowRequests, clock: systemClock },
   };
+  const isReady = () => deservesCallers(node.readiness);
   const operators = config.unlock ? { gate: UNLOCKED_GATE, dispatcher: trusted } : { dispatcher };
   if (config.unlock) logger.warn({}, '--unlock: anybody on this machine can use the control port');
   try {
     const data = await startGrpcServer({
       ...common,
+      isReady,
       dispatcher,
       watches,
       catalog: engine.catalog,
@@ -286,7 +289,7 @@ async function startServers(
       publishedAddresses: config.publishedAddress,
     });
     started.push(data);
-    const control = await startControlServer({ ...common, ...operators, listen: addresses.control });
+    const control = await startControlServer({ ...common, ...operators, isReady, listen: addresses.control });
     started.push(control);
     let tracking: HttpServer | undefined;
     if (config.trackingListen !== '' && config.trackingListen !== 'off') {

@@ -6,7 +6,6 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { HealthImplementation } from 'grpc-health-check';
 import { type Gate, OPEN_GATE } from '../../core/access/authentication-gate.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort } from '../../lib/network/host-port.js';
@@ -25,6 +24,7 @@ import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { tolerateCancelledCalls } from './cancelled-calls.js';
 import { answerDirectly } from './direct-calls.js';
 import { withEncodedRequests } from './encoded-request.js';
+import { HealthService } from './health-service.js';
 import { addReflection } from './reflection.js';
 
 /**
@@ -49,6 +49,8 @@ export interface ListenOptions extends Pick<CallEnvironment, 'monitoring'> {
   budget?: MemoryBudget;
   /** Shared by all ports of a node. Default: only the port's own bound applies. */
   connectionBudget?: ConnectionBudget;
+  /** Whether the node should get callers. The health of the plane's service follows it. Default: always. */
+  isReady?: () => boolean;
 }
 
 /** The data plane or the control plane. They never share a listener. */
@@ -94,7 +96,7 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   server.addService(service, handlers);
   answerDirectly(server, { service, handlers, memoryOf, clock, logger });
   tolerateCancelledCalls(server);
-  const health = new HealthService(server, plane.serviceName);
+  const health = new HealthService(server, plane.serviceName, clock, options.isReady ?? (() => true));
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);
   const port: OpenPort = await OpenPort.open(wanted, (socket) => injector.injectConnection(socket), {
@@ -143,31 +145,6 @@ async function lastCalls(port: OpenPort, calls: OpenCalls, clock: Clock, graceMs
   poll();
   await port.closed;
   cancel();
-}
-
-/** The standard health service (grpc.health.v1). It answers for the whole server and for the plane's service. */
-class HealthService {
-  private readonly health = new HealthImplementation();
-  private readonly names: readonly string[];
-  private isServing = false;
-
-  constructor(server: Server, serviceName: string) {
-    // The empty name stands for the whole server.
-    this.names = ['', serviceName];
-    this.publish();
-    this.health.addToServer(server);
-  }
-
-  setServing(isServing: boolean): void {
-    // Watchers are notified only of changes.
-    if (isServing === this.isServing) return;
-    this.isServing = isServing;
-    this.publish();
-  }
-
-  private publish(): void {
-    for (const name of this.names) this.health.setStatus(name, this.isServing ? 'SERVING' : 'NOT_SERVING');
-  }
 }
 
 /** @limit grpc Calls in progress on one connection. Further calls wait in the client. */

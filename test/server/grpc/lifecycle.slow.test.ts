@@ -1,8 +1,5 @@
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { type ClientReadableStream, credentials, loadPackageDefinition } from '@grpc/grpc-js';
-import { loadSync } from '@grpc/proto-loader';
-import { protoPath } from 'grpc-health-check';
 import { describe, expect, it } from 'vitest';
 import { freeAddress } from '../../../bench/free-ports.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
@@ -16,6 +13,7 @@ import { collect } from '../../support/collect.js';
 import { failing } from '../../support/fake-customer-store.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
 import { type GrpcPair, grpcPairs } from '../../support/grpc-pair.js';
+import { healthClient } from '../../support/health-client.js';
 import { startRealNode } from '../../support/real-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -244,34 +242,3 @@ describe('a client', () => {
     });
   });
 });
-
-/** The standard health service, as any tool sees it. */
-function healthClient(address: string) {
-  const definition = loadPackageDefinition(loadSync(protoPath, { enums: String })) as never as {
-    grpc: { health: { v1: { Health: new (address: string, credentials: unknown) => HealthStub } } };
-  };
-  const stub = new definition.grpc.health.v1.Health(address, credentials.createInsecure());
-  const open: ClientReadableStream<{ status: string }>[] = [];
-  return {
-    check: (service: string) =>
-      new Promise<string>((resolve, reject) => {
-        stub.check({ service }, (error, answer) => (error === null ? resolve(answer.status) : reject(error)));
-      }),
-    watch: (service: string) => {
-      const stream = stub.watch({ service });
-      stream.on('error', () => {});
-      open.push(stream);
-      return stream[Symbol.asyncIterator]();
-    },
-    close: () => {
-      for (const stream of open) stream.cancel();
-      stub.close();
-    },
-  };
-}
-
-interface HealthStub {
-  check(request: object, callback: (error: Error | null, answer: { status: string }) => void): void;
-  watch(request: object): ClientReadableStream<{ status: string }>;
-  close(): void;
-}
