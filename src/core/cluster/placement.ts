@@ -98,7 +98,7 @@ function byNodeId(one: Member, other: Member): number {
   return one.nodeId < other.nodeId ? -1 : 1;
 }
 
-function oddAtMost(count: number): number {
+export function oddAtMost(count: number): number {
   return count % 2 === 1 ? count : Math.max(0, count - 1);
 }
 

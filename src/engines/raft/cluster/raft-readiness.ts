@@ -1,4 +1,6 @@
+import { oddAtMost } from '../../../core/cluster/placement.js';
 import { shortId } from '../../../core/short-id.js';
+import type { Clock } from '../../../ports/clock.js';
 import type { Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { GroupCommit } from '../commit/group-commit.js';
@@ -7,7 +9,14 @@ import type { HealthJudge } from '../health/health-judge.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { KnownCluster } from './known-cluster.js';
 
+/**
+ * A new node waits this long for partitions to get their voters, and is then ready without them. A new cluster needs a
+ * few seconds, but one that grows may copy its data for hours.
+ */
+const VOTERS_WAIT_MS_MAX = 20_000;
+
 export interface RaftReadinessOptions {
+  clock: Clock;
   cluster: KnownCluster;
   ownership: Pick<Ownership, 'map' | 'owns' | 'ownerOf' | 'hasContact'>;
   groups: GroupRuntime;
@@ -22,9 +31,12 @@ export interface RaftReadinessOptions {
 export class RaftReadiness {
   readonly #options: RaftReadinessOptions;
   #hasKnownAllLeaders = false;
+  #awaitsVoters: boolean;
+  #admittedAtMs: number | undefined;
 
   constructor(options: RaftReadinessOptions) {
     this.#options = options;
+    this.#awaitsVoters = options.isNew;
   }
 
   /**
@@ -33,6 +45,11 @@ export class RaftReadiness {
    */
   poll(): void {
     this.#hasKnownAllLeaders ||= !this.#options.ownership.map.isEmpty && this.leaderlessPartitions === 0;
+    const { cluster, clock } = this.#options;
+    if (!this.#awaitsVoters || cluster.member(cluster.nodeId) === undefined) return;
+    this.#admittedAtMs ??= clock.monotonicMs();
+    this.#awaitsVoters =
+      this.#partitionsLackingVoters() > 0 && clock.monotonicMs() - this.#admittedAtMs < VOTERS_WAIT_MS_MAX;
   }
 
   get leaderlessPartitions(): number {
@@ -95,12 +112,26 @@ export class RaftReadiness {
       ({ activeLog }) => activeLog?.raft.isVoter && activeLog.raft.needsSnapshot,
     );
     if (behind.length > 0) reasons.push(`replicas that are still catching up: ${behind.length}`);
+    const lacking = this.#awaitsVoters ? this.#partitionsLackingVoters() : 0;
+    if (lacking > 0) reasons.push(`partitions that are still getting their voters: ${lacking}`);
     for (const nodeId of this.#votingPredecessors())
       reasons.push(
         `node ${shortId(nodeId)} had this address before, and its replicas are not rebuilt yet. ` +
           `If its data is lost, run \`ringfold drain ${shortId(nodeId)}\``,
       );
     return reasons;
+  }
+
+  /** Counts the partitions with fewer voters than the members allow. This node counts even before it is admitted. */
+  #partitionsLackingVoters(): number {
+    const { cluster, ownership, groups } = this.#options;
+    const memberCount = 1 + cluster.others().filter(({ status }) => status === 'active').length;
+    const wanted = oddAtMost(Math.min(cluster.record?.replicationFactor ?? 1, memberCount));
+    if (wanted === 1) return 0;
+    return ownership.map.inOrder.filter((partition) => {
+      const replicas = groups.table.get(groupOf(partition))?.configuration.replicas ?? [];
+      return replicas.filter(({ role }) => role === 'voter').length < wanted;
+    }).length;
   }
 
   /**
