@@ -17,13 +17,13 @@ export interface ControlOptions {
 export function addControlOption(command: Command): Command {
   return command.option(
     '--control <host:port>',
-    `control port of any node (default: ${DEFAULT_CONTROL}; env: ${CONTROL_VARIABLE})`,
+    `control port of any node, or several with commas (default: ${DEFAULT_CONTROL}; env: ${CONTROL_VARIABLE})`,
   );
 }
 
 /**
- * Returns the control port's address. If only `--address` was typed, it takes the port after that one, because the
- * default control port may belong to another cluster.
+ * Returns the control ports' addresses, with commas. If only `--address` was typed, it takes the port after each, because
+ * the default control port may belong to another cluster.
  */
 async function controlAddress(
   { terminal, settings, notes }: Session,
@@ -32,8 +32,9 @@ async function controlAddress(
   const given = control ?? (terminal.environment[CONTROL_VARIABLE] || undefined);
   if (given !== undefined) return given;
   if (settings.address === DEFAULT_ADDRESS) return DEFAULT_CONTROL;
-  const client = settings.isAddressTyped ? parseHostPort(settings.address) : undefined;
-  if (client !== undefined) return formatHostPort(portAfter(client, 1));
+  const clients = settings.address.split(',').map((address) => parseHostPort(address));
+  if (settings.isAddressTyped && clients.every((client) => client !== undefined))
+    return clients.map((client) => formatHostPort(portAfter(client, 1))).join(',');
   if (!settings.json)
     await notes.prose(`asking ${DEFAULT_CONTROL}; for another node, set --control or ${CONTROL_VARIABLE}`);
   return DEFAULT_CONTROL;

@@ -46,7 +46,7 @@ function openSession(command: Command, terminal: Terminal, connect: Connect, end
     },
     connectOptions,
     async withClient(work) {
-      // Talk only to the node that the user named.
+      // Talk only to the nodes that the user named.
       const client = await connect({ ...(await connectOptions(settings.address)), discover: false });
       try {
         if (needsLevelCheck) await warnIfOlder(client, session);

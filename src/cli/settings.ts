@@ -11,7 +11,7 @@ export function addGlobalOptions(program: Command): void {
   program
     .option(
       '--address <host:port>',
-      `client port of a node (default: ${DEFAULT_ADDRESS}; env: ${ADDRESS_VARIABLE})`,
+      `client port of a node, or several with commas (default: ${DEFAULT_ADDRESS}; env: ${ADDRESS_VARIABLE})`,
     )
     .addOption(
       new Option('--deadline <duration>', 'time limit for a request, like 500ms, 10s or 2m').argParser(

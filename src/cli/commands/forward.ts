@@ -99,7 +99,7 @@ function refuseOptionsIn(url: string): void {
   );
 }
 
-/** Unlike other commands, this one takes several addresses, because it must keep running when a node fails. */
+/** Passes `addresses`, which are not probed: unlike other commands, this one waits while all nodes are down. */
 async function connectToNodes(session: Session, connect: Connect) {
   const { address: _, ...options } = await session.connectOptions(session.settings.address);
   return await connect({ ...options, addresses: session.settings.address.split(','), discover: false });
