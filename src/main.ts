@@ -9,6 +9,8 @@ import { SOFTWARE_VERSION } from './wiring/software-version.js';
 
 /** Time for pending output to be written. */
 const END_MS_MAX = 500;
+/** V8 accepts all these spellings. Node.js refuses the flag in NODE_OPTIONS. */
+const HEAP_GROWTH_FLAG = /^--?heap[-_]growing[-_]percent=/;
 
 const launchNode = processLauncher(fileURLToPath(import.meta.url));
 
@@ -25,8 +27,10 @@ process.exitCode = await runCommandLine(
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
     loadSegmentCheck: async () => (await import('./features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
-    setHeapGrowth: (percent) =>
-      process.getBuiltinModule('node:v8').setFlagsFromString(`--heap-growing-percent=${percent}`),
+    setHeapGrowth: (percent) => {
+      if (process.execArgv.some((flag) => HEAP_GROWTH_FLAG.test(flag))) return;
+      process.getBuiltinModule('node:v8').setFlagsFromString(`--heap-growing-percent=${percent}`);
+    },
     recover: async (options) => (await import('./wiring/recovery.js')).recover(options),
     postgresSchema: async (name, isForCitus) =>
       (await import('./engines/postgres/schema.js')).schemaScript(name, isForCitus),

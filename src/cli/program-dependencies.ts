@@ -29,7 +29,10 @@ export interface ProgramParts {
   loadSegmentCheck(): Promise<SegmentCheck>;
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
-  /** Sets how far the heap may outgrow its live data before a full collection. By default, V8 chooses 10 to 300 %. */
+  /**
+   * Sets how far the heap may outgrow its live data before a full collection, unless the operator has set that with
+   * V8's flag. By default, V8 chooses 10 to 300 %.
+   */
   setHeapGrowth(percent: number): void;
   recover: Recover;
   /** The SQL that creates the schema with this name. */
