@@ -36,8 +36,9 @@ VOLUME /data
 # RINGFOLD_TRACKING_LISTEN is 0.0.0.0:7407.
 EXPOSE 7400 7401 7402 7403/udp 7403/tcp 7404 7405 7406 7407
 # Asks /readyz?partial, because proxies and Swarm drop unhealthy containers: a node stays healthy while only some
-# partitions are down. A new cluster waits for all of its nodes.
-HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 \
+# partitions are down. A new cluster waits for all of its nodes. A node checks its whole store before it listens, so the
+# start period is an hour. It ends at the first success.
+HEALTHCHECK --interval=5s --timeout=4s --start-period=3600s --retries=3 \
   CMD ["node", "/ringfold/scripts/healthcheck.mjs"]
 ENTRYPOINT ["ringfold"]
 CMD ["start"]

@@ -16,6 +16,8 @@ x-node: &node
     setup: { condition: service_completed_successfully }
     postgres: { condition: service_healthy }
   restart: unless-stopped
+  # A stopping node may need 20 s for its calls and waiting webhooks. Compose would kill it after 10.
+  stop_grace_period: 30s
   init: true
 
 x-environment: &environment
