@@ -38,6 +38,7 @@ import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
+import type { Caller } from './long-fold.js';
 import type { Found, Lookups } from './lookup.js';
 import { readCustomer } from './read-customer.js';
 import type { Positions } from './session-positions.js';
@@ -53,7 +54,7 @@ export type PlacedRead<Request> = Request & {
   comparableUntilMs?: number;
 };
 
-type ReadContext = Pick<CallContext, 'room' | 'trace'>;
+type ReadContext = Caller & Pick<CallContext, 'room'>;
 
 /**
  * Reads of one customer's states, events and values. They answer synchronously when nothing has to be waited for. Unlike
@@ -340,7 +341,7 @@ export class CustomerReads {
     const { customerId, asOf } = request;
     context?.room?.check();
     const found = this.copy.guard(() =>
-      this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf, context?.trace),
+      this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf, context),
     );
     if (!(found instanceof Promise)) return this.result(request, hash, found, context?.room);
     const scope = new PartitionScope(this.copy);

@@ -19,8 +19,10 @@ import { inNewestVersion, notRetained, stateBefore } from '../retention/truncate
 import type { CacheUse } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
+import { movedOn } from '../split/moved-customer-error.js';
 import type { CopyFoldCache, FoldStarts } from './fold-cache.js';
 import type { FoldedStatesJob } from './folded-states-job.js';
+import { type Caller, LongFold } from './long-fold.js';
 import type { PlacedCommit } from './recorded-event.js';
 import { type FoldProgress, type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
 
@@ -29,6 +31,9 @@ export type Found =
   | { status: 'not_found' }
   | { status: 'removed'; revision: number }
   | { status: 'found'; folded: FoldedState };
+
+/** The answer of a long fold, or the reason why its lookups must start over. */
+type LateAnswer = Found | 'removed' | 'redacted';
 
 /** A pass over all customers caches the state of a stream with more events than this. */
 const SHORT_STREAM_EVENTS_MAX = 128;
@@ -41,6 +46,7 @@ const TO_THE_END: FoldTarget = {
 
 /**
  * Finds a state that the cache does not have: reads the stored state, folds the later commits, and caches the result.
+ * Current lookups of one stream share a fold that takes more than one turn (`long-fold.ts`).
  */
 export class Lookups {
   readonly cache: CopyFoldCache;
@@ -48,6 +54,8 @@ export class Lookups {
   private readonly starts: FoldStarts;
   /** The job that stores folded states. Undefined if these lookups must not store any. */
   private readonly foldedStates: FoldedStatesJob | undefined;
+  /** The long folds of current states, by aggregate and customer. Their number is bounded by the calls in progress. */
+  readonly #sharedFolds = new Map<Aggregate, Map<string, LongFold<LateAnswer>>>();
 
   constructor(
     copy: PartitionCopy,
@@ -66,16 +74,20 @@ export class Lookups {
     return new Lookups(this.copy, this.cache, undefined, this.cache.forPreviousModel());
   }
 
-  /** @throws REVISION_NOT_REACHED, INVALID_ARGUMENT for what was not retained, FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
+  /**
+   * @throws REVISION_NOT_REACHED, INVALID_ARGUMENT for what was not retained, FOLD_FAILED, MODEL_OUTDATED,
+   * STORAGE_DAMAGED; CANCELLED or DEADLINE_EXCEEDED if the caller goes during a long fold
+   */
   find(
     address: CustomerAddress,
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
-    trace?: RequestTrace,
+    caller?: Caller,
   ): Found | Promise<Found> {
+    const trace = caller?.trace;
     trace?.begin('reading');
     try {
-      const found = this.attempt(address, aggregate, asOf, 1, trace);
+      const found = this.attempt(address, aggregate, asOf, 1, caller);
       if (found instanceof Promise) trace?.until('reading', found);
       return found;
     } finally {
@@ -168,11 +180,11 @@ export class Lookups {
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
     attemptNumber: number,
-    trace: RequestTrace | undefined,
+    caller: Caller | undefined,
   ): Found | Promise<Found> {
     return withRows(
       this.copy,
-      () => this.attemptLoaded(address, aggregate, asOf, attemptNumber, trace),
+      () => this.attemptLoaded(address, aggregate, asOf, attemptNumber, caller),
       (hold) => this.expectRows(address, aggregate, hold),
     );
   }
@@ -193,60 +205,102 @@ export class Lookups {
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
     attemptNumber: number,
-    trace: RequestTrace | undefined,
+    caller: Caller | undefined,
   ): Found | Promise<Found> {
     const head = this.head(address, aggregate, asOf === undefined ? 'fill' : 'peek');
     if (head === undefined) return this.absent(address, aggregate);
     const outside = asOf?.kind === 'revision' ? this.outsideOf(head, asOf.revision, address) : undefined;
     if (outside !== undefined) return outside;
 
-    const fold = this.startFold(address, aggregate, head, asOf, trace);
+    const shared = asOf === undefined ? this.#sharedFolds.get(aggregate)?.get(address.customerId) : undefined;
+    if (shared !== undefined && !shared.isRemoved(head) && !shared.isRedacted)
+      return this.#waitFor(shared, head.lastRevision, asOf, attemptNumber, caller);
+
+    const fold = this.startFold(address, aggregate, head, asOf, caller?.trace);
     const progress = this.copy.clock.scheduler.record('fold', () => fold.advance());
     // The fold ran synchronously, so `head` is still current.
     if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, head);
-    return this.goOn(address, aggregate, asOf, fold, head, attemptNumber, progress);
+    const long = new LongFold<LateAnswer>(this.copy, fold, head);
+    if (asOf === undefined) this.#share(long);
+    const found = this.#waitFor(long, fold.target.lastRevision, asOf, attemptNumber, caller);
+    void this.#goOn(long, asOf, progress);
+    return found;
   }
 
-  /** The rest of a fold that is too long for one turn, or that met a commit which is missing or not loaded. */
-  private async goOn(
-    address: CustomerAddress,
-    aggregate: Aggregate,
+  async #waitFor(
+    long: LongFold<LateAnswer>,
+    lastRevision: number,
     asOf: GetRequest['asOf'],
-    fold: StreamFold,
-    head: StreamHead,
     attemptNumber: number,
-    progressSoFar: FoldProgress,
+    caller: Caller | undefined,
   ): Promise<Found> {
-    let progress = progressSoFar;
-    const beganAtIndex = this.copy.log.appliedIndex;
-    while (progress === 'more' || progress === 'unloaded') {
-      if (progress === 'unloaded') progress = await fold.fetch();
-      else {
-        fold.trace?.end('reading');
-        await fold.slice.next();
-        fold.trace?.begin('reading');
-        progress = fold.advance();
-      }
-    }
-    return withRows(this.copy, () => {
-      // The fold may have passed an event that was redacted since.
-      if (
-        this.copy.lastRedactionIndex > beganAtIndex &&
-        this.isRedactedAfter(beganAtIndex, address, aggregate)
-      )
-        return this.attempt(address, aggregate, asOf, attemptNumber, fold.trace);
-      const now = this.head(address, aggregate);
-      if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
-      const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
-      if (!wasRemoved) throw missingCommit(address, aggregate, fold.nextRevision);
-      if (attemptNumber >= ATTEMPTS_MAX)
-        throw new RingfoldError('UNAVAILABLE', 'events were removed while the state was folded; try again');
-      return this.attempt(address, aggregate, asOf, attemptNumber + 1, fold.trace);
-    });
+    const answer = await long.wait(lastRevision, caller);
+    if (typeof answer !== 'string') return answer;
+    const nextNumber = answer === 'removed' ? attemptNumber + 1 : attemptNumber;
+    if (nextNumber > ATTEMPTS_MAX)
+      throw new RingfoldError('UNAVAILABLE', 'events were removed while the state was folded; try again');
+    return await this.attempt(long.address, long.aggregate, asOf, nextNumber, caller);
   }
 
-  private isRedactedAfter(index: number, address: CustomerAddress, { type }: Aggregate): boolean {
-    return redactedAtIndex(this.copy.customers.tombstone(address), type) > index;
+  /**
+   * The rest of a fold that is too long for one turn, or that met a commit which is missing or not loaded. It never
+   * rejects.
+   */
+  async #goOn(
+    long: LongFold<LateAnswer>,
+    asOf: GetRequest['asOf'],
+    progressSoFar: FoldProgress,
+  ): Promise<void> {
+    try {
+      for (let progress: FoldProgress = progressSoFar; progress !== 'done'; ) {
+        if (progress === 'unloaded') progress = await long.fetch();
+        if (progress === 'more') await long.fold.slice.next();
+        const isMissing: boolean = progress === 'missing';
+        progress = await withRows(this.copy, () => this.#step(long, asOf, isMissing));
+      }
+    } catch (thrown) {
+      this.#unshare(long);
+      long.fail(thrown);
+    }
+  }
+
+  /** Checks what has happened during the wait, and folds for one time slice. Returns `done` when no lookup waits any more. */
+  #step(long: LongFold<LateAnswer>, asOf: GetRequest['asOf'], isMissing: boolean): FoldProgress {
+    const { address, aggregate, fold } = long;
+    this.copy.checkIntact();
+    if (!this.copy.keys.has(address.hash)) throw movedOn();
+    const head = this.head(address, aggregate, asOf === undefined ? 'fill' : 'peek');
+    if (long.isRemoved(head)) long.answerAll('removed');
+    else if (long.isRedacted) long.answerAll('redacted');
+    else if (isMissing) throw missingCommit(address, aggregate, fold.nextRevision);
+    else {
+      const progress = long.advance();
+      if (progress !== 'done') return progress;
+      if (long.isAwaited) long.answerFirst(this.finish(address, aggregate, fold, long.head, asOf, head));
+      else if (asOf === undefined) this.#keepProgress(fold, head);
+    }
+    if (long.isAwaited) return 'more';
+    this.#unshare(long);
+    return 'done';
+  }
+
+  /** Keeps the state of a fold that nobody waits for, so that lookups with short deadlines get further each time. */
+  #keepProgress(fold: StreamFold, head: StreamHead | undefined): void {
+    const { address, aggregate, foldedEvents } = fold;
+    const cachedRevision = this.starts.peek(address.customerId, aggregate.type)?.revision ?? -1;
+    if (foldedEvents === 0 || cachedRevision >= fold.nextRevision) return;
+    this.remember(address, aggregate, this.resultOf(fold, address, aggregate), foldedEvents, head);
+  }
+
+  #share(long: LongFold<LateAnswer>): void {
+    const folds = this.#sharedFolds.get(long.aggregate) ?? new Map();
+    this.#sharedFolds.set(long.aggregate, folds.set(long.address.customerId, long));
+  }
+
+  #unshare(long: LongFold<LateAnswer>): void {
+    const folds = this.#sharedFolds.get(long.aggregate);
+    // After a removal or a redaction, a new fold may have taken its place.
+    if (folds?.get(long.address.customerId) === long) folds.delete(long.address.customerId);
   }
 
   private outsideOf(head: StreamHead, revision: number, address: CustomerAddress): Found | undefined {

@@ -42,17 +42,17 @@ export type FoldProgress = 'done' | 'more' | 'missing' | 'unloaded';
 export class StreamFold {
   private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
-  private readonly address: CustomerAddress;
-  private readonly aggregate: Aggregate;
-  private readonly target: FoldTarget;
+  readonly address: CustomerAddress;
+  readonly aggregate: Aggregate;
+  target: FoldTarget;
   /** The key of the next commit. One buffer serves all, since each read ends before the key changes. */
   private key: Buffer | undefined;
   /** The parsed state. Undefined until `from` has to be parsed, because most stored states are returned unchanged. */
   private state: unknown;
   private readonly from: FoldedState | undefined;
   private recordedAtMs: number;
-  readonly trace: RequestTrace | undefined;
-  readonly #traced: TracedFold;
+  private trace: RequestTrace | undefined;
+  #traced: TracedFold;
   readonly slice: TimeSlice;
   nextRevision: number;
   foldedEvents = 0;
@@ -97,6 +97,19 @@ export class StreamFold {
       if (!this.#foldCommit(this.#commit)) return 'more';
     }
     return 'done';
+  }
+
+  /** Moves the target. The further work counts for the request with this trace. */
+  continueTo(lastRevision: number, trace: RequestTrace | undefined): void {
+    if (lastRevision !== this.target.lastRevision) this.target = { ...this.target, lastRevision };
+    if (trace === this.trace) return;
+    this.trace = trace;
+    this.#traced = new TracedFold(this.aggregate.type, this.#traced.partition);
+  }
+
+  /** The last revision of the commit that is being folded, or was folded last. */
+  get commitEndRevision(): number {
+    return this.nextRevision - 1 + (this.#commit?.events.length ?? 0) - this.#doneCount;
   }
 
   /** Reads the next commits with one scan of a remote store. */

@@ -9,7 +9,6 @@ import { PROFILE_AGGREGATE } from '../../core/reserved-names.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
-import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { guardFailure } from '../erasure/check-removal-guard.js';
@@ -99,12 +98,12 @@ export class RuleCheckedWrites {
   async preview(
     entries: readonly AppendEntry[],
     hash: number,
-    { principal, trace }: CallContext,
+    context: CallContext,
   ): Promise<Map<AppendEntry, RingfoldError | undefined>> {
     const errors = new Map<AppendEntry, RingfoldError | undefined>();
     const first = entries.find((entry) => this.concerns(entry));
     if (first === undefined) return errors;
-    const [read] = await this.#statesOf(first, hash, trace);
+    const [read] = await this.#statesOf(first, hash, context);
     const copy = this.#copy;
     const address = customerAddress('', first.customerId, hash);
     let [customer, tombstone] = await withRows(copy, () =>
@@ -130,7 +129,7 @@ export class RuleCheckedWrites {
         const error = failure
           ? rules.withoutState(failure, events)
           : failureOf(() => rules.check(state, events));
-        errors.set(entry, error && this.#shownTo(principal, error));
+        errors.set(entry, error && this.#shownTo(context.principal, error));
         if (error !== undefined) continue;
       }
       allowedIds.add(latin1Text(entry.appendId));
@@ -157,7 +156,7 @@ export class RuleCheckedWrites {
     const address = customerAddress('', entry.customerId, call.hash);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const { tenure } = copy.log;
-      const states = await this.#statesOf(entry, call.hash, call.context.trace);
+      const states = await this.#statesOf(entry, call.hash, call.context);
       const decide = () => copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states));
       const decided = await withRows(copy, () => copy.guard(decide));
       // Try again if the state is outdated or the leadership has changed. Another leader may have redacted an event,
@@ -181,7 +180,7 @@ export class RuleCheckedWrites {
   async #statesOf(
     { customerId, streams }: AppendEntry,
     hash: number,
-    trace: RequestTrace | undefined,
+    { trace, deadlineMs }: CallContext,
   ): Promise<States> {
     const states: States[number][] = [];
     for (const stream of streams) {
@@ -189,7 +188,7 @@ export class RuleCheckedWrites {
       const { aggregateType } = stream;
       const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
       try {
-        states.push(rules && (await this.#reads.get(request, hash, { trace })));
+        states.push(rules && (await this.#reads.get(request, hash, { trace, deadlineMs })));
       } catch (thrown) {
         const error = rules!.withoutState(thrown, stream.events);
         // Keep the model's error for later, because the write may be a retry, which needs no state.
