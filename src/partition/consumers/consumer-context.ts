@@ -6,6 +6,7 @@ import type { RefusalCause } from '../../core/stream/consumer-stream-state.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
+import type { IdleWatch } from './idle-watch.js';
 import type { Pacer } from './loop-pacer.js';
 import type { OutboxHolds } from './outbox-holds.js';
 import type { Demand } from './process-filters.js';
@@ -45,6 +46,7 @@ export interface ConsumerEnvironment {
 export interface ConsumedPartition {
   environment: ConsumerEnvironment;
   holds: OutboxHolds;
+  idle: IdleWatch;
   writes: Pick<CustomerWrites, 'deferred'>;
 }
 

@@ -8,6 +8,8 @@
  *   is therefore at least once.
  * - A handler's result is durable before its writes begin, and their append ids derive from the delivery. So they take
  *   effect once.
+ * - A run without a process is not woken by appends. It stops at its first unhandled event, and `idle-watch.ts` waits for
+ *   that event on its behalf. Its pending writes go on.
  */
 
 import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
@@ -15,6 +17,7 @@ import type { ConsumerSettings, DeliveryDone, DeliveryFailed } from '../../core/
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
+import type { Cancel } from '../../ports/clock.js';
 import { RowNotLoaded } from '../../ports/remote-rows.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import type { ConsumerContext } from './consumer-context.js';
@@ -60,6 +63,12 @@ export class ConsumerRun {
   private unreadSinceMs: number | undefined;
   /** The consumer has finished all events before this cursor. */
   private position = BEGINNING;
+  /** Set while processes run, when each batch of entries wakes the run. */
+  #stopFollowing: Cancel | undefined;
+  /** Set while no process runs, and no applied entry has an unread event for the consumer. */
+  #stopWatching: Cancel | undefined;
+  /** The index before the entry that has ended the watch, until the reader has skipped to it. */
+  #watchedIndex: number | undefined;
 
   /** @param settings their filter is saved only if the consumer is new to the partition */
   constructor(context: ConsumerContext, settings: ConsumerSettings) {
@@ -86,7 +95,6 @@ export class ConsumerRun {
       this.reader = reader;
       this.dispatcher = dispatcher;
       this.adapt();
-      scope.follow(pacer.wake);
       stopSaving = holds.onHold(() => this.savePosition().catch(pacer.fail));
       this.resumeAll().catch(pacer.fail);
       for (pacer.check(); ; await pacer.nextRound(this.restMs(dispatcher)))
@@ -96,6 +104,8 @@ export class ConsumerRun {
       throw thrown;
     } finally {
       stopSaving?.();
+      this.#stopFollowing?.();
+      this.#stopWatching?.();
       this.streams.close();
       this.reader?.close();
     }
@@ -110,6 +120,7 @@ export class ConsumerRun {
   }
 
   get appendsBehind(): number {
+    if (this.#stopWatching !== undefined) return 0;
     const { fromIndex, scan } = this.position;
     const { tail, appliedIndex } = this.context.scope;
     // If the position is older than the tail, estimate the appends by the number of log entries.
@@ -128,6 +139,7 @@ export class ConsumerRun {
     const { consumer, pacer } = this.context;
     if (reader === undefined || this.isEnded) return;
     try {
+      this.#endWatch(reader);
       reader.adapt(consumer.demand);
       // Processes that started together may have begun the partitions with different filters.
       this.saved.checkFilter(reader.filter);
@@ -173,6 +185,7 @@ export class ConsumerRun {
   private async round(reader: EventReader, dispatcher: Dispatcher): Promise<void> {
     const { streams, saved } = this;
     const { scope, pacer } = this.context;
+    this.#endWatch(reader);
     if (this.wantsMoreOf(reader)) await reader.read(this.admit);
     pacer.check();
     dispatcher.addDue();
@@ -184,7 +197,37 @@ export class ConsumerRun {
       if (scope.remote !== undefined) await streams.held.followRecords();
       streams.written();
     }
+    this.#listen(reader);
     if (streams.hasChanges || this.wantsMoreOf(reader)) pacer.wake();
+  }
+
+  /** Chooses which new entries wake the run: all, the first with an event for it, or none. */
+  #listen(reader: EventReader): void {
+    const { scope, pacer, idle } = this.context;
+    if (this.hasProcesses) {
+      this.#stopFollowing ??= scope.follow(pacer.wake);
+      return;
+    }
+    this.#stopFollowing?.();
+    this.#stopFollowing = undefined;
+    if (!this.#hasRoom || reader.isBehind) return;
+    this.#stopWatching = idle.watch(reader.filter, (passedIndex) => {
+      this.#stopWatching = undefined;
+      this.#watchedIndex = passedIndex;
+      pacer.wake();
+    });
+  }
+
+  /** Moves the reader past the entries that the watch has checked. */
+  #endWatch(reader: EventReader): void {
+    const { scope, idle } = this.context;
+    // The poll ends the watch if it finds an event.
+    if (this.#stopWatching !== undefined) idle.poll();
+    const passedIndex = this.#stopWatching === undefined ? this.#watchedIndex : scope.appliedIndex;
+    this.#stopWatching?.();
+    this.#stopWatching = undefined;
+    this.#watchedIndex = undefined;
+    if (passedIndex !== undefined) reader.skipTo(passedIndex);
   }
 
   /**
@@ -222,7 +265,8 @@ export class ConsumerRun {
   }
 
   private restMs({ dueAtMs }: Dispatcher): number {
-    const dueInMs = dueAtMs - this.context.scope.clock.nowMs();
+    // Timers and retries wait for a process, whose arrival wakes the run.
+    const dueInMs = this.hasProcesses ? dueAtMs - this.context.scope.clock.nowMs() : Number.POSITIVE_INFINITY;
     const restMsMax = Number.isFinite(dueInMs) ? REST_WITH_TIMERS_MS_MAX : REST_MS_MAX;
     return Math.min(dueInMs, this.saved.dueInMs(this.position), restMsMax);
   }
@@ -235,11 +279,12 @@ export class ConsumerRun {
    * Whether to read more events. While no process runs, reading stops at the first waiting event, whose age gives the
    * consumer's lag.
    */
+  get #hasRoom(): boolean {
+    return this.hasProcesses ? !this.window.isFull : this.window.isEmpty && this.unreadSinceMs === undefined;
+  }
+
   private wantsMoreOf(reader: EventReader): boolean {
-    const hasRoom = this.hasProcesses
-      ? !this.window.isFull
-      : this.window.isEmpty && this.unreadSinceMs === undefined;
-    return hasRoom && reader.isBehind;
+    return this.#hasRoom && reader.isBehind;
   }
 
   /**

@@ -87,6 +87,11 @@ export class EventReader {
     this.cursor = feed.cursor;
   }
 
+  /** Passes the entries up to an index without reading them. They must have no event for the filter. */
+  skipTo(fromIndex: number): void {
+    if (fromIndex > this.cursor.fromIndex) this.restartAt({ fromIndex, sentEvents: 0 });
+  }
+
   /** The first revision of a stream, from `fromRevision` on, that is unread at the time of the call. Undefined: none is. */
   async firstUnread(name: StreamName, fromRevision: number): Promise<number | undefined> {
     const { cursor } = this;

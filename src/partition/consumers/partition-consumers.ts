@@ -1,6 +1,7 @@
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
@@ -8,6 +9,7 @@ import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { consumersOf, recordsOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';
 import { ConsumerJob } from './consumer-job.js';
+import { IdleWatch } from './idle-watch.js';
 import { type OutboxHold, OutboxHolds } from './outbox-holds.js';
 import { storedStreams } from './stream-state-rows.js';
 
@@ -21,6 +23,11 @@ export class PartitionConsumers {
   private readonly copy: PartitionCopy;
   private readonly jobs: JobRunner;
   private readonly shared: ConsumedPartition;
+  /** The node polls the settings several times a second, so they are parsed only when they have changed. */
+  #parsed: { keepers: Checkpoints['keepers']; settings: readonly ConsumerSettings[] } = {
+    keepers: [],
+    settings: [],
+  };
 
   constructor(
     copy: PartitionCopy,
@@ -30,13 +37,17 @@ export class PartitionConsumers {
   ) {
     this.copy = copy;
     this.jobs = jobs;
-    this.shared = { environment, writes, holds: new OutboxHolds() };
+    this.shared = { environment, writes, holds: new OutboxHolds(), idle: new IdleWatch(copy) };
   }
 
   /** The consumers that have begun here. Empty while the copy cannot be read. */
   get settings(): readonly ConsumerSettings[] {
     try {
-      return consumersOf(new PartitionScope(this.copy).checkpoints());
+      const checkpoints = new PartitionScope(this.copy).checkpoints();
+      const { keepers } = checkpoints;
+      if (!haveSameDefinitions(keepers, this.#parsed.keepers))
+        this.#parsed = { keepers, settings: consumersOf(checkpoints) };
+      return this.#parsed.settings;
     } catch {
       // Do not throw, because timers call this getter. The scope has reported any damage, and the next call repeats a
       // failed read.
@@ -69,6 +80,13 @@ export class PartitionConsumers {
       await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);
     } while (storedIds().length > 0);
   }
+}
+
+function haveSameDefinitions(some: Checkpoints['keepers'], others: Checkpoints['keepers']): boolean {
+  return (
+    some.length === others.length &&
+    some.every(({ id, fingerprint }, at) => id === others[at]!.id && fingerprint === others[at]!.fingerprint)
+  );
 }
 
 async function inventoryOf(scope: PartitionScope, name: string): Promise<ConsumerInventory> {

@@ -1,5 +1,5 @@
 import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.js';
-import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
+import { type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { FilterMemory } from './bloom-filter.js';
@@ -109,8 +109,8 @@ export class CheckpointRows {
   publish(): Checkpoints | undefined {
     const { checkpoints: next } = this.sealed;
     if (next !== undefined) {
-      const isKept = ({ number }: CheckpointRecord) => next.keepers.some((one) => one.number === number);
-      this.hasDropped ||= this.durable?.keepers.every(isKept) === false;
+      const numbers = new Set(next.keepers.map(({ number }) => number));
+      this.hasDropped ||= this.durable?.keepers.every(({ number }) => numbers.has(number)) === false;
       this.durable = next;
       this.filters.keepOnly(this.latest().keepers);
     }
