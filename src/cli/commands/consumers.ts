@@ -38,12 +38,12 @@ export function addConsumersCommand(program: Command, parts: ProgramParts): void
 
   const forget = list
     .command('forget')
-    .description('Delete a consumer. Stop its processes first.')
-    .argument('<consumer>', "the consumer's name")
-    .option('-y, --yes', 'also drop its states, timers and unhandled events')
+    .description('Delete consumers. Stop their processes first.')
+    .argument('<consumer...>', "the consumers' names")
+    .option('-y, --yes', 'also drop their states, timers and unhandled events')
     .addHelpText('after', FORGET_EXAMPLES);
-  setAction<{ yes?: boolean }, [string]>(forget, parts, (session, { yes }, name) =>
-    forgetConsumer(session, name, yes === true),
+  setAction<{ yes?: boolean }, [string[]]>(forget, parts, (session, { yes }, names) =>
+    forgetConsumers(session, new Set(names), yes === true),
   );
 }
 
@@ -80,26 +80,35 @@ Exit code 3: there is no such event.`;
 const FORGET_EXAMPLES = `
 Examples:
   $ ringfold consumers forget mail
-  $ ringfold consumers forget mail --yes
+  $ ringfold consumers forget worker-1 worker-2 --yes
 
-If the consumer has states, timers or unhandled events, the command needs --yes.
+If a consumer has states, timers or unhandled events, the command needs --yes.
 To change which events it gets, keep it and start it with the new filter.`;
 
-async function forgetConsumer(session: Session, name: string, isConfirmed: boolean): Promise<ExitCode> {
-  const dropped = await session.withClient(async ({ consumers }) => {
-    const inventory = await consumers.inventory(name, session.callOptions);
-    // For an unknown consumer, `forget` reports the error.
-    const work = inventory === undefined ? '' : workText(inventory);
-    if (work !== '' && !isConfirmed) {
-      const message = `forgetting the consumer '${name}' drops ${work} for good: add --yes to do that`;
-      throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer: name } });
+async function forgetConsumers(
+  session: Session,
+  names: Set<string>,
+  isConfirmed: boolean,
+): Promise<ExitCode> {
+  await session.withClient(async ({ consumers }) => {
+    // Check all names first, so that a typing mistake or a missing --yes deletes nothing.
+    const unknown: [name: string, work: string][] = [];
+    const known: typeof unknown = [];
+    for (const name of names) {
+      const inventory = await consumers.inventory(name, session.callOptions);
+      const work = inventory === undefined ? '' : workText(inventory);
+      if (work !== '' && !isConfirmed) {
+        const message = `forgetting the consumer '${name}' drops ${work} for good: add --yes to do that`;
+        throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer: name } });
+      }
+      (inventory === undefined ? unknown : known).push([name, work]);
     }
-    await consumers.forget(name, session.callOptions);
-    return work;
+    // For an unknown consumer, `forget` reports the error.
+    for (const [name, work] of [...unknown, ...known]) {
+      await consumers.forget(name, session.callOptions);
+      await session.notes.prose(`the consumer '${printable(name)}' is forgotten${work && `, with ${work}`}`);
+    }
   });
-  await session.notes.prose(
-    `the consumer '${printable(name)}' is forgotten${dropped && `, with ${dropped}`}`,
-  );
   return EXIT.ok;
 }
 

@@ -89,6 +89,28 @@ it('status and metrics show a consumer that is blocked, and one that is behind w
   expect(await metrics()).toMatch(/ringfold_consumer_lag_seconds\{consumer="desk"\} [\d.]*[1-9]/);
 });
 
+it('forget takes several names, and deletes none if one is unknown or needs --yes', async () => {
+  const { client, command } = await start();
+  const names = async () => (await client.consumers.list()).map(({ name }) => name);
+  for (const name of ['one', 'three', 'two']) {
+    let isHandled = false;
+    const options = { from: 'beginning', eventTypes: ['tagged'] } as const;
+    const consumer = client.consume(name, options, () => {
+      isHandled = true;
+      return name === 'three' ? { state: 1 } : undefined;
+    });
+    if (name === 'one') await client.append('ana', TAGGED);
+    await expect.poll(() => isHandled).toBe(true);
+    await consumer.close();
+  }
+  await expect.poll(() => client.consumers.list()).toMatchObject([0, 0, 0].map((behindMs) => ({ behindMs })));
+  expect((await command('consumers', 'forget', 'one', 'tow')).stderr).toContain('tow');
+  expect((await command('consumers', 'forget', 'one', 'three')).stderr).toContain('--yes');
+  expect(await names()).toEqual(['one', 'three', 'two']);
+  expect(await command('consumers', 'forget', 'one', 'two', 'one')).toMatchObject({ exitCode: 0 });
+  expect(await names()).toEqual(['three']);
+});
+
 it('forget says what it drops, and needs --yes only if there is something', async () => {
   const { client, consume, desk, command } = await start();
   const consumer = consume({ retryMs: 60_000 }, ({ customerId }) => {
