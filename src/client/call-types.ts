@@ -402,7 +402,10 @@ export interface ErasureReceipt {
 export interface UpdateOptions extends CallOptions {
   /** Default `customer`. */
   aggregate?: string | undefined;
-  /** How often to decide again after a concurrent append. Default 10. Then it fails with REVISION_CONFLICT. */
+  /**
+   * How often to decide again after a concurrent append. Default 10. Then it fails with REVISION_CONFLICT. With
+   * `Infinity`, it tries until its deadline. The pauses between attempts double, up to a second.
+   */
   retries?: number | undefined;
 }
 

@@ -243,8 +243,8 @@ export class RingfoldClient implements Client {
       checkOptionNames(options, UPDATE_OPTIONS);
       const { aggregate, retries = UPDATE_RETRIES_DEFAULT } = options;
       if (typeof decide !== 'function') throw invalid(`decide must be a function, not ${shown(decide)}`);
-      if (!(Number.isInteger(retries) && retries >= 0))
-        throw invalid(`retries must be a whole number of at least 0, not ${shown(retries)}`);
+      if (!(Number.isInteger(retries) && retries >= 0) && retries !== Number.POSITIVE_INFINITY)
+        throw invalid(`retries must be a whole number of at least 0, or Infinity, not ${shown(retries)}`);
       return { customerId, decide, aggregate, retries, bounds: callBounds(options, this.deadlineMs) };
     });
     return update(this, this.nodes, this.locks, call);

@@ -1,5 +1,5 @@
-import { describe, expect, it } from 'vitest';
-import type { Client } from '../../src/client/index.js';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type Client, connect } from '../../src/client/index.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { collect } from '../support/collect.js';
 import { failing } from '../support/fake-customer-store.js';
@@ -102,8 +102,41 @@ describe('update', () => {
       },
       { retries: 3 },
     );
-    await expect(call).rejects.toMatchObject({ code: 'REVISION_CONFLICT' });
+    await expect(call).rejects.toMatchObject({
+      code: 'REVISION_CONFLICT',
+      message: expect.stringContaining('`retries: Infinity`'),
+    });
     expect(decisions).toBe(4);
+  });
+
+  it('retries ten times by default, with pauses that go on growing', async () => {
+    const { client, store } = await pairs.open();
+    store.before = failing('append', 1_000, () => new RingfoldError('REVISION_CONFLICT', 'not the last'));
+    const decidedAtMs: number[] = [];
+    const decide = () => {
+      decidedAtMs.push(performance.now());
+      return noted('x');
+    };
+    await expect(client.update('ada', decide, { deadlineMs: 60_000 })).rejects.toMatchObject({
+      code: 'REVISION_CONFLICT',
+    });
+    expect(decidedAtMs).toHaveLength(11);
+    // The last pause is at least half a second. A busy machine can only make it longer.
+    expect(decidedAtMs[10]! - decidedAtMs[9]!).toBeGreaterThan(450);
+  });
+
+  it('with `retries: Infinity` succeeds for 24 clients that update one customer', async () => {
+    const { client, server } = await pairs.open();
+    const clients = Array.from({ length: 24 }, () => connect(server.address));
+    onTestFinished(async () => void (await Promise.all(clients.map((one) => one.close()))));
+    const options = { retries: Number.POSITIVE_INFINITY, deadlineMs: 120_000 };
+    const raise = async (one: Client) => {
+      for (let round = 0; round < 20; round++)
+        await one.update<Texts>('ada', (state) => noted(`after ${state?.types.length ?? 0}`), options);
+    };
+    await Promise.all(clients.map(raise));
+    const texts = (await collect(client.read('ada'))).map(({ data }) => (data as { text: string }).text);
+    expect(texts).toEqual(Array.from({ length: 480 }, (_, at) => `after ${at}`));
   });
 
   it('fails with what decide throws, and with other errors at once', async () => {
@@ -117,7 +150,10 @@ describe('update', () => {
   it('ends at its deadline, in whatever part', async () => {
     const { client, store } = await pairs.open();
     store.before = failing('append', 1_000, () => new RingfoldError('REVISION_CONFLICT', 'not the last'));
-    const call = client.update('ada', () => noted('x'), { retries: 1_000_000, deadlineMs: 200 });
+    const call = client.update('ada', () => noted('x'), {
+      retries: Number.POSITIVE_INFINITY,
+      deadlineMs: 200,
+    });
     await expect(call).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
   });
 
@@ -125,6 +161,7 @@ describe('update', () => {
     ['decide', {}],
     [() => undefined, { retries: -1 }],
     [() => undefined, { retries: 1.5 }],
+    [() => undefined, { retries: Number.NEGATIVE_INFINITY }],
     [() => undefined, { tries: 1 }],
   ])('refuses %s with %j', async (decide, options) => {
     const { client } = await pairs.open();

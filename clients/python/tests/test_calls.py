@@ -1,6 +1,7 @@
 """Every call, with the node that test/clients/python.process.test.ts starts."""
 
 import asyncio
+import math
 import os
 import socket
 from collections.abc import Awaitable
@@ -152,6 +153,19 @@ class Calls(IsolatedAsyncioTestCase):
 
         results = await asyncio.gather(*(self.client.update(self.who, earn, retries=0) for _ in range(50)))
         self.assertEqual(results.count(None), 10)
+
+    async def test_update_names_the_retries_that_outlast_conflicts(self) -> None:
+        rivals = ["a", "b", "c"]
+
+        async def decide(_: Any) -> Event:
+            if rivals:
+                await self.client.append(self.who, tagged(rivals.pop()))
+            return tagged("mine")
+
+        error = await self.fails("REVISION_CONFLICT", self.client.update(self.who, decide, retries=0))
+        self.assertIn("retries=math.inf", str(error))
+        await self.client.update(self.who, decide, retries=math.inf)
+        self.assertIn("mine", await self.tags())
 
     async def test_update_decides_again_when_overtaken(self) -> None:
         async def decide(state: Any) -> Event:

@@ -36,7 +36,7 @@ export async function update<State>(
       if (conflicts >= retries) throw gaveUp(attempt.conflict, conflicts + 1);
       if (release === undefined) release = await locks.take(key, bounds);
       // The conflict came from another client, so back off.
-      else await pauses.pause(retryDelayMs(Math.min(conflicts, 3), 0), bounds);
+      else await pauses.pause(retryDelayMs(conflicts, 0), bounds);
     }
   } finally {
     release?.();
@@ -44,7 +44,7 @@ export async function update<State>(
 }
 
 function gaveUp(conflict: RingfoldError, decisions: number): RingfoldError {
-  const message = `${conflict.message} (update has decided ${decisions} times; \`retries\` says how often it may)`;
+  const message = `${conflict.message} (update has decided ${decisions} times; pass \`retries: Infinity\` to try until the deadline)`;
   return new RingfoldError(conflict.code, message, { cause: conflict, details: conflict.details });
 }
 

@@ -248,13 +248,14 @@ class Client:
         decide: _Decide,
         *,
         aggregate: str = "customer",
-        retries: int = 10,
+        retries: float = 10,
         timeout: float | None = None,
     ) -> AppendResult | None:
         """Appends what `decide` returns for the current state, which is None for a new customer.
 
-        If somebody else appends in between, `decide` runs again, at most `retries` times. Updates of one
-        stream through this client take turns. Returns None if `decide` returns no events.
+        If somebody else appends in between, `decide` runs again, at most `retries` times. With
+        `retries=math.inf`, it tries until the timeout. Updates of one stream through this client take turns.
+        Returns None if `decide` returns no events.
         """
         seconds = self._calls.seconds(timeout)
         deadline = asyncio.timeout(seconds)
@@ -267,7 +268,7 @@ class Client:
             raise
 
     async def _update(
-        self, customer_id: str, decide: _Decide, aggregate: str, retries: int, timeout: float
+        self, customer_id: str, decide: _Decide, aggregate: str, retries: float, timeout: float
     ) -> AppendResult | None:
         conflicts = 0
         while True:
@@ -281,11 +282,13 @@ class Client:
                 return await self.append(
                     customer_id, events, aggregate=aggregate, expected=expected, timeout=timeout
                 )
-            except ConflictError:
+            except ConflictError as error:
                 conflicts += 1
                 if conflicts > retries:
+                    advice = "pass `retries=math.inf` to try until the timeout"
+                    error.message += f" (update has decided {conflicts} times; {advice})"
                     raise
-            await asyncio.sleep(backoff_seconds(min(conflicts, 4)))
+            await asyncio.sleep(backoff_seconds(conflicts))
 
     async def write(
         self,
