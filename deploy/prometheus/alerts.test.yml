@@ -38,6 +38,7 @@ tests:
       - { series: 'ringfold_consumer_waiting_events{job="ringfold", instance="a", consumer="mail"}', values: 0x9 2x2 0x47 }
       - { series: 'ringfold_consumer_lag_seconds{job="ringfold", instance="a", consumer="mail"}', values: 2x60 }
       - { series: 'ringfold_consumer_parked_events{job="ringfold", instance="a", consumer="mail"}', values: 0x60 }
+      - { series: 'ringfold_retention_held_seconds{job="ringfold", instance="a", kind="consumer", name="mail", aggregate="meter"}', values: 20x60 }
       - { series: 'ringfold_backup_age_seconds{job="ringfold", instance="a"}', values: 84600+60x40 600+60x19 }
       - { series: 'process_open_fds{job="ringfold", instance="a"}', values: 700x60 }
       - { series: 'process_max_fds{job="ringfold", instance="a"}', values: 1024x60 }
@@ -306,6 +307,17 @@ tests:
           - { labels: '{alertname="RingfoldConsumerBlocked", job="ringfold-eu", consumer="mail"}', value: 1 }
           - { labels: '{alertname="RingfoldConsumerLagging", job="ringfold-eu", consumer="crm"}', value: 1 }
           - { labels: '{alertname="RingfoldConsumerParkedEvents", job="ringfold-eu", consumer="sms"}', value: 1 }
+
+  - name: a consumer holds back retention for hours, and an index for minutes
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_retention_held_seconds{job="ringfold-eu", instance="a", kind="consumer", name="crm", aggregate="meter"}', values: 7200+60x10 }
+      - { series: 'ringfold_retention_held_seconds{job="ringfold-eu", instance="a", kind="index", name="serial", aggregate="meter"}', values: 0+60x10 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RingfoldRetentionHeld", job="ringfold-eu", kind="consumer", name="crm", aggregate="meter"}', value: 1 }
 
   - name: a cluster rolls a model out
     interval: 1m

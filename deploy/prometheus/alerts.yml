@@ -245,6 +245,15 @@ groups:
           summary: Consumer {{ $labels.consumer }} of {{ $labels.job }} has parked events.
           description: Run `ringfold consumers` to see the errors. Then retry or skip the events.
 
+      - alert: RingfoldRetentionHeld
+        expr: max by (job, namespace, kind, name, aggregate) (ringfold_retention_held_seconds) > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.kind }} {{ $labels.name }} of {{ $labels.job }} keeps old events of {{ $labels.aggregate }} from being deleted.
+          description: Run `ringfold status`. Let it catch up. If you have retired a consumer, run `ringfold consumers forget`.
+
   - name: ringfold-models
     rules:
       - alert: RingfoldEventsUnreadable

@@ -118,6 +118,8 @@ export interface NodeView {
   readonly portsLack?: readonly string[];
   /** Absent if there are none, or the node is too old to report them. */
   readonly consumers?: readonly ConsumerProgress[];
+  /** Absent if there are none, or the node is too old to report them. */
+  readonly retentionHolds?: readonly RetentionHold[];
   /** Absent unless the node keeps its data in PostgreSQL. */
   readonly database?: DatabaseStatus;
   /** Absent if the node is too old to report it. */
@@ -226,6 +228,16 @@ export interface ConsumerProgress {
   readonly behindMs: number;
   readonly waitingCount: number;
   readonly parkedCount: number;
+}
+
+/** A consumer or view that retention waits for, in the partitions that the node leads. */
+export interface RetentionHold {
+  /** `consumer`, `index` or `projection`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly aggregateType: string;
+  /** The time since this node found that a truncation has to wait for it. */
+  readonly heldMs: number;
 }
 
 /** The status of an index or projection in the partitions that the node leads. */

@@ -1,10 +1,11 @@
 import { decodeQuarantine, encodeQuarantine } from '../codec/rows.js';
 import { encodeSessionToken } from '../codec/session-token.js';
-import type { ErasureStatus } from '../core/cluster-admin.js';
+import type { ErasureStatus, RetentionHold } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { longestHolds } from '../core/retention-holds.js';
 import type { MarkedPosition } from '../core/stream/term-marks.js';
 import type { Engine } from '../ports/engine.js';
 import type { Logger } from '../ports/logger.js';
@@ -93,6 +94,13 @@ export class LocalPartitions {
   get erasureStatus(): ErasureStatus {
     const jobs = this.all().map(({ erasure }) => erasure);
     return this.environment.erasureRounds.statusOf([...jobs, ...this.#uncleared()]);
+  }
+
+  /** The consumers and views that hold back retention in the partitions that this node owns, longest first. */
+  get retentionHolds(): RetentionHold[] {
+    return longestHolds(
+      this.owned().flatMap(({ retention, copy }) => retention.holds.list(copy.clock.monotonicMs())),
+    );
   }
 
   /** Runs the job on every partition. Call it before the engine opens. */

@@ -379,6 +379,15 @@ export const NODE_METRICS = {
     'Parked events and timers, in partitions led by this node.',
     CONSUMER,
   ),
+  retentionHeldSeconds: gauge(
+    'ringfold_retention_held_seconds',
+    'Time for which a consumer or view has held back retention, in partitions led by this node. Absent if it does not.',
+    {
+      kind: '`consumer`, `index` or `projection`',
+      name: 'its name',
+      aggregate: 'the aggregate whose events stay',
+    },
+  ),
 
   peerFramesSent: counter(
     'ringfold_peer_frames_sent_total',

@@ -170,6 +170,7 @@ export class NodeAdmin implements ClusterAdmin {
       derived: views.status(),
       builds: this.options.builds.here(),
       consumers: consumers.progress,
+      retentionHolds: this.options.partitions.retentionHolds,
       stalledJobs: jobs.stalled,
       erasure: this.options.partitions.erasureStatus,
       ...features.status,

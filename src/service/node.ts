@@ -485,6 +485,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       unsteadyNodeIds: this.engine.admin.unsteadyNodeIds ?? [],
       cluster: record && { members: this.engine.admin.members(), partitions: this.map.inOrder.length },
       consumers: this.consumers.progress,
+      retentionHolds: this.local.retentionHolds,
       tls: this.parts.tls?.status,
       backupAgeMs: this.admin.lastBackup?.ageMs,
       erasure: this.local.erasureStatus,

@@ -1,4 +1,10 @@
-import type { ConsumerProgress, ErasureStatus, MemberView, NodeView } from '../core/cluster-admin.js';
+import type {
+  ConsumerProgress,
+  ErasureStatus,
+  MemberView,
+  NodeView,
+  RetentionHold,
+} from '../core/cluster-admin.js';
 import { SICKNESS_CAUSES } from '../core/sickness.js';
 import type { ServedCounts } from '../partition/partition-copy.js';
 import type { Report } from '../ports/metrics.js';
@@ -22,6 +28,8 @@ export interface NodeNumbers {
   waitingAppendBytes: number;
   intake: IntakeNumbers;
   consumers: readonly ConsumerProgress[];
+  /** Longest first. */
+  retentionHolds: readonly RetentionHold[];
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   served: Readonly<ServedCounts>;
   proxiedRequests: number;
@@ -39,6 +47,9 @@ interface ClusterNumbers {
  * @limit metrics Consumers with metrics of their own. The rest, in order of name, are reported together as `(others)`.
  */
 const REPORTED_CONSUMERS_MAX = 100;
+
+/** @limit metrics Consumers and views that are reported as holding back retention. Only the longest holds are reported. */
+const REPORTED_HOLDS_MAX = 100;
 
 /** Answers a scrape with the metrics that every engine shares. */
 export function reportNode(report: Report, numbers: NodeNumbers): void {
@@ -61,6 +72,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   reportModel(report, numbers.model);
   reportIntake(report, numbers.intake);
   reportConsumers(report, numbers.consumers);
+  reportRetentionHolds(report, numbers.retentionHolds);
   report(NODE_METRICS.proxiedRequests, numbers.proxiedRequests);
   report(NODE_METRICS.watchedStates, watches.count);
   report(NODE_METRICS.watchedStatesEnded, watches.ended);
@@ -105,6 +117,11 @@ function reportIntake(report: Report, { waitingEvents, stages }: IntakeNumbers):
   for (const { name: stage, counts } of stages)
     for (const [result, count] of Object.entries(counts))
       report(NODE_METRICS.stageEvents, count, { stage, result });
+}
+
+function reportRetentionHolds(report: Report, holds: readonly RetentionHold[]): void {
+  for (const { kind, name, aggregateType: aggregate, heldMs } of holds.slice(0, REPORTED_HOLDS_MAX))
+    report(NODE_METRICS.retentionHeldSeconds, heldMs / 1000, { kind, name, aggregate });
 }
 
 function reportConsumers(report: Report, consumers: readonly ConsumerProgress[]): void {

@@ -63,6 +63,7 @@ const NUMBERS: Numbers = {
   waitingAppendBytes: 1001,
   intake: { waitingEvents: 7, stages: [{ name: 'mask', counts: { passed: 3 } }] },
   consumers: [MAIL],
+  retentionHolds: [{ kind: 'consumer', name: 'mail', aggregateType: 'meter', heldMs: 99_500 }],
   foldCache: { hits: 11, misses: 12, sizeBytes: 13 },
   served: { reads: 14, writes: 15 },
   replicas: [replica(0, 'leader'), replica(1, 'follower'), replica(2, 'follower', 4)],
@@ -273,6 +274,8 @@ describe('consumers', () => {
     expect(text).toContain('ringfold_consumer_lag_appends{consumer="mail"} 95');
     expect(text).toContain('ringfold_consumer_waiting_events{consumer="mail"} 97');
     expect(text).toContain('ringfold_consumer_parked_events{consumer="mail"} 98');
+    const holder = { kind: 'consumer', name: 'mail', aggregate: 'meter' };
+    expect(sampleOf(text, 'ringfold_retention_held_seconds', holder)).toBe(99.5);
   });
 
   it('share one label from the 101st on', async () => {

@@ -58,6 +58,7 @@ export type FindingKind =
   | 'consumer_blocked'
   | 'consumer_lagging'
   | 'consumer_parked'
+  | 'retention_held'
   | 'webhooks_lost'
   | 'backups_left'
   | 'ports_unprotected'

@@ -1,13 +1,14 @@
 import { successionAdvice } from '../../core/backup-admin.js';
-import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { shortId } from '../../core/short-id.js';
 import { keyOfView, viewsText } from '../../core/view-builds.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { parentOf } from '../../tools/backup/files/locations.js';
+import { ageText } from './age-text.js';
 import { buildFindings } from './build-findings.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
+import { consumerFindings } from './consumer-findings.js';
 import { erasureFindings } from './erasure-findings.js';
 import type { Finding, FindingKind } from './finding.js';
 import { healthFindings } from './health-findings.js';
@@ -343,45 +344,6 @@ function tooSmall(present: number): Finding {
   const missing = counted(TOLERANT_MEMBERS_MIN - present, 'more node');
   const message = `NOT FAULT-TOLERANT: ${what}. Start ${missing} with --join`;
   return { severity: 'warning', kind: 'no_tolerance', message };
-}
-
-/** A running consumer lags when its oldest unhandled event is this old. */
-const LAGGING_MS = 60_000;
-
-/** Consumers that are blocked, lag behind, or have parked events. Each node reports the partitions that it leads. */
-function consumerFindings({ members }: ClusterStatus): Finding[] {
-  const all = members.flatMap(({ node }) => node?.consumers ?? []);
-  return [...groupBy(all, ({ name }) => name)].flatMap(([name, parts]) => findingsOfConsumer(name, parts));
-}
-
-function findingsOfConsumer(name: string, parts: readonly ConsumerProgress[]): Finding[] {
-  const waiting = parts.reduce((sum, { waitingCount }) => sum + waitingCount, 0);
-  const parked = parts.reduce((sum, { parkedCount }) => sum + parkedCount, 0);
-  const behindMs = Math.max(...parts.map((part) => part.behindMs));
-  const isRunning = parts.some(({ processes }) => processes > 0);
-  const findings: Finding[] = [];
-  if (waiting > 0) {
-    const message = `the consumer ${name} is blocked by ${counted(waiting, 'failed event')}. See \`ringfold consumers\``;
-    findings.push({ severity: 'problem', kind: 'consumer_blocked', message });
-  }
-  if (isRunning ? behindMs >= LAGGING_MS : behindMs > 0) {
-    const remedy = isRunning
-      ? 'Start more processes, or raise their concurrency'
-      : `No process runs: start one, or run \`ringfold consumers forget ${name}\``;
-    const message = `the consumer ${name} is ${ageText(behindMs)} behind. ${remedy}`;
-    findings.push({ severity: 'warning', kind: 'consumer_lagging', message });
-  }
-  if (parked > 0) {
-    const message = `the consumer ${name} has ${counted(parked, 'parked event')}. See \`ringfold consumers\``;
-    findings.push({ severity: 'warning', kind: 'consumer_parked', message });
-  }
-  return findings;
-}
-
-function ageText(ageMs: number): string {
-  if (ageMs < 120_000) return counted(Math.ceil(ageMs / 1000), 'second');
-  if (ageMs < 7_200_000) return counted(Math.round(ageMs / 60_000), 'minute');
-  return counted(Math.round(ageMs / 3_600_000), 'hour');
 }
 
 /** Returns a warning for each other cluster that has backups in the repository of the last backup. */

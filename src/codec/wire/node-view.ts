@@ -27,6 +27,7 @@ export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: bool
     builds: optional(nodeBuildsCoding),
     portsLack: ABSENT_IF_EMPTY,
     consumers: ABSENT_IF_EMPTY,
+    retentionHolds: ABSENT_IF_EMPTY,
     stalledJobs: ABSENT_IF_EMPTY,
     sicknesses: ABSENT_IF_EMPTY,
     unsteadyNodeIds: ABSENT_IF_EMPTY,

@@ -8,9 +8,7 @@
  * erasure job then clears the events from disk.
  */
 
-import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
-import { decodeConsumedStream } from '../../codec/consumed-stream.js';
-import { decodeTotal } from '../../codec/derived-rows.js';
+import { encodeCursor } from '../../codec/checkpoint.js';
 import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -18,8 +16,6 @@ import { LIMITS } from '../../core/limits.js';
 import type { Retain } from '../../core/model/aggregate.js';
 import { beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
-import { encodeKey } from '../../core/model/ordered-key.js';
-import { type ParkedEvent, refusedRevisions } from '../../core/stream/consumer-stream-state.js';
 import type { SetEntry, TruncationEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -36,6 +32,7 @@ import {
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
+import { type DueTruncation, RetentionHolds } from './retention-holds.js';
 
 export interface RetentionEnvironment {
   model: Model;
@@ -97,6 +94,7 @@ interface FoundCommit {
 export class RetentionJob implements Job {
   readonly name = 'retention';
   readonly on = 'leader';
+  readonly holds = new RetentionHolds();
   private readonly environment: RetentionEnvironment;
   private readonly lookups: Lookups;
   private readonly views: Views;
@@ -156,6 +154,7 @@ export class RetentionJob implements Job {
     if (this.byType.size === 0 || this.environment.featureLevel() < FEATURE_LEVELS.retention) return;
     const nowMs = scope.clock.nowMs();
     const monotonicMs = scope.clock.monotonicMs();
+    await this.holds.review(scope);
     await this.sweepSome(scope, nowMs, monotonicMs);
     if (this.round.length === 0 && this.waiting.size > 0 && monotonicMs >= this.nextRoundAtMs) {
       this.round = [...this.waiting.values()];
@@ -229,9 +228,8 @@ export class RetentionJob implements Job {
     if (first === undefined || first.firstRevision <= head.firstRevision) return true;
     const { firstRevision } = first;
     const countedIndex = first.index - 1;
-    if (!(await this.isCounted(scope, aggregateType, countedIndex, first.recordedAtMs, nowMs))) return false;
-    if (await withRows(scope, () => this.isAwaited(scope, address, aggregateType, firstRevision)))
-      return false;
+    const due = { address, aggregateType, firstRevision, countedIndex };
+    if (!(await this.isCounted(scope, due, first.recordedAtMs, nowMs))) return false;
 
     this.nextRoundAtMs = scope.clock.monotonicMs() + truncationIntervalMs;
     const foldedAtIndex = scope.appliedIndex;
@@ -263,25 +261,6 @@ export class RetentionJob implements Job {
       foldedAtIndex,
     });
     return true;
-  }
-
-  /** Whether a consumer has failed on an event that is to go, and will try it again. */
-  private isAwaited(
-    scope: PartitionScope,
-    { customerId }: CustomerAddress,
-    aggregateType: string,
-    firstRevision: number,
-  ): boolean {
-    return scope.checkpoints().keepers.some((checkpoint) => {
-      if (checkpoint.aggregateType !== aggregateType || consumerOf(checkpoint) === undefined) return false;
-      const row = scope.get(scope.keys.ofCheckpoint('total', checkpoint.number, encodeKey(customerId)));
-      if (row === undefined) return false;
-      const stream = decodeConsumedStream(decodeTotal(row).value);
-      if (refusedRevisions(stream).some((revision) => revision < firstRevision)) return true;
-      const { waiting, nextRevision, parked } = stream;
-      const isLeft = ({ revision, timer }: ParkedEvent) => timer === undefined && revision < firstRevision;
-      return (waiting !== undefined && nextRevision < firstRevision) || parked.some(isLeft);
-    });
   }
 
   /** Returns the oldest commit to keep. The newest one is always kept. Undefined if the stream has changed meanwhile. */
@@ -322,17 +301,18 @@ export class RetentionJob implements Job {
   }
 
   /**
-   * Whether all views and consumers of the aggregate have passed `index`.
+   * Whether no view or consumer of the aggregate needs the events any more.
    * @param recordedAtMs the time of an event after all that are to go
    */
   private async isCounted(
     scope: PartitionScope,
-    aggregateType: string,
-    index: number,
+    due: DueTruncation,
     recordedAtMs: number,
     nowMs: number,
   ): Promise<boolean> {
     const { model } = this.environment;
+    const { aggregateType } = due;
+    const behind = await this.holds.find(scope, due);
     const ofType = (one: { aggregateType: string }) => one.aggregateType === aggregateType;
     const checkpoints = scope.checkpoints().keepers.filter(ofType);
     const definitions = [...model.indexes, ...model.projections].filter(ofType);
@@ -345,7 +325,6 @@ export class RetentionJob implements Job {
         !checkpoints.some((checkpoint) => checkpoint.id === idOf(one)),
     );
     if (isToBegin || this.views.isBuilding(aggregateType)) return false;
-    const behind = checkpoints.filter((checkpoint) => decodeCursor(checkpoint.cursor).fromIndex < index);
     if (behind.length === 0) return true;
     const known = new Set(definitions.map(idOf));
     const isAbandoned =
