@@ -27,6 +27,7 @@ export const LAWS: Files = {
     'engines/raft/split/partition-splits',
     'partition/write/apply-batches',
   ],
+  'A wrong date on a minority of the nodes deletes nothing': ['sim/clocks'],
   'A feed sends each event once and in order': [
     'codec/inherited-cursors',
     'partition/feed/commit-tail',

@@ -9,6 +9,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
+import { checkFired, DISTANT_MS, DISTANT_TIMER } from './checkers/majority-time.js';
 import type { ClientOptions } from './client-options.js';
 import { ClientPort, type ClientRequest, type ConsumerMethod } from './client-port.js';
 import { type ConsumerHistory, copyKeyOf, isWithCopy, isWithTimer, timerKeyOf } from './consumer-history.js';
@@ -27,6 +28,7 @@ const WORK_MS_MAX = 20;
 const FAILURE_PROBABILITY = 0.05;
 const RETRY_MS_MAX = 200;
 const TIMER_MS_MAX = 500;
+const DISTANT = { name: DISTANT_TIMER, afterMs: DISTANT_MS, data: utf8Bytes('distant') };
 /** Of a process, after it has taken events. */
 const DEATH_PROBABILITY = 0.03;
 /** It sleeps, and finishes what others have by then. */
@@ -38,7 +40,7 @@ const QUIET_MS = 5500;
 const TIMER_LOOK_MS = 500;
 
 type ConsumerOptions = Pick<ClientOptions, 'hasLoneReplicas'> &
-  Pick<FaultProfile, 'clockSkewMsMax' | 'clockDriftMax'>;
+  Pick<FaultProfile, 'clockSkewMsMax' | 'clockDriftMax' | 'hasWrongDates'>;
 
 interface Session {
   readonly id: string;
@@ -183,6 +185,7 @@ export class SimConsumer {
     if (subject.kind === 'refusal') throw new Error('the process has not asked for refusals');
     if (subject.kind === 'timer') {
       const { customerId: key, name: timer, dueAtMs } = subject.timer;
+      checkFired(timer, key);
       history.turns.push({ key, timer, dueAtMs });
     }
     if (!this.isSteady && random.chance(FAILURE_PROBABILITY)) {
@@ -211,7 +214,7 @@ export class SimConsumer {
         kind: 'done',
         state: utf8Bytes(String(count + 1)),
         writes: [tagged(copyKeyOf(customerId), copy)],
-        later: isWithTimer(revision) ? [later] : [],
+        later: [...(isWithTimer(revision) ? [later] : []), ...(this.options.hasWrongDates ? [DISTANT] : [])],
         cancelled: [],
       },
     };

@@ -93,6 +93,8 @@ export interface FaultProfile {
   /** How long network splits and crashes last. */
   outageMsMean: number;
   clockSkewMsMax: number;
+  /** The dates of a minority jump by months. No seed draws this: the world `clocks` has it. */
+  hasWrongDates?: boolean;
   /** How much faster or slower a node's clocks go, as a share. */
   clockDriftMax: number;
   tuning: SimTuning;

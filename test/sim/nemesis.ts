@@ -3,6 +3,7 @@ import { customerHash } from '../../src/core/hash.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { canSpareVoter } from './can-spare-voter.js';
 import { Cuts } from './cuts.js';
+import { DateFaults } from './date-faults.js';
 import { DiskFaults } from './disk-faults.js';
 import { exponential } from './exponential.js';
 import { type FaultKind, noFaultsYet } from './fault-kinds.js';
@@ -20,6 +21,10 @@ import { groupOf, type SnapshotCall } from './snapshots-under-way.js';
 const POLL_MS = 50;
 
 const OUTAGE_MS_MIN = 20;
+
+/** The mean time between jumps of a date, and the share of them that a restart follows at once. */
+const DATE_JUMP_MS = 400;
+const DATE_RESTART_SHARE = 0.25;
 
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
@@ -108,6 +113,7 @@ export class Nemesis {
       this.profile.huntsLeases ? this.aim((leader) => this.handOverUnheard(leader)) : this.disturb(),
     );
     this.every(intervals.clockJumpMs, () => this.jumpClock(this.anyMachine()));
+    if (this.profile.hasWrongDates) this.jumpDates();
     this.every(intervals.fullDiskMs, () => this.disks.fill(this.anyMachine()));
     const { electionTimeoutMs = ELECTION_TIMEOUT_MS } = this.profile.tuning;
     this.every(intervals.hungDiskMs, () => this.disks.hang(this.anyMachine(), electionTimeoutMs));
@@ -274,6 +280,15 @@ export class Nemesis {
     const { clockSkewMsMax } = this.profile;
     if (clockSkewMsMax > 0) this.counts['clock jump'] += 1;
     machine.jumpClock(Math.round((2 * this.random.float() - 1) * clockSkewMsMax));
+  }
+
+  private jumpDates(): void {
+    const dates = new DateFaults(this.machines, this.random, this.network.trace);
+    this.every(DATE_JUMP_MS, () => {
+      this.counts['clock jump'] += 1;
+      const machine = dates.jump();
+      if (this.random.chance(DATE_RESTART_SHARE)) this.crash(machine, 'and starts with that date');
+    });
   }
 
   /** Not of three: two would be left, who decide with one vote. For a while, or until it has left. */

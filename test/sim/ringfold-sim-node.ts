@@ -400,17 +400,18 @@ function unlessSuspect({ storage, suspicion }: { storage: Storage; suspicion: st
 
 function modelFor({ isAsked, tuning }: SimNodePorts): Model {
   if (tuning.hasBuiltInModel) return builtInModel;
-  return isAsked ? askedModel : retainingModel(tuning.retainedEvents);
+  if (isAsked) return askedModel;
+  if (tuning.retainedMs !== undefined) return retainingModel({ maxAgeMs: tuning.retainedMs });
+  return tuning.retainedEvents === 0 ? customerModel : retainingModel({ maxCount: tuning.retainedEvents });
 }
 
 /** The state lists every append, so a lost one is noticed. */
-function retainingModel(maxCount: number): Model {
-  if (maxCount === 0) return customerModel;
+function retainingModel(retain: { maxCount: number } | { maxAgeMs: number }): Model {
   const customer = defineAggregate({
     type: 'customer',
     stateVersion: 1,
     initial: { tags: [] as readonly string[] },
-    retain: { maxCount },
+    retain,
     events: {
       tagged: {
         schema: z.strictObject({ tag: z.string() }),

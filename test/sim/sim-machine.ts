@@ -3,11 +3,12 @@ import { Prng } from '../../src/lib/numbers/prng.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { DiskImage } from '../support/disk-image.js';
 import type { Checkers } from './checkers/checkers.js';
+import { checkDated } from './checkers/majority-time.js';
 import { Violation } from './checkers/violation.js';
 import { ClientPort } from './client-port.js';
 import type { ConsumerHistory } from './consumer-history.js';
 import { ProcessGate } from './process-gate.js';
-import { SimClock } from './sim-clock.js';
+import { EPOCH_MS, SimClock } from './sim-clock.js';
 import { SimGossip } from './sim-gossip.js';
 import { SimMembership } from './sim-membership.js';
 import { SimNetwork } from './sim-network.js';
@@ -37,6 +38,7 @@ export interface SimWorld {
   readonly tuning: SimTuning;
   /** Somebody asks for indexes and projections. */
   readonly isAsked?: boolean;
+  readonly hasWrongDates?: boolean;
   readonly consumerHistory?: ConsumerHistory;
   readonly watchMachine?: SimNodePorts['watchMachine'];
 }
@@ -254,6 +256,9 @@ export class SimMachine {
       },
       appliedUntold: (group, position) => checkers.leaderCommits.sawApplied(group, position),
       tookEffect: (group, entry) => this.world.consumerHistory?.tookEffect(group, entry),
+      ...(this.world.hasWrongDates && {
+        dated: (entry) => this.judged(() => checkDated(entry, EPOCH_MS + network.time.nowMs)),
+      }),
     };
   }
 

@@ -93,6 +93,8 @@ export interface SimTuning {
   readonly stepEventsMax: number;
   /** Streams keep their latest events, a few more than so many. 0: all of them. */
   readonly retainedEvents: number;
+  /** Streams keep their events for this long, instead. */
+  readonly retainedMs?: number;
   /** The nodes have the whole built-in model, with `activity` and the customer's indexes. */
   readonly hasBuiltInModel?: boolean;
   /** The nodes use no leases. */
@@ -117,6 +119,8 @@ export interface ReplicaObserver {
   appliedUntold?(group: number, position: { index: number; term: number }): void;
   /** Of each set, cut and split that took effect. */
   tookEffect?(group: number, entry: LogEntry): void;
+  /** Called with every entry that a partition applies. */
+  dated?(entry: LogEntry): void;
 }
 
 /** A node's process, as the simulation drives it. When its ports die it falls silent; nobody closes it. */

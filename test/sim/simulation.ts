@@ -7,6 +7,7 @@ import { checkAppendsKept } from './checkers/appends-kept.js';
 import { Checkers } from './checkers/checkers.js';
 import { checkConsumed, checkTimerOrder } from './checkers/consumed.js';
 import { checkFitsTogether, checkKeptRows, type KeptRows, keptRowsOf } from './checkers/kept-rows.js';
+import { DISTANT_MS } from './checkers/majority-time.js';
 import { checkQuestions } from './checkers/questions.js';
 import { checkReadsFresh } from './checkers/reads-fresh.js';
 import { findRemovedInCache, findRemovedOnDisk, removedAppends } from './checkers/removed-from-disk.js';
@@ -262,6 +263,7 @@ class Simulation {
       subject: options.subject,
       tuning: profile.tuning,
       isAsked: profile.askerCount > 0,
+      hasWrongDates: profile.hasWrongDates,
       consumerHistory: this.consumerHistory,
       seed,
       network,
@@ -341,10 +343,11 @@ class Simulation {
   }
 
   private makeValueClients(nodeIds: readonly string[]): SimValueClient[] {
-    const { seed, network, valueHistory } = this;
+    const { seed, network, valueHistory, hasLoneReplicas } = this;
+    const options = { hasLoneReplicas, lastingTtlMs: this.profile.hasWrongDates ? DISTANT_MS : 0 };
     return Array.from({ length: this.profile.valueClientCount }, (_, at) => {
       const random = Prng.seeded(seed, 7, at);
-      return new SimValueClient(`values${at + 1}`, nodeIds, network, random, valueHistory, this);
+      return new SimValueClient(`values${at + 1}`, nodeIds, network, random, valueHistory, options);
     });
   }
 

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { encodedContent } from '../../src/codec/peer-frame.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
+import { CLUSTER_GROUP } from '../../src/engines/raft/group-ids.js';
 import type { ReplicaObserver as NodeObserver } from '../../src/engines/raft/replica/replica-observer.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { ReplicaObserver } from './sim-node.js';
@@ -38,6 +39,8 @@ export class StateDigests {
         const { index, term, kind } = entry;
         if (entry.kind === 'command' && (outcome as { isApplied?: boolean } | undefined)?.isApplied)
           simulation.tookEffect?.(group, entry.payload.value as LogEntry);
+        if (entry.kind === 'command' && group !== CLUSTER_GROUP)
+          simulation.dated?.(entry.payload.value as LogEntry);
         const digests = this.digestsOf(group);
         // The chain of a group that was split off begins at a later index.
         if (digests.length === 0) digests[index - 1] = 'nothing';

@@ -22,6 +22,11 @@ const TIMEOUT_MS = 300;
 const PAUSE_MS_MAX = 50;
 const TTL_MS_MAX = 400;
 
+interface ValueClientOptions extends Pick<ClientOptions, 'hasLoneReplicas'> {
+  /** The lifetime of the values that must outlast the run. 0: they never expire. */
+  readonly lastingTtlMs: number;
+}
+
 interface Kept {
   readonly put: SimPut;
   readonly record: PutRecord;
@@ -38,7 +43,7 @@ export class SimValueClient {
   private readonly nodeIds: readonly string[];
   private readonly random: Prng;
   private readonly history: ValueHistory;
-  private readonly options: Pick<ClientOptions, 'hasLoneReplicas'>;
+  private readonly options: ValueClientOptions;
   private readonly session = new SimSession();
   private readonly versions = new Map<string, number>();
   private readonly done: Kept[] = [];
@@ -53,7 +58,7 @@ export class SimValueClient {
     network: SimNetwork,
     random: Prng,
     history: ValueHistory,
-    options: Pick<ClientOptions, 'hasLoneReplicas'>,
+    options: ValueClientOptions,
   ) {
     this.name = name;
     this.network = network;
@@ -105,9 +110,10 @@ export class SimValueClient {
   private newPut(key: string): Kept {
     const { random } = this;
     const id = `${this.name}-${++this.puts}`;
-    const ttlMs = random.chance(0.2) ? random.between(1, TTL_MS_MAX) : 0;
+    const hasEnd = random.chance(0.2);
+    const ttlMs = hasEnd ? random.between(1, TTL_MS_MAX) : this.options.lastingTtlMs;
     const expectedVersion = random.chance(0.15) ? this.versions.get(key) : undefined;
-    const record = this.history.put(this.name, key, id, ttlMs > 0);
+    const record = this.history.put(this.name, key, id, hasEnd);
     return { record, put: { key, id, ttlMs, ...(expectedVersion !== undefined && { expectedVersion }) } };
   }
 

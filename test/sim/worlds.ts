@@ -2,6 +2,7 @@
 // Every export of this file is a world, and `npm run sim -- --world` knows it by its name.
 
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
+import { DISTANT_MS } from './checkers/majority-time.js';
 import {
   ELECTION_TIMEOUT_MS,
   type FaultIntervals,
@@ -583,4 +584,33 @@ export function personReadings(profile: FaultProfile): FaultProfile {
 /** The same, but several customers of a person are written without pause, so a read may find no quiet moment. */
 export function busyPersonReadings(profile: FaultProfile): FaultProfile {
   return { ...personReadings(profile), arePersonsBusy: true, operationsBegunMin: 600 };
+}
+
+/**
+ * The dates of a minority jump by months, also across restarts. Values, events and timers have weeks to live. Outages
+ * are short, because a node that hears no majority for seconds follows its own clock.
+ */
+export function clocks(profile: FaultProfile): FaultProfile {
+  const nodeCount = profile.nodeCount <= 4 ? 3 : 5;
+  return {
+    ...profile,
+    ...THREE_NODES,
+    nodeCount,
+    founderCount: nodeCount,
+    hasWrongDates: true,
+    featureLevel: FEATURE_LEVEL,
+    upgradeAfterMs: 0,
+    clientCount: 4,
+    clientThinkMsMean: 40,
+    valueClientCount: 1,
+    consumerCount: 1,
+    network: { ...CALM_NETWORK, delayMsMean: profile.network.delayMsMean },
+    disk: CALM_DISK,
+    intervals: { ...NO_FAULTS, disturbMs: 800, crashMs: 2000, pauseMs: 2000, isolateMs: 2000 },
+    huntProbability: 0,
+    outageMsMean: 100,
+    clockSkewMsMax: 10,
+    clockDriftMax: Math.min(profile.clockDriftMax, 0.001),
+    tuning: { ...profile.tuning, retainedEvents: 0, retainedMs: DISTANT_MS },
+  };
 }
