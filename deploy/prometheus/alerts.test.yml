@@ -187,6 +187,18 @@ tests:
         exp_samples:
           - { labels: '{alertname="RingfoldRolledBack", job="ringfold", instance="a"}', value: 1 }
 
+  - name: one clock stays behind, one is ahead for a moment, and one is a little ahead
+    interval: 30s
+    input_series:
+      - { series: 'ringfold_clock_offset_seconds{job="ringfold", instance="a"}', values: 0x9 -90x20 }
+      - { series: 'ringfold_clock_offset_seconds{job="ringfold", instance="b"}', values: 0x9 90 0x19 }
+      - { series: 'ringfold_clock_offset_seconds{job="ringfold", instance="c"}', values: 4x30 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldClockWrong", job="ringfold", instance="a"}', value: 1 }
+
   - name: one target does not answer, and another has created its own cluster
     interval: 1m
     input_series:

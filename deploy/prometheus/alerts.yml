@@ -65,6 +65,15 @@ groups:
           summary: A node of {{ $labels.job }} comes and goes.
           description: "`ringfold status` names it. Its log shows whether it restarts, or its disk or network fails."
 
+      - alert: RingfoldClockWrong
+        expr: abs(ringfold_clock_offset_seconds) >= 5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The clock of node {{ $labels.instance }} differs from those of the others.
+          description: Synchronise it with NTP. `ringfold status` says whether the node uses the majority's time meanwhile.
+
       - alert: RingfoldNodeNotReady
         expr: ringfold_ready == 0
         for: 5m

@@ -5,7 +5,7 @@ import { expiryText, isExpired, isRenewalLate, type TlsStatus } from '../lib/net
 import { certificatesIn, checkTlsPem, type Validity, validityOf } from '../lib/network/pem.js';
 import { defectOf, doubtAboutRenewal, objectionToRenewal } from '../lib/network/renewal-checks.js';
 import { canBeReadAgain, type NodePem, type TlsSource, TlsWatcher } from '../lib/network/tls-watcher.js';
-import type { Clock } from '../ports/clock.js';
+import { type Clock, wallMsOf } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { Ticker } from '../ports/ticker.js';
 
@@ -77,7 +77,7 @@ export class NodeTls implements TlsSource {
     const certificates = this.#validities.map(({ option, fromMs, untilMs }) => ({
       option,
       expiresAtMs: untilMs,
-      remainingMs: untilMs - Math.floor(this.#clock.nowMs()),
+      remainingMs: untilMs - Math.floor(wallMsOf(this.#clock)),
       lifetimeMs: untilMs - fromMs,
     }));
     return { certificates, refusal: this.#watcher.refusal ?? '', doubt: this.doubt ?? '' };

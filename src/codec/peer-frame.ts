@@ -63,9 +63,14 @@ export function decodePeerFrame<Payload>(
       isQuarantined: isQuarantined ?? false,
     })),
     leaders: frame.leaders.map(leaderUpdateFromWire),
-    health: (frame.health ?? undefined) as HealthReport | undefined,
     disks: (frame.disks ?? undefined) as DiskReport | undefined,
+    health: frame.health == null ? undefined : healthFromWire(frame.health),
   };
+}
+
+function healthFromWire(wire: ringfold.internal.IHealthReport): HealthReport {
+  // An absent message is decoded as null.
+  return Object.assign(wire, { clock: wire.clock ?? undefined }) as HealthReport;
 }
 
 type GroupMessageWire = ringfold.internal.IGroupMessage;

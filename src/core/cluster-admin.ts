@@ -2,6 +2,7 @@
 
 import type { TlsStatus } from '../lib/network/certificate-status.js';
 import type { BackupAdmin } from './backup-admin.js';
+import type { ClockOffset } from './clock-offset.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/cluster-record.js';
 import type { CallContext } from './customer-store.js';
 import type { ChangedFold, FailedFold } from './fold-problems.js';
@@ -141,6 +142,8 @@ export interface NodeView {
    * old copy. Absent if there are none.
    */
   readonly rolledBackPartitions?: readonly number[];
+  /** Absent unless the node's clock differs from those of the others by five seconds or more. */
+  readonly clockOffset?: ClockOffset | undefined;
   /** The busiest customers of the partitions that the node leads. Absent unless it was asked for, or if the node is too old. */
   readonly busiest?: { readonly customers: readonly BusyCustomer[] };
   /** Absent if the node is too old to report it. */

@@ -103,7 +103,7 @@ export class PartitionCopy implements RowReader {
     this.addCache(this.customers.cache);
     this.checkpoints = new CheckpointRows(storage, this.keys, environment.filterMemory);
     this.restoration = new RestoreStatus({ storage, keys: this.keys, finishedRestoreId });
-    this.tail = new Tail(tailSizeBytesMax, 0, clock.nowMs());
+    this.tail = new Tail(tailSizeBytesMax, 0, latestDateOfNow(clock));
     this.journal = new Journal(this, environment.featureLevel);
     this.environment = environment;
   }
@@ -249,7 +249,7 @@ export class PartitionCopy implements RowReader {
 
   /** Begins a new, empty tail. Feeds find the commits up to `index` in the store. */
   restartTail(index: number): void {
-    this.tail = new Tail(this.environment.tailSizeBytesMax, index, this.clock.nowMs());
+    this.tail = new Tail(this.environment.tailSizeBytesMax, index, latestDateOfNow(this.clock));
   }
 
   /** Calls `listener` after each batch that feeds must see, and when the copy ends. */
@@ -284,4 +284,10 @@ function newLifetime(): AbortController {
 
 function notify(listeners: ReadonlySet<() => void>): void {
   for (const listener of listeners) listener();
+}
+
+/** Returns a function that dates the present moment. If the clock is later corrected forwards, the date moves with it. */
+function latestDateOfNow(clock: Clock): () => number {
+  const [nowMs, monotonicMs] = [clock.nowMs(), clock.monotonicMs()];
+  return () => Math.max(nowMs, Math.floor(clock.nowMs() - (clock.monotonicMs() - monotonicMs)));
 }

@@ -2,8 +2,10 @@ import type { Scheduler } from './scheduler.js';
 
 /** Time as an input. Production reads the system's clocks, tests and simulations a hand-driven one. */
 export interface Clock {
-  /** Wall time in milliseconds since 1970-01-01 UTC. May jump. */
+  /** The date in milliseconds since 1970-01-01 UTC. May jump. In a cluster, a majority can correct it. */
   nowMs(): number;
+  /** The machine's own wall clock, which nothing corrects. Leases detect a sleep by it. If absent, it is `nowMs`. */
+  wallMs?(): number;
   /** Never goes back; for durations and deadlines on this node. */
   monotonicMs(): number;
   /** The CPU time that this process has used. If absent, the process is assumed to have a processor to itself. */
@@ -19,6 +21,10 @@ export interface Clock {
 }
 
 export type Cancel = () => void;
+
+export function wallMsOf(clock: Clock): number {
+  return clock.wallMs?.() ?? clock.nowMs();
+}
 
 export function cpuMsOf(clock: Clock): number {
   return clock.cpuMs?.() ?? clock.monotonicMs();

@@ -27,6 +27,7 @@ import type { RingfoldError } from '../core/errors.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import type { BackgroundWrites } from './background-writes.js';
 import type { Cancel } from './clock.js';
+import type { ClusterTime } from './cluster-time.js';
 import type { Metrics } from './metrics.js';
 import type { NodeHealth } from './node-health.js';
 import type { PeerCallContext, PeerCallOptions } from './peer-transport.js';
@@ -43,6 +44,8 @@ export interface Engine<Partitions = never> {
   readonly writes: BackgroundWrites;
   readonly admin: EngineAdmin;
   readonly health: NodeHealth;
+  /** Everything above the engine takes its time from this clock. */
+  readonly clock: ClusterTime;
   /** Absent if the engine never holds calls back. */
   readonly callGate?: CallGate;
   /** Why the engine cannot do its share of the cluster's work, besides `health`. Empty when it can. */

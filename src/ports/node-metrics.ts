@@ -52,6 +52,10 @@ export const NODE_METRICS = {
     'ringfold_unsteady_members',
     'Other members that this node has seen fail several times in a row.',
   ),
+  clockOffsetSeconds: gauge(
+    'ringfold_clock_offset_seconds',
+    "How far this node's own clock is ahead of those of the other nodes. Negative if it is behind.",
+  ),
   unfinishedSales: gauge(
     'ringfold_unfinished_sales',
     'Old or blocked marks of sales in the partitions that this node leads. Such a sale may count twice.',

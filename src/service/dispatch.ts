@@ -12,6 +12,7 @@ import { CALLS, type CallName, type Calls, type Composite } from '../api/calls.j
 import type { Gate } from '../core/access/authentication-gate.js';
 import type { Model } from '../core/model/model.js';
 import { ReturnedReply, relay } from '../lib/async/reply.js';
+import type { ClusterTime } from '../ports/cluster-time.js';
 import type { Catalog } from '../ports/engine.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
@@ -41,6 +42,8 @@ export interface Steps {
   readonly meters: CallMeters | undefined;
   /** Knows the cluster's feature level, for the `needs` of calls. */
   readonly catalog: Levels | undefined;
+  /** Holds calls back while a starting node compares its clock with those of the others. */
+  readonly clock?: ClusterTime;
   readonly router: Router | undefined;
   readonly fallback?: Fallback;
 }
@@ -56,11 +59,11 @@ export class Dispatcher {
   /** The calls with a single answer, which they pass to a `Reply`. For ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
-  constructor(handlers: Handlers, { access, meters, catalog, router, fallback }: Steps) {
+  constructor(handlers: Handlers, { access, meters, catalog, clock, router, fallback }: Steps) {
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
       const routed = router?.route(call, local, fallback) ?? local;
-      const supported = withNeeds(call, catalog, routed);
+      const supported = withNeeds(call, catalog, afterClockCheck(call, clock, routed));
       return meters?.meter(call, supported) ?? supported;
     });
     const unchecked = forEachCall(ROWS, (name, call) => {
@@ -116,6 +119,21 @@ export function routedHandler<Request, Response>(
   router: Router,
 ): Handler<Request, Response | Promise<Response>> {
   return handlerOf(router.route(call as AnyCall, submitOf(local as Handler))) as Handler<Request, Response>;
+}
+
+/** Makes a call that may date something wait for the end of a node's start. Lookups and `ringfold status` do not wait. */
+function afterClockCheck(
+  { route, isDiagnostic }: AnyCall,
+  clock: ClusterTime | undefined,
+  next: Submit,
+): Submit {
+  if (clock === undefined || isDiagnostic) return next;
+  const later = catching(next);
+  return (request, context, reply) => {
+    if (!clock.isStarting || (route !== 'any_node' && route.effect(request) === 'none'))
+      next(request, context, reply);
+    else clock.afterStart(() => later(request, context, reply));
+  };
 }
 
 /** Refuses a call whose feature level the cluster lacks. On an upgraded cluster, it adds no promise. */

@@ -1,6 +1,7 @@
 import { CONTROL_CALLS } from '../api/control-calls.js';
 import type { BackupAdmin } from '../core/backup-admin.js';
 import { busiestOf } from '../core/busiest-customers.js';
+import { CLOCK_WARNING_MS } from '../core/cluster/agree-on-time.js';
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type {
   ClusterAdmin,
@@ -158,7 +159,7 @@ export class NodeAdmin implements ClusterAdmin {
 
   describeThisNode(): NodeView {
     const { softwareVersion, model, modelReport, views, consumers, jobs, features, tls } = this.options;
-    const { nodeId, catalog, admin, health } = this.engine;
+    const { nodeId, catalog, admin, health, clock } = this.engine;
     return {
       nodeId,
       clusterId: catalog.record?.clusterId ?? '',
@@ -177,6 +178,7 @@ export class NodeAdmin implements ClusterAdmin {
       sicknesses: health.sicknesses,
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       rolledBackPartitions: admin.rolledBackPartitions ?? [],
+      ...(Math.abs(clock.offset.aheadMs) >= CLOCK_WARNING_MS && { clockOffset: clock.offset }),
       ...this.exposure(),
       ...(tls && { tls: tls.status }),
       ...(admin.overgrownManifestBytes && { overgrownManifestBytes: admin.overgrownManifestBytes }),

@@ -95,6 +95,7 @@ export interface NodeSettings extends FeatureSettings {
 /** What a node needs besides its engine. */
 export interface NodeParts {
   model: Model;
+  /** The machine's clock. The node's services get the engine's, which is built on it. */
   clock: Clock;
   random: Random;
   /** A secret 32-bit integer for the hash tables of the caches. Default: a fixed one, for tests. */
@@ -171,8 +172,12 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     given: NodeParts,
     settings: NodeSettings,
   ) {
-    const failedFolds = new FailedFolds(this, given.clock, given.logger);
-    const parts = { ...given, model: featureSet.modelFor(failedFolds.watch(given.model)) };
+    const failedFolds = new FailedFolds(this, engine.clock, given.logger);
+    const parts = {
+      ...given,
+      clock: engine.clock,
+      model: featureSet.modelFor(failedFolds.watch(given.model)),
+    };
     const { nodeId, catalog, ownership, peers } = engine;
     const { clock, logger, random, digest } = parts;
     const model = summaryOf(parts.model);
@@ -371,6 +376,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       access: undefined,
       meters: undefined,
       catalog,
+      clock: engine.clock,
       router: undefined,
     });
     const { slowMs = Number.POSITIVE_INFINITY } = settings;
@@ -380,6 +386,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       access: undefined,
       meters: undefined,
       catalog,
+      clock: engine.clock,
       router: this.router,
       fallback: this.fallback,
     });
@@ -407,6 +414,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     return new Dispatcher(this.handlers, {
       ...steps,
       catalog: this.engine.catalog,
+      clock: this.engine.clock,
       router: this.router,
       fallback: this.fallback,
     });
@@ -494,6 +502,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       foldCache: this.foldCache,
       served: this.#served,
       proxiedRequests: this.proxiedRequests,
+      clockAheadMs: this.engine.clock.offset.aheadMs,
       watches: this.watches,
       model: this.modelReport,
     };
@@ -505,8 +514,11 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   async start(addresses: ServiceAddresses): Promise<void> {
     for (const warning of this.modelReport.warnings) this.parts.logger.warn({}, warning);
     await this.engine.start(addresses);
-    for (const ticker of this.tickers) ticker.start();
-    this.jobs.start();
+    this.engine.clock.afterStart(() => {
+      if (this.stopping.signal.aborted) return;
+      for (const ticker of this.tickers) ticker.start();
+      this.jobs.start();
+    });
     this.#changedFolds.poll();
     // Warn of unprotected ports after joining, because only the cluster's record says whether there are accounts.
     void this.joined.then(() => {

@@ -33,6 +33,7 @@ export interface NodeNumbers {
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   served: Readonly<ServedCounts>;
   proxiedRequests: number;
+  clockAheadMs: number;
   model: Pick<ModelReport, 'status' | 'outdatedLookups'>;
   /** States in the near caches of clients. */
   watches: { readonly count: number; readonly ended: number };
@@ -58,6 +59,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.nodeInfo, 1, labels);
   report(NODE_METRICS.ready, Number(numbers.isReady));
   reportHealth(report, numbers);
+  report(NODE_METRICS.clockOffsetSeconds, numbers.clockAheadMs / 1000);
   reportCluster(report, numbers);
   reportTls(report, numbers);
   if (numbers.backupAgeMs !== undefined) report(NODE_METRICS.backupAgeSeconds, numbers.backupAgeMs / 1000);

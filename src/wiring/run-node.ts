@@ -269,7 +269,7 @@ async function startServers(
   const common = {
     gate,
     logger,
-    clock: systemClock,
+    clock: engine.clock,
     tls,
     budget: new MemoryBudget(systemClock, logger),
     connectionBudget,
@@ -309,6 +309,7 @@ async function startServers(
         ...parts,
         metrics,
         deliveryParts,
+        time: engine.clock,
         hasSegments: deliveryParts.hasSegments,
         secretSources: { environment: process.env, directory: config.webhookSecrets },
         listen: config.trackingListen,

@@ -11,18 +11,18 @@ const STEP_MS = 250;
 export class SteppedClock implements Clock {
   private readonly timers = new ManualClock();
   readonly scheduler = this.timers.scheduler;
-  private wallMs: number;
+  private dateMs: number;
 
   constructor(nowMs: number) {
-    this.wallMs = nowMs;
+    this.dateMs = nowMs;
   }
 
   nowMs(): number {
-    return this.wallMs;
+    return this.dateMs;
   }
 
   monotonicMs(): number {
-    return this.timers.monotonicMs() + this.wallMs;
+    return this.timers.monotonicMs() + this.dateMs;
   }
 
   schedule(delayMs: number, task: () => void): Cancel {
@@ -34,7 +34,7 @@ export class SteppedClock implements Clock {
   }
 
   jump(durationMs: number): void {
-    this.wallMs += durationMs;
+    this.dateMs += durationMs;
   }
 
   /** Runs timers until the condition holds. Real time passes between the steps, since a database may need it. */

@@ -75,6 +75,7 @@ const NUMBERS: Numbers = {
   gossipMembers: [gossiped('alive'), gossiped('alive'), gossiped('suspect')],
   gossipDatagrams: { received: 61, dropped: 62 },
   proxiedRequests: 71,
+  clockAheadMs: -7500,
   model: {
     status: {
       fingerprint: 'f1',
@@ -188,6 +189,7 @@ describe('the numbers of a node', () => {
     ['ringfold_gossip_datagrams_received_total', 61],
     ['ringfold_gossip_datagrams_dropped_total', 62],
     ['ringfold_proxied_requests_total', 71],
+    ['ringfold_clock_offset_seconds', -7.5],
     ['ringfold_watched_states', 81],
     ['ringfold_watched_states_ended_total', 82],
   ])('%s is %i', async (name, value) => {

@@ -5,6 +5,6 @@ import { clocks } from './worlds.js';
 
 describe('a cluster in which a minority has wrong dates', () => {
   it('lets nothing expire, be truncated, fire or be dated by them', async () => {
-    await simulateSeeds(3, times(3, 90), clocks);
+    await simulateSeeds(5, times(2, 90), clocks);
   });
 });

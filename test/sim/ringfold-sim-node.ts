@@ -419,7 +419,10 @@ function retainingModel(retain: { maxCount: number } | { maxAgeMs: number }): Mo
       },
     },
   });
-  return createModel([customer]);
+  if ('maxCount' in retain) return createModel([customer]);
+  // The shortest age in a model sets the pace of the sweep for old events, which must come round within a run.
+  // `defineAggregate` would refuse so short an age.
+  return createModel([customer, { ...customer, type: 'unused', retain: { maxAgeMs: 1000 } }]);
 }
 
 function isSameSet(some: readonly string[], others: readonly string[]): boolean {

@@ -1,5 +1,5 @@
 import { Prng } from '../../lib/numbers/prng.js';
-import type { Cancel, Clock } from '../../ports/clock.js';
+import { type Cancel, type Clock, wallMsOf } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { GossipMember, GossipProfile } from '../../ports/membership.js';
 import type { Random } from '../../ports/random.js';
@@ -159,7 +159,7 @@ export class RunningGossip {
       host: ownHost,
       meta: { ...profile, isGone: false },
       // Start at the wall clock, to exceed the incarnation that others remember of an earlier process at this address.
-      incarnation: Math.floor(clock.nowMs()),
+      incarnation: Math.floor(wallMsOf(clock)),
       firstSequence: Math.floor(this.prng.float() * 2 ** 48),
       options,
       overheadBytes,

@@ -32,6 +32,7 @@ export type FindingKind =
   | 'member_silent'
   | 'member_sick'
   | 'member_unsteady'
+  | 'clock_wrong'
   | 'replica_problem'
   | 'old_copies_block'
   | 'rolled_back'

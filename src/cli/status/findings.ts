@@ -7,6 +7,7 @@ import { counted, printable } from '../../lib/text/printable.js';
 import { parentOf } from '../../tools/backup/files/locations.js';
 import { ageText } from './age-text.js';
 import { buildFindings } from './build-findings.js';
+import { clockFindings } from './clock-findings.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
 import { consumerFindings } from './consumer-findings.js';
 import { erasureFindings } from './erasure-findings.js';
@@ -49,6 +50,7 @@ export function findingsOf(status: ClusterStatus): Finding[] {
     ...zones(status, isOnDatabase),
     ...ports(status),
     ...tlsFindings(status),
+    ...clockFindings(status),
     ...upgrades(status),
     ...otherBackups(status),
   ];

@@ -39,6 +39,19 @@ export interface HealthReport {
   readonly unheardNodeIds: readonly string[];
   /** The members that it does not vouch for: they are out of its reach, are sick, or send no reports. */
   readonly doubtedNodeIds: readonly string[];
+  /** Earlier releases send none. */
+  readonly clock?: ClockReport | undefined;
+}
+
+/** A reading of the sender's raw wall clock, for one receiver. */
+export interface ClockReport {
+  readonly wallMs: number;
+  /** The `wallMs` of the last report that the sender has had from the receiver. 0 if it has had none. */
+  readonly echoedWallMs: number;
+  /** The time since that report arrived. */
+  readonly heldMs: number;
+  /** The sender lacks a reading of the receiver's clock, and asks for a report now. */
+  readonly isAsking: boolean;
 }
 
 /** A message between two replicas of a group. */

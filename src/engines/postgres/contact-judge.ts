@@ -6,21 +6,24 @@
 
 import { RingfoldError } from '../../core/errors.js';
 import { counted } from '../../lib/text/printable.js';
-import type { Clock } from '../../ports/clock.js';
 import type { NodeHealth } from '../../ports/node-health.js';
 import { Ticker } from '../../ports/ticker.js';
 import { brokenLinksMessage, nodesToYieldTo } from '../health/broken-links.js';
+import type { ClusterClock } from '../health/cluster-clock.js';
 import { PeerHealth } from '../health/peer-health.js';
 import type { Coordinator } from './coordinator.js';
+import { DATABASE_VOTER_ID } from './database-health.js';
 import { LEASE_MS, type Members } from './members.js';
 import { type Contact, healthReport, INTERVAL_MS, type PeerContacts } from './peer-contacts.js';
+import type { PostgresAdmin } from './postgres-admin.js';
 import type { RowLoader } from './row-loader.js';
 
 export interface ContactJudgeOptions {
   nodeId: string;
   /** The database's address, for messages. */
   location: string;
-  clock: Clock;
+  clock: ClusterClock;
+  admin: Pick<PostgresAdmin, 'readHealth'>;
   members: Members;
   contacts: PeerContacts;
   coordinator: Coordinator;
@@ -80,9 +83,11 @@ export class ContactJudge {
   }
 
   #tick(): void {
-    const { contacts, coordinator, health } = this.#options;
+    const { contacts, coordinator, health, clock, admin } = this.#options;
     contacts.advance(TICK_MS / INTERVAL_MS);
     if (coordinator.hasStarted) this.#judge(contacts.present);
+    clock.tick(TICK_MS);
+    if (clock.awaits(DATABASE_VOTER_ID)) void admin.readHealth();
     contacts.report(health.isSick);
   }
 

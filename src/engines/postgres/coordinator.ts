@@ -7,7 +7,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { shortId } from '../../core/short-id.js';
 import { markOf } from '../../core/stream/term-marks.js';
-import { type Clock, sleep, within } from '../../ports/clock.js';
+import { type Clock, sleep, wallMsOf, within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
 import type { SqlDatabase } from '../../ports/sql-database.js';
@@ -122,7 +122,10 @@ export class Coordinator {
     const { renewedAt, options } = this;
     if (renewedAt === undefined || options.confirmEveryRead) return this.refresh();
     const { clock } = options;
-    const elapsedMs = Math.max(clock.monotonicMs() - renewedAt.monotonicMs, clock.nowMs() - renewedAt.wallMs);
+    const elapsedMs = Math.max(
+      clock.monotonicMs() - renewedAt.monotonicMs,
+      wallMsOf(clock) - renewedAt.wallMs,
+    );
     return elapsedMs < LEASE_MS - LEASE_MARGIN_MS ? undefined : this.refresh();
   }
 
@@ -204,7 +207,7 @@ export class Coordinator {
 
   private async poll(): Promise<void> {
     const { tables, members, catalog, ownership, owned, clock } = this.options;
-    const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
+    const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: wallMsOf(clock) };
     const held = [...owned.byNumber.values()].map(({ tenure }) => tenure);
     const sentAtCounts = new Map([...this.lost, ...held].map((tenure) => [tenure, tenure.batchCount]));
     let renewal = await this.renew(held);

@@ -86,6 +86,11 @@ export class Members extends PeerCalls implements Peers {
     return [...this.watched.keys()].filter((nodeId) => nodeId !== this.nodeId && this.isPresent(nodeId));
   }
 
+  /** The other nodes that renew their leases. A node that has crashed keeps its lease for a while, but is left out. */
+  aliveNodeIds(): string[] {
+    return this.otherNodeIds().filter((nodeId) => this.healthOf(nodeId) === 'alive');
+  }
+
   /** Whether the node has a lease, as far as this one knows. */
   isPresent(nodeId: string): boolean {
     return this.healthOf(nodeId) !== 'left';

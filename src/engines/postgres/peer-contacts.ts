@@ -1,8 +1,8 @@
 import { decodePeerFrame, encodePeerFrame } from '../../codec/peer-frame.js';
 import type { HealthReport } from '../../core/raft/frame.js';
-import type { Clock } from '../../ports/clock.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import { advanceBrokenLinks } from '../health/broken-links.js';
+import type { ClusterClock } from '../health/cluster-clock.js';
 import { linkReportOf, PeerHealth, UNKNOWN_INTERVALS } from '../health/peer-health.js';
 import type { Members } from './members.js';
 
@@ -47,13 +47,13 @@ export class PeerContacts {
   readonly #nodeId: string;
   readonly #members: Members;
   readonly #transport: PeerTransport;
-  readonly #clock: Clock;
+  readonly #clock: ClusterClock;
   #contacts = new Map<string, Contact>();
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #sentText = '';
   #advancedAtMs: number | undefined;
 
-  constructor(nodeId: string, members: Members, transport: PeerTransport, clock: Clock) {
+  constructor(nodeId: string, members: Members, transport: PeerTransport, clock: ClusterClock) {
     this.#nodeId = nodeId;
     this.#members = members;
     this.#transport = transport;
@@ -66,7 +66,9 @@ export class PeerContacts {
   }
 
   recordFrame(fromNodeId: string, frame: Uint8Array): void {
-    this.#contacts.get(fromNodeId)?.recordFrame(reportOf(frame));
+    const report = reportOf(frame);
+    this.#contacts.get(fromNodeId)?.recordFrame(report);
+    if (report !== undefined) this.#clock.receive(fromNodeId, report.clock);
   }
 
   advance(intervals: number): void {
@@ -98,15 +100,21 @@ export class PeerContacts {
     const health = healthReport(isSick, [...this.#contacts.values()]);
     const text = JSON.stringify(health);
     const nowMs = this.#clock.monotonicMs();
-    if (text === this.#sentText && nowMs - this.#sentAtMs < INTERVAL_MS) return;
+    const isDue = text !== this.#sentText || nowMs - this.#sentAtMs >= INTERVAL_MS;
     this.#sentText = text;
-    this.#sentAtMs = nowMs;
-    const frame = encodePeerFrame({ messages: [], troubles: [], leaders: [], health });
+    if (isDue) this.#sentAtMs = nowMs;
     for (const contact of this.#contacts.values()) {
       const row = this.#members.rowOf(contact.nodeId);
-      if (row !== undefined && row.profile.lacksPeers === undefined) this.#probe(contact);
-      else this.#transport.send(contact.nodeId, frame);
+      if (row !== undefined && row.profile.lacksPeers === undefined) {
+        this.#clock.receive(contact.nodeId, undefined);
+        if (isDue) this.#probe(contact);
+      } else if (isDue || this.#clock.isReportDue(contact.nodeId)) this.#send(contact.nodeId, health);
     }
+  }
+
+  #send(nodeId: string, report: HealthReport): void {
+    const health = { ...report, clock: this.#clock.reportTo(nodeId) };
+    this.#transport.send(nodeId, encodePeerFrame({ messages: [], troubles: [], leaders: [], health }));
   }
 
   /** A node of an earlier release sends no frames, so its answer to a call stands in for one. */

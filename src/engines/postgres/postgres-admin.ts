@@ -11,7 +11,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import type { EngineAdmin } from '../../ports/engine.js';
 import type { SqlDatabase } from '../../ports/sql-database.js';
-import { type DatabaseHealth, readHealth } from './database-health.js';
+import type { ClusterClock } from '../health/cluster-clock.js';
+import { DATABASE_VOTER_ID, type DatabaseHealth, readHealth } from './database-health.js';
 import type { Members } from './members.js';
 import type { OwnedPartition } from './owned-partitions.js';
 import type { PostgresCatalog } from './postgres-catalog.js';
@@ -21,6 +22,7 @@ import { VacuumBlockers } from './vacuum-blockers.js';
 export interface PostgresAdminOptions {
   database: SqlDatabase;
   schemaName: string;
+  clock: Pick<ClusterClock, 'read'>;
   members: Members;
   catalog: PostgresCatalog;
   ownership: PostgresOwnership;
@@ -61,15 +63,17 @@ export class PostgresAdmin implements EngineAdmin {
   }
 
   /**
-   * Reads the database's settings, size and old snapshots. A failure keeps the previous values, and is ignored, because
+   * Reads the database's settings, size, clock and old snapshots. A failure keeps the previous values, and is ignored, because
    * the node's polls report an unreachable database.
    */
   async readHealth(): Promise<void> {
-    const { database, schemaName } = this.options;
+    const { database, schemaName, clock } = this.options;
     if (this.isReadingHealth) return;
     this.isReadingHealth = true;
     await this.snapshotHolders.read(database.reads).catch(() => undefined);
-    this.health = await readHealth(database.reads, schemaName).catch(() => this.health);
+    this.health = await clock
+      .read(DATABASE_VOTER_ID, () => readHealth(database.reads, schemaName))
+      .catch(() => this.health);
     this.isReadingHealth = false;
   }
 

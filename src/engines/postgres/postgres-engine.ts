@@ -31,10 +31,12 @@ import type { Random } from '../../ports/random.js';
 import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
 import { Ticker } from '../../ports/ticker.js';
 import { commitMeter, reportPartitions } from '../engine-metrics.js';
+import { ClusterClock } from '../health/cluster-clock.js';
 import { BatchWriter } from './batch-writer.js';
 import { ClusterTables, type StoredRecord } from './cluster-tables.js';
 import { ContactJudge } from './contact-judge.js';
 import { Coordinator, checkRecord } from './coordinator.js';
+import { DATABASE_VOTER_ID } from './database-health.js';
 import { Members } from './members.js';
 import { type OwnedPartition, OwnedPartitions } from './owned-partitions.js';
 import { PeerContacts } from './peer-contacts.js';
@@ -86,6 +88,7 @@ const LAST_QUERY_MS_MAX = 2000;
 export class PostgresEngine implements Engine<LocalPartitions> {
   readonly nodeId: string;
   readonly health: NodeHealth;
+  readonly clock: ClusterClock;
   readonly catalog: PostgresCatalog;
   readonly ownership: PostgresOwnership;
   readonly peers: Members;
@@ -137,6 +140,12 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     const failure = () => this.judge?.databaseFailure;
     this.nodeId = nodeId;
     this.health = new NodeHealth(parts.logger);
+    this.clock = new ClusterClock({
+      clock,
+      logger: parts.logger,
+      voterIds: () => (members.all.length === 0 ? undefined : [...members.aliveNodeIds(), DATABASE_VOTER_ID]),
+      readingLifetimeMs: 3 * HEALTH_INTERVAL_MS,
+    });
     this.parts = parts;
     this.settings = settings;
     this.tables = tables;
@@ -169,6 +178,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     this.admin = new PostgresAdmin({
       database,
       schemaName: settings.postgresSchema,
+      clock: this.clock,
       members,
       catalog: this.catalog,
       ownership: this.ownership,
@@ -246,8 +256,8 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   async start({ client, control }: ServiceAddresses): Promise<void> {
     const { nodeId, tables, catalog, ownership, owned, peers: members, transport, parts, settings } = this;
     assert(owned !== undefined, 'the engine is opened before it is started');
-    const { clock, database } = parts;
-    const contacts = new PeerContacts(nodeId, members, transport, clock);
+    const { database } = parts;
+    const contacts = new PeerContacts(nodeId, members, transport, this.clock);
     await transport.start({
       ...members.receiver,
       onFrame: (from, frame) => contacts.recordFrame(from, frame),
@@ -268,7 +278,8 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     this.judge = new ContactJudge({
       nodeId,
       location: database.location,
-      clock,
+      clock: this.clock,
+      admin: this.admin,
       members,
       contacts,
       coordinator,
@@ -282,6 +293,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     });
     for (const warning of this.admin.database.warnings) parts.logger.warn({}, `PostgreSQL: ${warning}`);
     this.healthTicker.start();
+    this.clock.tick(0);
   }
 
   async handOver(withinMs: number): Promise<void> {
@@ -340,6 +352,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     const stopped = Promise.all([this.coordinator?.stop(), this.writes.close(reason)]);
     await within(clock, LAST_QUERY_MS_MAX, stopped);
     for (const { tenure } of this.allOwned) this.owned!.drop(tenure, reason);
+    this.clock.close();
     if (this.coordinator === undefined) return;
     const left = this.tables.leave(this.nodeId).then(() => this.peers.nudge());
     await within(clock, LAST_QUERY_MS_MAX, left).catch(() => undefined);

@@ -22,6 +22,7 @@ import { NodeHealth } from '../../ports/node-health.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import { Ticker } from '../../ports/ticker.js';
 import { commitMeter } from '../engine-metrics.js';
+import type { ClusterClock } from '../health/cluster-clock.js';
 import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterState } from './cluster/cluster-state-machine.js';
@@ -66,6 +67,7 @@ const HAND_OVER_POLL_MS = 10;
 export class RaftEngine implements Engine<LocalPartitions> {
   readonly nodeId: string;
   readonly health: NodeHealth;
+  readonly clock: ClusterClock;
   readonly callGate: OtherClusterGuard;
   readonly catalog: RaftCatalog;
   readonly ownership: RaftOwnership;
@@ -170,6 +172,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       intervalMs: settings.healthIntervalMs,
       onChange: () => this.peers.refresh(),
     });
+    this.clock = judge.clusterClock;
     const { replicas, snapshots } = groups;
     const opening = new ReplicaOpener({ replicas, oldReplicas: oldCopy, clock, onFatal: parts.onFatal });
     this.groups = groups;
@@ -408,6 +411,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.oldCopy.close();
     await this.groupCommit.close();
     this.groups.close(new RingfoldError('UNAVAILABLE', 'the node has stopped'));
+    this.clock.close();
     await this.transport.close();
     await this.storage.close();
   }
@@ -463,6 +467,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     if (isFirst) this.opening.openNew();
     for (const nodeId of this.cluster.otherNodeIds()) this.groups.spread.sendAllTo(nodeId);
     this.member.applyRecord(record);
+    this.clock.tick(0);
   }
 
   private checkCluster(): void {

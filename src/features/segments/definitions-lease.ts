@@ -14,7 +14,7 @@
  */
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { type Clock, sleep, within } from '../../ports/clock.js';
+import { type Clock, sleep, wallMsOf, within } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Reading } from '../reading/reading.js';
 import type { DefinitionStore, Definitions } from './definitions.js';
@@ -69,7 +69,7 @@ export class DefinitionsLease {
     if (last === undefined || last.restoreId !== catalog.record?.restore?.restoreId)
       return { definitions: await store.current(), isStale: false };
     // The monotonic clock stands still while a machine sleeps.
-    const ageMs = Math.max(clock.monotonicMs() - last.askedAtMs, clock.nowMs() - last.askedAtWallMs);
+    const ageMs = Math.max(clock.monotonicMs() - last.askedAtMs, wallMsOf(clock) - last.askedAtWallMs);
     const isLeased = last.featureLevel === catalog.featureLevel && ageMs < LEASE_MS;
     if (isLeased && !confirmEveryRead) return { definitions: store.latest, isStale: false };
     const waitMs = this.#failedAfter === last ? OUTAGE_WAIT_MS : READ_WAIT_MS_MAX;

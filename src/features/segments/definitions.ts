@@ -12,7 +12,7 @@ import { AttemptBudget, untilDecided } from '../../core/retry-budget.js';
 import { byName } from '../../lib/collections/by-name.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
-import type { Cancel, Clock } from '../../ports/clock.js';
+import { type Cancel, type Clock, wallMsOf } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import { MERGE_VERSION } from '../identity/merge-events.js';
 import type { Derivation, Reading } from '../reading/reading.js';
@@ -107,7 +107,7 @@ export class DefinitionStore {
       const { featureLevel, record } = this.catalog;
       const asked = {
         askedAtMs: this.clock.monotonicMs(),
-        askedAtWallMs: this.clock.nowMs(),
+        askedAtWallMs: wallMsOf(this.clock),
         featureLevel,
         restoreId: record?.restore?.restoreId,
       };

@@ -27,10 +27,10 @@ export class Tail {
   private checkpointIndexes: readonly number[] = [];
   readonly #lastIndexes = new Map<string, number>();
   startIndex: number;
-  /** When the tail began, by the wall clock. */
-  private readonly sinceMs: number;
+  /** Returns the date on which the tail began. */
+  private readonly sinceMs: () => number;
 
-  constructor(sizeBytesMax: number, startIndex: number, sinceMs = Number.POSITIVE_INFINITY) {
+  constructor(sizeBytesMax: number, startIndex: number, sinceMs = () => Number.POSITIVE_INFINITY) {
     this.sizeBytesMax = sizeBytesMax;
     this.startIndex = startIndex;
     this.sinceMs = sinceMs;
@@ -132,10 +132,9 @@ export class Tail {
       index = recordedAtOf(entry) < recordedFromMs ? (index ?? entry.index) : undefined;
       if (index !== undefined && !entry.isHistory) return index;
     }
-    const { sinceMs } = this;
     const { lastDropped } = this.entries;
     if (lastDropped?.isHistory) return undefined;
-    const isKnown = (lastDropped === undefined ? sinceMs : recordedAtOf(lastDropped)) < recordedFromMs;
+    const isKnown = (lastDropped === undefined ? this.sinceMs() : recordedAtOf(lastDropped)) < recordedFromMs;
     return isKnown ? (index ?? this.startIndex) : undefined;
   }
 

@@ -2,6 +2,7 @@ import { Tracker, type TrackerParts } from '../../features/tracking/tracker.js';
 import type { DeliveryParts } from '../../features/webhooks/delivery-writer.js';
 import { WebhookReceiver } from '../../features/webhooks/webhook-receiver.js';
 import type { NodePem, TlsSource } from '../../lib/network/tls-watcher.js';
+import type { ClusterTime } from '../../ports/cluster-time.js';
 import { Deadlines } from '../../ports/deadlines.js';
 import { Ticker } from '../../ports/ticker.js';
 import { type HttpServer, type PortOptions, serveHttp } from '../http/http-server.js';
@@ -15,6 +16,7 @@ export type TrackingServerOptions = TrackerParts &
   Pick<TrackingServices, 'monitoring'> & {
     readonly deliveryParts: DeliveryParts;
     readonly secretSources: SecretSources;
+    readonly time?: Pick<ClusterTime, 'isStarting' | 'afterStart'>;
   };
 
 /**
@@ -22,7 +24,7 @@ export type TrackingServerOptions = TrackerParts &
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
  */
 export async function startTrackingServer(options: TrackingServerOptions): Promise<HttpServer> {
-  const { keys, clock, metrics, deliveryParts, secretSources } = options;
+  const { keys, clock, metrics, deliveryParts, secretSources, time } = options;
   const webhooks = new WebhookReceiver({
     ...deliveryParts,
     keys,
@@ -36,7 +38,8 @@ export async function startTrackingServer(options: TrackingServerOptions): Promi
   const routes = trackingRoutes({ ...options, webhooks, tracker: new Tracker(options, deadlines) });
   const server = await serveHttp(
     { ...options, tls, deadlines, refusalHeaders: TRACKING_HEADERS },
-    async () => routes,
+    // Requests are dated when they arrive, so the first ones wait until the node has checked its clock.
+    async () => (request) => (time?.isStarting ? time.afterStart(() => routes(request)) : routes(request)),
   );
   const verifier = new Ticker(clock, VERIFY_INTERVAL_MS, () => void webhooks.verifyAgain());
   verifier.start();

@@ -41,7 +41,7 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
   {
     name: 'a lease goes by the monotonic clock alone',
     caughtBy: 'serves no stale read after its machine was suspended',
-    patches: [replace(`${ENGINE}/coordinator.ts`, 'clock.nowMs() - renewedAt.wallMs', '0')],
+    patches: [replace(`${ENGINE}/coordinator.ts`, 'wallMsOf(clock) - renewedAt.wallMs', '0')],
   },
   {
     name: 'loads do not verify the fence',

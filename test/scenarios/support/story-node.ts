@@ -39,6 +39,7 @@ export class StoryNode {
   private readonly options: StoryNodeOptions;
   private process: { clock: SimClock; peers: PeerTransport; node?: Node } | undefined;
   private uuidCount = 0;
+  #skewMs = 0;
   readonly #yields = new Traps<string>();
 
   constructor(id: string, surroundings: Surroundings, options: StoryNodeOptions) {
@@ -63,6 +64,12 @@ export class StoryNode {
     return this.process.clock;
   }
 
+  /** Sets the machine's wall clock ahead of the true time. It stays so in a restart. */
+  setClock(skewMs: number): void {
+    this.#skewMs = skewMs;
+    this.process?.clock.setSkew(skewMs);
+  }
+
   /** All log lines so far, as `level: message`. */
   get log(): readonly string[] {
     return this.logger.lines;
@@ -80,7 +87,7 @@ export class StoryNode {
 
   async start(): Promise<void> {
     const { time, network, gossip } = this.surroundings;
-    const clock = new SimClock(time, { stepsPerMs: this.options.stepsPerMs });
+    const clock = new SimClock(time, { stepsPerMs: this.options.stepsPerMs, skewMs: this.#skewMs });
     const addStep = clock.scheduler.add.bind(clock.scheduler);
     clock.scheduler.add = (lane, step) => {
       if (!this.#yields.catches(lane.name, () => addStep(lane, step))) addStep(lane, step);

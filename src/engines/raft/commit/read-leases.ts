@@ -1,4 +1,4 @@
-import type { Clock } from '../../../ports/clock.js';
+import { type Clock, wallMsOf } from '../../../ports/clock.js';
 import type { Raft } from '../consensus/raft.js';
 
 /** The part of a leader's Raft state that a lease depends on. */
@@ -41,7 +41,7 @@ export class ReadLeases {
   }
 
   now(): Moment {
-    return { monotonicMs: this.clock.monotonicMs(), wallMs: this.clock.nowMs() };
+    return { monotonicMs: this.clock.monotonicMs(), wallMs: wallMsOf(this.clock) };
   }
 
   /** Records that a majority has answered a probe sent at `since`, each with a promise of at least `promiseMs`. */
@@ -70,7 +70,7 @@ export class ReadLeases {
    */
   private elapsedMs(since: Moment): number {
     const monotonicMs = this.clock.monotonicMs() - since.monotonicMs;
-    const wallMs = this.clock.nowMs() - since.wallMs;
+    const wallMs = wallMsOf(this.clock) - since.wallMs;
     return monotonicMs + Math.abs(wallMs - monotonicMs);
   }
 }

@@ -25,8 +25,10 @@ import { counted } from '../../../lib/text/printable.js';
 import { UNUSED_KEY } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { Logger } from '../../../ports/logger.js';
 import type { NodeHealth } from '../../../ports/node-health.js';
 import { advanceBrokenLinks, brokenLinksMessage, nodesToYieldTo } from '../../health/broken-links.js';
+import { ClusterClock } from '../../health/cluster-clock.js';
 import { linkReportOf, PeerHealth, UNKNOWN_INTERVALS } from '../../health/peer-health.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { GroupCommit } from '../commit/group-commit.js';
@@ -36,6 +38,7 @@ import { DISK_SICKNESSES, DiskHealth, INTERVAL_MS } from './disk-health.js';
 
 export interface HealthJudgeOptions {
   clock: Clock;
+  logger: Logger;
   cluster: KnownCluster;
   groups: Pick<GroupRuntime, 'timing' | 'frames' | 'hasLeader' | 'replicas'>;
   groupCommit: Pick<GroupCommit, 'totals' | 'stoppedBy' | 'isDiskInDoubt'>;
@@ -51,6 +54,8 @@ export interface HealthJudgeOptions {
 }
 
 export class HealthJudge {
+  /** The reports also carry the nodes' clocks. */
+  readonly clusterClock: ClusterClock;
   readonly #options: HealthJudgeOptions;
   readonly #intervalMs: number;
   readonly #disk: DiskHealth;
@@ -67,11 +72,17 @@ export class HealthJudge {
   #sentVerdict = '';
 
   constructor(options: HealthJudgeOptions) {
-    const { groups, groupCommit, clock } = options;
+    const { groups, groupCommit, clock, logger, cluster } = options;
     this.#options = options;
     this.#intervalMs = options.intervalMs ?? Math.max(INTERVAL_MS, groups.timing.electionTimeoutMs);
     this.#disk = new DiskHealth(groupCommit.totals, this.#intervalMs);
     this.#interval = { beganAtMs: clock.monotonicMs(), tickedMs: 0 };
+    this.clusterClock = new ClusterClock({
+      clock,
+      logger,
+      voterIds: () => clockVoterIds(cluster),
+      readingLifetimeMs: UNKNOWN_INTERVALS * this.#intervalMs,
+    });
   }
 
   // ---- this node
@@ -155,6 +166,7 @@ export class HealthJudge {
 
   recordFrame(fromNodeId: string, report: HealthReport | undefined): void {
     this.#peers.get(fromNodeId)?.recordFrame(report);
+    if (report !== undefined) this.clusterClock.receive(fromNodeId, report.clock);
   }
 
   /** Call it with each tick of the groups, so that a report shares its frame with their heartbeats. */
@@ -168,6 +180,7 @@ export class HealthJudge {
     this.#judgeContact(peers, tickMs / this.#intervalMs);
     for (const { group, log } of replicas.all()) log?.markLeftBehind(this.isLeftBehind(group));
     this.#judgeAccounts(peers);
+    this.clusterClock.tick(tickMs);
     this.#sendReport();
   }
 
@@ -269,16 +282,24 @@ export class HealthJudge {
     // Go by the clock, because a busy node has fewer ticks and must not seem silent.
     const nowMs = clock.monotonicMs();
     const isDue = groups.timing.isBeat && nowMs - this.#sentAtMs >= this.#intervalMs - groups.timing.tickMs;
+    for (const nodeId of this.#peers.keys())
+      if (hasChanged || isDue || this.clusterClock.isReportDue(nodeId))
+        groups.frames.health(nodeId, { ...report, clock: this.clusterClock.reportTo(nodeId) });
     if (!hasChanged && !isDue) return;
     this.#sentAtMs = nowMs;
     this.#sentVerdict = verdict;
-    for (const nodeId of this.#peers.keys()) groups.frames.health(nodeId, report);
     if (hasChanged) onChange();
   }
 
   #nodeIds(isWanted: (peer: PeerHealth) => boolean): string[] {
     return [...this.#peers.values()].filter(isWanted).map(({ nodeId }) => nodeId);
   }
+}
+
+/** Dead members do not vote, because they are replaced. A record from before this node has joined is no guide. */
+function clockVoterIds(cluster: KnownCluster): string[] | undefined {
+  if (cluster.member(cluster.nodeId) === undefined) return undefined;
+  return cluster.others().flatMap(({ nodeId, status }) => (status === 'dead' ? [] : nodeId));
 }
 
 /** Returns the duration that at least half of all nodes keep to, if this node is the slowest. */
