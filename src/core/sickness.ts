@@ -2,6 +2,7 @@
 export const SICKNESS_CAUSES = [
   'disk_stalled',
   'disk_slow',
+  'disk_full',
   'cut_off',
   'other_cluster',
   'old_copy',

@@ -84,6 +84,16 @@ describe('ringfold drain', () => {
     expect(result).toMatchObject({ exitCode: 0, stderr: `${NO_TOLERANCE}\n` });
   });
 
+  it('does not count a sick node, and names it', async () => {
+    const members = new FakeMembers().change(({ members }) => ({
+      members: [...members, { ...members[0]!, nodeId: nodeIdOf(4) }],
+    }));
+    const sicknesses = [{ cause: 'disk_full', message: 'its disk is full' }];
+    members.says.set(nodeIdOf(1), (node) => ({ ...node, sicknesses }));
+    const { stderr } = await run(['drain', '2'], { adminAt: members.at });
+    expect(stderr).toBe(`${NO_TOLERANCE} Node 11111111 is sick.\n`);
+  });
+
   it.each([
     ['alive', ''],
     ['failed', `${NO_TOLERANCE}\n`],
@@ -132,7 +142,7 @@ describe('ringfold drain', () => {
     };
     await run(['drain', '2', '--control', '10.0.0.3:7401', '--deadline', '5m'], { adminAt });
     expect(asked).toEqual(['10.0.0.3:7401']);
-    expect(members.clients[0]?.callOptions[1]).toMatchObject({ deadlineMs: 300_000 });
+    expect(members.clients[0]?.callOptions.at(-1)).toMatchObject({ deadlineMs: 300_000 });
   });
 });
 

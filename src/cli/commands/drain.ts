@@ -98,7 +98,7 @@ async function drainMember(
   cluster: MemberList,
 ): Promise<void> {
   const { terminal, settings, notes, callOptions } = session;
-  const { warning, question } = drainConfirmation(member, cluster);
+  const { warning, question } = await drainConfirmation(member, cluster, admin, callOptions);
   // A script may inherit a terminal as its input, and must not wait at a question that nobody sees.
   const isInteractive = terminal.stdin.isTTY && terminal.stderr.isTTY && !settings.json;
   // On PostgreSQL the call is refused, so there is nothing to confirm.

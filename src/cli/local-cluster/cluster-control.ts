@@ -52,7 +52,7 @@ export class ClusterControl {
     const member = list.members.find((one) => one.nodeId === nodeId);
     if (member === undefined)
       throw new RingfoldError('INVALID_ARGUMENT', 'it has not joined the cluster yet');
-    return drainConfirmation(member, list);
+    return await this.#atAnyNode((admin) => drainConfirmation(member, list, admin, this.#readOptions));
   }
 
   async drain(nodeId: string): Promise<void> {

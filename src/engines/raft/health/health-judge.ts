@@ -53,6 +53,9 @@ export interface HealthJudgeOptions {
   onChange: () => void;
 }
 
+const FULL_DISK_MESSAGE =
+  'its disk is full, or it has run out of open files. Free some space on the disk of its data directory';
+
 export class HealthJudge {
   /** The reports also carry the nodes' clocks. */
   readonly clusterClock: ClusterClock;
@@ -109,7 +112,7 @@ export class HealthJudge {
 
   /** Whether this node's replica falls behind because of its disk, while a well node leads the group. */
   isLeftBehind(group: number): boolean {
-    if (!this.isDiskSick) return false;
+    if (!this.isDiskSick && !this.#isDiskFull) return false;
     const leader = this.#options.cluster.otherLeader(group);
     return leader !== undefined && this.isWell(leader);
   }
@@ -210,6 +213,7 @@ export class HealthJudge {
       disk.endInterval((nowMs - this.#interval.beganAtMs) / this.#interval.tickedMs, usualWriteMs(peers));
       this.#interval = { beganAtMs: nowMs, tickedMs: 0 };
     }
+    health.set('disk_full', this.#isDiskFull ? FULL_DISK_MESSAGE : undefined);
     // Set the new cause before the old one ends, so that the node does not look well in between.
     if (disk.sickness !== undefined) health.set(disk.sickness, diskMessage(disk, usualWriteMs(peers)));
     for (const cause of DISK_SICKNESSES) if (cause !== disk.sickness) health.set(cause, undefined);
@@ -239,11 +243,12 @@ export class HealthJudge {
   #judgeAccounts(peers: readonly PeerHealth[]): void {
     const ownIndex = this.#record?.index ?? 0;
     this.#options.health.hasOutdatedAccounts =
-      this.#isSickOrFull && peers.some(({ report }) => (report?.accountsIndex ?? 0) > ownIndex);
+      this.isSick && peers.some(({ report }) => (report?.accountsIndex ?? 0) > ownIndex);
   }
 
-  get #isSickOrFull(): boolean {
-    return this.isSick || this.#options.groupCommit.stoppedBy !== undefined;
+  /** Any other failure of a write ends the process. */
+  get #isDiskFull(): boolean {
+    return this.#options.groupCommit.stoppedBy?.code === 'STORAGE_FULL';
   }
 
   #whyCutOff(peers: readonly PeerHealth[]): string | undefined {
@@ -271,7 +276,7 @@ export class HealthJudge {
     const { clock, groups, processTag, onChange } = this.#options;
     const report: HealthReport = {
       processTag,
-      isSick: this.#isSickOrFull,
+      isSick: this.isSick,
       isDiskInDoubt: this.#disk.isInDoubt,
       writeMs: this.#disk.writeMs,
       accountsIndex: this.#accountsIndex,

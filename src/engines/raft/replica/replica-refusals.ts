@@ -37,6 +37,6 @@ export function stoppedBy(error: RingfoldError, isOnlyReplica: boolean): Ringfol
 export function leftBehind(): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
-    "this node's disk is too slow, and another node leads the partition; try again",
+    "this node's disk is too slow or full, and another node leads the partition; try again",
   );
 }
