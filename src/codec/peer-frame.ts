@@ -38,7 +38,7 @@ export function encodePeerFrame(frame: PeerFrame<EncodedPayload>): Uint8Array {
       configuration: configurationToMessage(update.configuration),
     })),
     health: frame.health as ringfold.internal.IHealthReport | undefined,
-    disks: frame.disks,
+    disks: frame.disks as ringfold.internal.IDiskReport | undefined,
   }).finish();
 }
 

@@ -26,6 +26,10 @@ export class NodeHealth {
     return [...this.#messages].map(([cause, message]) => ({ cause, message }));
   }
 
+  isSickOnlyFor(cause: SicknessCause): boolean {
+    return this.#messages.size === 1 && this.#messages.has(cause);
+  }
+
   /** Returns undefined unless the node is sick for this cause. */
   messageOf(cause: SicknessCause): string | undefined {
     return this.#messages.get(cause);

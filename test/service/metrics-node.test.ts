@@ -68,6 +68,7 @@ const NUMBERS: Numbers = {
   served: { reads: 14, writes: 15 },
   replicas: [replica(0, 'leader'), replica(1, 'follower'), replica(2, 'follower', 4)],
   clusterReplica: replica(0, 'leader'),
+  rolledBackPartitionCount: 0,
   movesInProgress: 21,
   raft: { elections: 31, leaderChanges: 32, readRounds: 33 },
   snapshots: { bytesSent: 41, bytesReceived: 42 },

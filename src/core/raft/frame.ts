@@ -29,6 +29,8 @@ export interface HealthReport {
   readonly processTag: number;
   /** The node should not lead. */
   readonly isSick: boolean;
+  /** The node is sick only because its replicas are old copies, so new ones are the cure. */
+  readonly needsReplicas?: boolean;
   /** Asks the receiver to probe its own disk, so that the two can be compared. */
   readonly isDiskInDoubt: boolean;
   /** How long a write to its disk takes at present. */

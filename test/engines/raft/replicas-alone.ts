@@ -30,6 +30,8 @@ import { RecordingLogger } from '../../support/recording-logger.js';
 import { seededRandom } from '../../support/seeds.js';
 import { waitUntil } from '../../support/wait-until.js';
 
+const NO_OLD_REPLICAS = { hasLostWrites: false, isOld: () => false };
+
 /** The group, the leader of it elsewhere, and its term. */
 export const GROUP = 1;
 const LEADER = { id: 1, nodeId: 'other' };
@@ -127,7 +129,7 @@ export class ReplicasAlone {
     this.slots = new SlotRegistry(shown, this.writes);
     const replicas = new Replicas({
       cluster,
-      oldReplicas: { hasLostWrites: false, isOld: () => false },
+      oldReplicas: NO_OLD_REPLICAS,
       open,
       frames,
       clock,
@@ -162,6 +164,7 @@ export class ReplicasAlone {
       replicas,
       frames,
       snapshots,
+      oldReplicas: NO_OLD_REPLICAS,
       hasMissedSplit: () => true,
     });
     this.belonging = new RemovedReplicaDetector(cluster, replicas, frames);
@@ -183,7 +186,7 @@ export class ReplicasAlone {
         toldOfLeader.push(nodeId);
       }
     }
-    return new RecordingFrames({ clock: this.clock, peers: nobody });
+    return new RecordingFrames({ clock: this.clock, peers: nobody, diskReportFor: () => undefined });
   }
 
   get replica(): Replica | undefined {

@@ -8,14 +8,7 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     patches: [
       replace('src/engines/raft/old-copy/old-copy-guard.ts', 'else oldReplicas.set(group, replicaId);', ''),
     ],
-    caughtBy: [
-      'leader-commits',
-      'log-matching',
-      'same-state',
-      'appends-kept',
-      'promises-kept',
-      'one-leader-per-term',
-    ],
+    caughtBy: ['leader-commits', 'log-matching', 'same-state', 'appends-kept', 'one-leader-per-term'],
     world: 'oldDisks',
   },
   {

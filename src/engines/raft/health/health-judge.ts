@@ -153,7 +153,7 @@ export class HealthJudge {
   get unusableNodeIds(): string[] {
     const isMerelySlow = ({ isDiskInDoubt, writeMs }: HealthReport) =>
       isDiskInDoubt && writeMs < this.#disk.stalledAfterMs;
-    return this.#nodeIds(({ isSick, report }) => isSick && !isMerelySlow(report!));
+    return this.#nodeIds(({ isSick, report }) => isSick && !isMerelySlow(report!) && !report!.needsReplicas);
   }
 
   /** The sick nodes whose disks are too slow to win an election. */
@@ -277,12 +277,13 @@ export class HealthJudge {
     const report: HealthReport = {
       processTag,
       isSick: this.isSick,
+      needsReplicas: this.#options.health.isSickOnlyFor('old_copy'),
       isDiskInDoubt: this.#disk.isInDoubt,
       writeMs: this.#disk.writeMs,
       accountsIndex: this.#accountsIndex,
       ...linkReportOf([...this.#peers.values()]),
     };
-    const verdict = `${report.isSick} ${report.isDiskInDoubt} ${report.unheardNodeIds} ${report.doubtedNodeIds}`;
+    const verdict = `${report.isSick} ${report.needsReplicas} ${report.isDiskInDoubt} ${report.unheardNodeIds} ${report.doubtedNodeIds}`;
     const hasChanged = verdict !== this.#sentVerdict;
     // Go by the clock, because a busy node has fewer ticks and must not seem silent.
     const nowMs = clock.monotonicMs();

@@ -186,7 +186,7 @@ describe('a node on an old copy of its data directory', () => {
     const [a, , c] = cluster.nodes as [MemoryNode, MemoryNode, MemoryNode];
     const revert = await copyOf(c);
     await order(a);
-    await a.node.admin.splitPartition({ partition: 0 }, anyCall);
+    await a.node.admin.splitPartition({ partition: 0 });
     await cluster.until(() => c.node.partitions.length === 3, 'the split');
     await cluster.settled();
     await cluster.crash(c);
@@ -198,6 +198,25 @@ describe('a node on an old copy of its data directory', () => {
     );
     await expectWholeAgain(cluster);
     for (const { replicaId } of c.node.engine.admin.localCopies()) expect(replicaId).toBeGreaterThan(3);
+  });
+
+  it('gets new replicas while another of its partitions has no majority', async () => {
+    await using cluster = await start(5, { partitions: 8 });
+    const [, , , down, old] = cluster.nodes as [MemoryNode, MemoryNode, MemoryNode, MemoryNode, MemoryNode];
+    const held = old.node.partitions.map(({ number }) => number);
+    const free = held.filter((partition) => !cluster.holdersOf(partition).includes(down.id));
+    expect(free.length).toBeGreaterThan(0);
+    expect(free.length).toBeLessThan(held.length);
+    await cluster.stop(old);
+    const revert = await copyOf(old);
+    await cluster.restart(old);
+    await cluster.settled();
+    await Promise.all([cluster.crash(old), cluster.crash(down)]);
+    await revert();
+    await cluster.restart(old);
+    await cluster.until(() => isOld(old), 'the verdict');
+    await cluster.until(() => old.node.partitions.length === free.length, 'the new replicas');
+    expect(isOld(old)).toBe(true);
   });
 
   it.each([
