@@ -12,6 +12,7 @@ import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { backUpDaysAgo, backupsIn, runOn, runOneRound } from '../../support/backup-repository.js';
 import { run } from '../../support/command-line.js';
 import { startRealNode } from '../../support/real-node.js';
+import { succeed } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -92,6 +93,16 @@ describe('--keep', () => {
     expect(stderr).toBe('interrupted\n');
     expect(await backupsIn(repository)).toEqual([...needed, made]);
     expect((await readdir(repository)).filter((name) => /^\d/.test(name))).toHaveLength(4);
+  });
+
+  it("deletes nothing early if the command's machine has a date in the future", async () => {
+    const recent = [...(await aChain(3)), ...(await aChain(2))];
+    const wrongDate = join(import.meta.dirname, '../../support/wrong-date.mjs');
+    await succeed(
+      ['backup', repository, '--once', '--keep', '7d', '--control', shop.controlAddress],
+      ['env', `NODE_OPTIONS=--import=${wrongDate}`, `WRONG_DATE_FILE=${repository}`],
+    );
+    expect(await backupsIn(repository)).toEqual([...recent, expect.any(String)]);
   });
 
   it('keeps the last chain of a cluster that was replaced by an empty one, and says so', async () => {

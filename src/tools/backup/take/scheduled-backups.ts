@@ -12,7 +12,7 @@ import { pause } from '../pause.js';
 import { faultOf } from '../repository/check-chain.js';
 import { declareSuccessor } from '../repository/declare-successor.js';
 import { deleteOld, deleteUnfinished } from '../repository/delete-old.js';
-import { chainIn, type Repository, readRepository, startOf } from '../repository/repository.js';
+import { chainIn, momentOf, type Repository, readRepository, startOf } from '../repository/repository.js';
 import { isScheduled, scheduledBackupName } from '../repository/scheduled-backup-name.js';
 import { scrubAndReport } from '../scrub/scrub-and-report.js';
 import { backUpOnce } from './back-up-once.js';
@@ -223,7 +223,9 @@ class Schedule {
       unrestorable: this.#unrestorable,
     };
     await deleteUnfinished(context);
-    if (keepMs !== undefined) await deleteOld(context, Math.min(Date.now() - keepMs, startOf(made)));
+    // One machine with a date in the future must not delete backups, so the cluster's clock has to agree.
+    const nowMs = Math.min(Date.now(), momentOf(made));
+    if (keepMs !== undefined) await deleteOld(context, Math.min(nowMs - keepMs, startOf(made)));
   }
 
   /** Runs `work`. If it fails, records and prints the error, and returns undefined. A cancellation is rethrown. */

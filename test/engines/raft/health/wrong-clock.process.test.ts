@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 /** The model's sweep for old events has come round within this time. */
 const SWEPT_MS = 18_000;
 const MODEL = join(import.meta.dirname, 'retaining-model.mjs');
-const WRONG_DATE = join(import.meta.dirname, 'wrong-date.mjs');
+const WRONG_DATE = join(import.meta.dirname, '../../../support/wrong-date.mjs');
 const CUSTOMER_IDS = Array.from({ length: 30 }, (_, at) => `customer-${at}`);
 
 it('a wrong date deletes, fires and dates nothing, and status names its node', async () => {
