@@ -1,5 +1,6 @@
 import { decodePeerFrame } from '../../../codec/peer-frame.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { GroupMessage, PeerFrame } from '../../../core/raft/frame.js';
 import type { Message } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
@@ -26,6 +27,11 @@ export interface ReplicaMessagesOptions {
 
 /** Time for which a report of a damaged replica is believed. */
 const QUARANTINE_REPORT_MS = 10_000;
+const LEADER_MESSAGE_KINDS: ReadonlySet<Message<unknown>['kind']> = new Set([
+  'append_request',
+  'heartbeat',
+  'snapshot_offer',
+]);
 
 /** Delivers messages from other nodes to the local replicas, and answers for replicas that are missing or stopped. */
 export class ReplicaMessages {
@@ -45,13 +51,23 @@ export class ReplicaMessages {
     for (const message of messages) this.receiveMessage(fromNodeId, message);
     for (const { group, replica, isQuarantined } of troubles) {
       if (isQuarantined) this.recordQuarantined(group, fromNodeId, replica);
-      else this.options.replicas.removeInBackground(group, replica);
+      else if (!this.leadsAlone(group)) this.options.replicas.removeInBackground(group, replica);
     }
   }
 
   isQuarantined(group: number, replicaId: number): boolean {
     const sinceMs = this.quarantinedAtMs.get(`${group}/${replicaId}`);
     return sinceMs !== undefined && this.options.clock.monotonicMs() - sinceMs < QUARANTINE_REPORT_MS;
+  }
+
+  /**
+   * Whether the local replica leads as its group's only voter, on a disk that has lost nothing. Another leader can then
+   * only be an old copy from before the group moved here. Obeying it would discard the only rows with the later writes.
+   */
+  private leadsAlone(group: number): boolean {
+    const { replicas, cluster, oldReplicas } = this.options;
+    if (!replicas.get(group)?.activeLog?.isOnlyVoter) return false;
+    return cluster.featureLevel >= FEATURE_LEVELS.diskWitnesses && !oldReplicas.hasLostWrites;
   }
 
   private recordQuarantined(group: number, nodeId: string, replicaId: number): void {
@@ -64,6 +80,7 @@ export class ReplicaMessages {
   private receiveMessage(fromNodeId: string, received: GroupMessage<Command<unknown>>): void {
     const { group, message } = received;
     const { replicas, frames } = this.options;
+    if (LEADER_MESSAGE_KINDS.has(message.kind) && this.leadsAlone(group)) return;
     const replica = replicas.get(group);
     if (replica === undefined || replica.replicaId !== message.to)
       this.receiveForAnother(fromNodeId, received);

@@ -241,6 +241,25 @@ describe('a node on an old copy of its data directory', () => {
     ]);
   });
 
+  it('leaves a partition alone that has moved to another only voter since the copy', async () => {
+    await using cluster = await start(1, { partitions: 4, replicationFactor: 1 });
+    const [founder] = cluster.nodes as [MemoryNode];
+    const revert = await copyOf(founder);
+    const other = await cluster.add();
+    await cluster.add();
+    await cluster.settled();
+    await order(other);
+    const moved = CUSTOMERS.filter((id) => cluster.leaderOf(cluster.partitionOf(id)) !== founder);
+    expect(moved).not.toEqual([]);
+    await cluster.crash(founder);
+    await revert();
+    await cluster.restart(founder);
+    await cluster.until(() => verdictsOf(founder).length > 0, 'the verdict');
+    await sleep(cluster.clock, 2 * A_WHILE_MS);
+    for (const member of cluster.nodes)
+      expect(await statuses(member, moved)).toEqual(moved.map(() => 'found'));
+  });
+
   it('keeps its rows, and has `status` name the way out, if all nodes return to different moments', async () => {
     await using cluster = await start(3);
     const reverts: (() => Promise<void>)[] = [];
