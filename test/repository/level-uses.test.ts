@@ -31,7 +31,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   deletedEmails: 1,
   deletionCauses: 1,
   directWrites: 1,
-  diskWitnesses: 2,
+  diskWitnesses: 3,
   eagerIndexes: 2,
   foldFingerprints: 2,
   historyMarks: 1,

@@ -36,8 +36,15 @@ function isOldCopy({ node }: MemberStatusView): boolean {
 function rolledBack({ member: { nodeId }, node }: MemberStatusView): Finding[] {
   const partitions = node?.rolledBackPartitions ?? [];
   if (partitions.length === 0) return [];
+  const missing = partitions.filter(
+    (number) => !node!.replicas.some(({ partition }) => partition === number),
+  );
+  const advice =
+    missing.length === 0
+      ? 'Repeat them, or restore a backup'
+      : `The copy lacks ${partitionNames(missing)}, so restore a backup into a new cluster`;
   const message =
     `node ${shortId(nodeId)} was started on an old copy of its data directory, and is the only voter of ` +
-    `${partitionNames(partitions)}. Later writes there are lost, removals included. Repeat them, or restore a backup`;
+    `${partitionNames(partitions)}. Later writes there are lost, removals included. ${advice}`;
   return [{ severity: 'warning', kind: 'rolled_back', message, nodeIds: [nodeId] }];
 }

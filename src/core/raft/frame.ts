@@ -1,4 +1,5 @@
 import type { DiskPosition } from './disk-history.js';
+import type { GroupSet } from './group-set.js';
 import type { Configuration, Message, ReplicaId } from './types.js';
 
 /** Everything that a node sends to another node in one event loop turn. */
@@ -18,9 +19,10 @@ export interface DiskReport {
   readonly own?: DiskPosition | null;
   /** The latest position that the receiver has announced to the sender. */
   readonly seen?: DiskPosition | null;
-  /** The voters that the sender's record wants for the cluster group, and for a partition. 0 without a record. */
-  readonly clusterVoterCount: number;
-  readonly partitionVoterCount: number;
+  /** The groups whose only voter is the receiver, as far as the sender knows. */
+  readonly loneGroups?: GroupSet;
+  /** The groups that the sender went on with when its directory was last found to be an old copy. */
+  readonly keptGroups?: GroupSet;
 }
 
 /** What a node says about its own health, and about its links to the other members. */

@@ -30,7 +30,7 @@ import { RecordingLogger } from '../../support/recording-logger.js';
 import { seededRandom } from '../../support/seeds.js';
 import { waitUntil } from '../../support/wait-until.js';
 
-const NO_OLD_REPLICAS = { hasLostWrites: false, isOld: () => false };
+const NO_OLD_REPLICAS = { hasLostWrites: false, isOld: () => false, isKept: () => false };
 
 /** The group, the leader of it elsewhere, and its term. */
 export const GROUP = 1;

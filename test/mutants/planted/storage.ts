@@ -6,7 +6,11 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
   {
     name: 'an old copy of a disk goes on voting',
     patches: [
-      replace('src/engines/raft/old-copy/old-copy-guard.ts', 'else oldReplicas.set(group, replicaId);', ''),
+      replace(
+        'src/engines/raft/old-copy/old-copy-guard.ts',
+        '.filter((group) => !keptGroups.includes(group))',
+        '.slice(0, 0)',
+      ),
     ],
     caughtBy: ['leader-commits', 'log-matching', 'same-state', 'appends-kept', 'one-leader-per-term'],
     world: 'oldDisks',

@@ -20,6 +20,7 @@ import {
   withNewStart,
 } from '../../../core/raft/disk-history.js';
 import type { DiskReport } from '../../../core/raft/frame.js';
+import { type GroupSet, groupSetOf, groupsIn } from '../../../core/raft/group-set.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import { shortId } from '../../../core/short-id.js';
 import { counted } from '../../../lib/text/printable.js';
@@ -27,12 +28,15 @@ import { OWN_DISK_KEY } from '../../../partition/rows/keys.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { NodeHealth } from '../../../ports/node-health.js';
 import type { CurrentPlacement } from '../cluster/current-placement.js';
-import { CLUSTER_GROUP, groupOf, partitionOf } from '../group-ids.js';
+import type { KnownCluster } from '../cluster/known-cluster.js';
+import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import type { OldReplicas, Replicas } from '../replica/replicas.js';
 import { DiskWitness, type DiskWitnessOptions } from './disk-witness.js';
 import { intactRow, KeptRow } from './kept-row.js';
+import { groupsByOnlyVoter } from './only-voters.js';
 
 export interface OldCopyGuardOptions extends DiskWitnessOptions {
+  cluster: KnownCluster;
   logger: Logger;
   health: NodeHealth;
   placement: Pick<CurrentPlacement, 'wantedOf'>;
@@ -52,7 +56,9 @@ export class OldCopyGuard implements OldReplicas {
   readonly #checkedNodeIds = new Set<string>();
   #history = EMPTY_HISTORY;
   #verdict: OldCopyVerdict | undefined;
-  #voterCounts = { clusterVoterCount: 0, partitionVoterCount: 0 };
+  #keptGroups: GroupSet | undefined;
+  /** The groups with a single voter, and the table and record that they were derived from. */
+  #lone: { byNode: Map<string, GroupSet>; version: number; record: unknown } | undefined;
 
   constructor(options: OldCopyGuardOptions) {
     this.#options = options;
@@ -73,19 +79,22 @@ export class OldCopyGuard implements OldReplicas {
     if (row === undefined) return;
     const { history, verdict } = decodeOwnDisk(row);
     this.#history = withEndedStart(history, this.#batch);
-    this.#verdict = verdict;
+    this.#setVerdict(verdict);
     if (openStartOf(history) !== undefined) void this.#row.store();
   }
 
   /** Call it periodically, and before the first batch after the store was reopened. */
   tick(): void {
-    const { placement } = this.#options;
+    const { cluster, replicas, placement } = this.#options;
+    const { table, record } = cluster;
     this.#row.retry();
     this.#witness.tick();
-    this.#voterCounts = {
-      clusterVoterCount: placement.wantedOf(CLUSTER_GROUP)?.voters.length ?? 0,
-      partitionVoterCount: placement.wantedOf(groupOf(0))?.voters.length ?? 0,
-    };
+    if (this.#lone?.version !== table.version || this.#lone.record !== record)
+      this.#lone = {
+        byNode: groupsByOnlyVoter(cluster, replicas(), placement),
+        version: table.version,
+        record,
+      };
     this.#judgeHealth();
   }
 
@@ -102,6 +111,10 @@ export class OldCopyGuard implements OldReplicas {
     return this.#verdict?.oldReplicas.get(group) === replicaId;
   }
 
+  isKept(group: number): boolean {
+    return this.#verdict?.keptGroups.includes(group) === true;
+  }
+
   /** The partitions that have recently gone on from an old copy, because this node is their only voter. */
   get rolledBackPartitions(): number[] {
     const verdict = this.#verdict;
@@ -114,16 +127,15 @@ export class OldCopyGuard implements OldReplicas {
     const own = this.#checkedNodeIds.has(nodeId) ? this.#position : undefined;
     const seen = this.#witness.positionOf(nodeId);
     if (own === undefined && seen === undefined) return undefined;
-    const { clusterVoterCount, partitionVoterCount } = this.#voterCounts;
-    return { own, seen, clusterVoterCount, partitionVoterCount };
+    return { own, seen, loneGroups: this.#lone?.byNode.get(nodeId), keptGroups: this.#keptGroups };
   }
 
   /** Call it for each frame, before its messages are delivered. */
   recordFrame(fromNodeId: string, report: DiskReport | undefined): void {
     const { cluster, mark } = this.#options;
-    if (report?.own) this.#recordPosition(fromNodeId, report.own);
+    if (report?.own) this.#recordPosition(fromNodeId, report.own, report.keptGroups);
     if (report?.seen && !hasReached(this.#history, report.seen, this.#batch))
-      this.#giveUpReplicas(fromNodeId, report.seen, report);
+      this.#giveUpReplicas(fromNodeId, report.seen, report.loneGroups);
     this.#checkedNodeIds.add(fromNodeId);
     // A start gets its mark only now, so that a node which crashes before it meets anybody forgets no earlier start.
     if (openStartOf(this.#history) !== undefined || cluster.featureLevel < FEATURE_LEVELS.diskWitnesses)
@@ -141,37 +153,48 @@ export class OldCopyGuard implements OldReplicas {
     return open && { epoch: this.#history.epoch, start: open.start, mark: open.mark, batch: this.#batch };
   }
 
-  #recordPosition(nodeId: string, position: DiskPosition): void {
+  #recordPosition(nodeId: string, position: DiskPosition, keptGroups: GroupSet | undefined): void {
     const known = this.#witness.positionOf(nodeId);
     this.#witness.record(nodeId, position);
-    if (known !== undefined && position.epoch > known.epoch) this.#giveUpLearnersOf(nodeId);
-  }
-
-  /** An only voter that goes on from an old copy uses terms and indexes again, so Raft cannot see where its learners differ. */
-  #giveUpLearnersOf(nodeId: string): void {
+    if (known === undefined || position.epoch <= known.epoch) return;
+    // An only voter that goes on from an old copy uses terms and indexes again, so Raft cannot see where its learners differ.
     const reason = `its only voter, node ${shortId(nodeId)}, was started on an old copy of its data directory`;
-    for (const replica of [...this.#options.replicas().all()]) {
-      const voters = replica.activeLog?.raft.configuration.replicas.filter(({ role }) => role === 'voter');
-      if (voters?.length === 1 && voters[0]!.nodeId === nodeId)
+    for (const group of groupsIn(keptGroups)) {
+      const replica = this.#options.replicas().get(group);
+      if (replica?.activeLog?.raft.isVoter === false)
         replica.quarantine(new RingfoldError('STORAGE_DAMAGED', reason));
     }
   }
 
-  #giveUpReplicas(witnessNodeId: string, seen: DiskPosition, report: DiskReport): void {
+  /** Returns the groups that this node goes on with. Its own configurations may date from before other voters took over. */
+  #groupsToKeep(witnessNodeId: string, loneGroups: GroupSet | undefined): number[] {
+    const replicas = this.#options.replicas();
+    const groups = groupsIn(loneGroups);
+    // The old record would shut the witness out for good, although that node has the later rows.
+    if (groups.includes(CLUSTER_GROUP) && this.#options.cluster.member(witnessNodeId) === undefined)
+      return [];
+    return groups.filter((group) => {
+      const stored = replicas.stored(group);
+      return (
+        stored === undefined ||
+        (stored.log?.raft.isOnlyVoter !== false && !this.isOld(group, stored.replicaId))
+      );
+    });
+  }
+
+  #setVerdict(verdict: OldCopyVerdict | undefined): void {
+    this.#verdict = verdict;
+    this.#keptGroups = verdict && groupSetOf(verdict.keptGroups);
+  }
+
+  #giveUpReplicas(witnessNodeId: string, seen: DiskPosition, loneGroups: GroupSet | undefined): void {
     const { clock, logger } = this.#options;
     const replicas = this.#options.replicas();
-    const oldReplicas = new Map<number, ReplicaId>();
-    const keptGroups: number[] = [];
-    for (const group of replicas.places.groups()) {
-      const { replicaId, log } = replicas.stored(group)!;
-      // The replica's own configuration may date from before the other voters joined.
-      const voterCount = group === CLUSTER_GROUP ? report.clusterVoterCount : report.partitionVoterCount;
-      const isOnlyVoter = voterCount <= 1 && log?.raft.isOnlyVoter !== false;
-      if (isOnlyVoter && !this.isOld(group, replicaId)) keptGroups.push(group);
-      else oldReplicas.set(group, replicaId);
-    }
+    const keptGroups = this.#groupsToKeep(witnessNodeId, loneGroups);
+    const oldGroups = replicas.places.groups().filter((group) => !keptGroups.includes(group));
+    const oldReplicas = new Map(oldGroups.map((group) => [group, replicas.stored(group)!.replicaId]));
     this.#history = historyAfterLoss(this.#history, seen);
-    this.#verdict = { foundAtMs: clock.nowMs(), oldReplicas, keptGroups };
+    this.#setVerdict({ foundAtMs: clock.nowMs(), oldReplicas, keptGroups });
     void this.#row.store();
     const partitions = this.rolledBackPartitions;
     const loss =

@@ -61,13 +61,13 @@ export class ReplicaMessages {
   }
 
   /**
-   * Whether the local replica leads as its group's only voter, on a disk that has lost nothing. Another leader can then
+   * Whether the local replica leads as its group's only voter, with rows that have lost nothing. Another leader can then
    * only be an old copy from before the group moved here. Obeying it would discard the only rows with the later writes.
    */
   private leadsAlone(group: number): boolean {
     const { replicas, cluster, oldReplicas } = this.options;
     if (!replicas.get(group)?.activeLog?.isOnlyVoter) return false;
-    return cluster.featureLevel >= FEATURE_LEVELS.diskWitnesses && !oldReplicas.hasLostWrites;
+    return cluster.featureLevel >= FEATURE_LEVELS.diskWitnesses && !oldReplicas.isKept(group);
   }
 
   private recordQuarantined(group: number, nodeId: string, replicaId: number): void {

@@ -30,6 +30,8 @@ export interface OldReplicas {
   readonly hasLostWrites: boolean;
   /** Whether the replica may have forgotten votes or entries, and must be replaced. */
   isOld(group: number, replicaId: ReplicaId): boolean;
+  /** Whether the node went on with the group from an old copy, as its only voter. */
+  isKept(group: number): boolean;
 }
 
 export interface ReplicasOptions

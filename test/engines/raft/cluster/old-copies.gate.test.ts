@@ -258,6 +258,39 @@ describe('a node on an old copy of its data directory', () => {
     await sleep(cluster.clock, 2 * A_WHILE_MS);
     for (const member of cluster.nodes)
       expect(await statuses(member, moved)).toEqual(moved.map(() => 'found'));
+    const led = founder.node.partitions.map(({ number }) => number).sort();
+    expect(founder.node.engine.admin.rolledBackPartitions).toEqual(led);
+  });
+
+  it('stops, and leaves the later rows alone, if the copy does not know the other of two nodes', async () => {
+    await using cluster = await start(1);
+    const [founder] = cluster.nodes as [MemoryNode];
+    const revert = await copyOf(founder);
+    const other = await cluster.add();
+    await cluster.settled();
+    await cluster.crash(founder);
+    await revert();
+    await cluster.restart(founder);
+    await cluster.until(() => isOld(founder), 'the verdict');
+    await sleep(cluster.clock, A_WHILE_MS);
+    expect(other.node.partitions.map(({ quarantine }) => quarantine)).toEqual([undefined, undefined]);
+    for (const member of cluster.nodes)
+      expect(findingsAt(member)).toMatchObject([{ kind: 'old_copies_block' }]);
+  });
+
+  it('names a partition that was split off since the copy, and has no other voter', async () => {
+    await using cluster = await start(3, { replicationFactor: 1 });
+    const voter = cluster.leaderOf(0)!;
+    const revert = await copyOf(voter);
+    const { child } = await voter.node.admin.splitPartition({ partition: 0 });
+    await cluster.until(() => cluster.leaderOf(child) === voter, 'the split');
+    await cluster.crash(voter);
+    await revert();
+    await sleep(cluster.clock, A_WHILE_MS);
+    await cluster.restart(voter);
+    await cluster.until(() => verdictsOf(voter).length > 0 && !isOld(voter), 'a new record');
+    const witness = cluster.nodes.find((member) => member !== voter)!;
+    expect(findingsAt(witness).at(-1)?.message).toContain(`The copy lacks partition ${child}, so restore`);
   });
 
   it('keeps its rows, and has `status` name the way out, if all nodes return to different moments', async () => {

@@ -36,7 +36,7 @@ async function openRuntime(store: CrashStore) {
   const writes = new BackgroundWriter(groupCommit, new ManualClock());
   const runtime = new GroupRuntime({
     cluster: knownCluster('self'),
-    oldReplicas: { hasLostWrites: false, isOld: () => false },
+    oldReplicas: { hasLostWrites: false, isOld: () => false, isKept: () => false },
     hasMissedSplit: () => false,
     random: seededRandom,
     frames,
