@@ -122,7 +122,7 @@ function workText({ kept, isBehind }: ConsumerInventory): string {
     'pending write': kept.writes,
   };
   const parts = Object.entries(counts).flatMap(([noun, count]) => (count > 0 ? [counted(count, noun)] : []));
-  if (isBehind) parts.push('events that it has not handled yet');
+  if (isBehind) parts.push('its unhandled events');
   return new Intl.ListFormat('en-GB').format(parts);
 }
 

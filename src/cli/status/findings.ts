@@ -164,7 +164,9 @@ function unfinishedSales({ members }: ClusterStatus): Finding[] {
 
 function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {
   const possible = votersPossible(members, replicationFactor);
-  const byCount = groupBy(partitions, ({ replicas }) => replicas.filter(isVoter).length);
+  // Only a leader announces a partition's replicas, so none are known until there has been one.
+  const known = partitions.filter(({ replicas }) => replicas.length > 0);
+  const byCount = groupBy(known, ({ replicas }) => replicas.filter(isVoter).length);
   return [...byCount]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([count, rows]): Finding[] => {

@@ -22,10 +22,13 @@ function blocked({ members, partitions }: ClusterStatus): Finding[] {
   });
   const activeIds = members.flatMap(({ member }) => (member.status === 'active' ? member.nodeId : []));
   if (!isBlocked && !lacksMajority(activeIds)) return [];
+  const current = members.find((view) => view.node !== undefined && !isOldCopy(view));
+  const hint =
+    current === undefined ? '' : `. That of node ${shortId(current.member.nodeId)} is not known to be old`;
   const message =
     `no majority is left to replace the old data of ${nodeIds.length === 1 ? 'node' : 'nodes'} ` +
     `${nodeIds.map(shortId).join(', ')}. Start the nodes that are down, or put the current data directories back. ` +
-    'If those are gone for good, stop all nodes, and run `ringfold recover --force-new-cluster` on the newest directory';
+    `If those are gone for good, stop all nodes, and run \`ringfold recover --force-new-cluster\` on the newest directory${hint}`;
   return [{ severity: 'problem', kind: 'old_copies_block', message, nodeIds }];
 }
 

@@ -236,7 +236,7 @@ export class ClusterClock implements ClusterTime {
     const state = isOutvoted ? 'outvoted' : Math.abs(aheadMs) >= limitMs ? 'off' : 'right';
     if (state === this.#logged) return;
     this.#logged = state;
-    if (state === 'right') logger.info({}, 'no other clock contradicts that of this node any more');
+    if (state === 'right') logger.info({}, "this node's clock is no longer in doubt");
     else logger.warn({ aheadMs }, clockOffsetText('this node', this.#offset));
   }
 }

@@ -212,12 +212,11 @@ export class OldCopyGuard implements OldReplicas {
   #judgeHealth(): void {
     if (this.#verdict === undefined) return;
     const replicas = this.#options.replicas();
-    const left = [...this.#verdict.oldReplicas].filter(
+    const isLeft = [...this.#verdict.oldReplicas].some(
       ([group, id]) => replicas.stored(group)?.replicaId === id,
     );
     const message =
-      `its data directory is an old copy. It neither votes nor serves with ${counted(left.length, 'replica')} ` +
-      'until the other nodes have replaced them. Start all nodes that are down';
-    this.#options.health.set('old_copy', left.length === 0 ? undefined : message);
+      'its data directory is an old copy, so it neither votes nor serves until the other nodes have replaced its replicas';
+    this.#options.health.set('old_copy', isLeft ? message : undefined);
   }
 }

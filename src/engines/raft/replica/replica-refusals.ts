@@ -5,9 +5,9 @@ import { READ_AGAIN_MS } from './reopen-after-failed-read.js';
 const RETRY_ELECTION_MS = 50;
 
 export function electionUnderWay(): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', 'the partition is electing its leader; try again in a moment', {
-    retryAfterMs: RETRY_ELECTION_MS,
-  });
+  const message =
+    'the partition is electing its leader; try again in a moment. If this lasts, see `ringfold status`';
+  return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: RETRY_ELECTION_MS });
 }
 
 export function fateUnknown(): RingfoldError {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { MemoryLogFiles } from '../../../../src/adapters/memory/memory-log-files.js';
 import { oldCopyFindings } from '../../../../src/cli/status/old-copy-findings.js';
 import { STARTS_KEPT_MAX } from '../../../../src/core/raft/disk-history.js';
+import { shortId } from '../../../../src/core/short-id.js';
 import { sleep } from '../../../../src/ports/clock.js';
 import {
   MemoryCluster,
@@ -310,7 +311,10 @@ describe('a node on an old copy of its data directory', () => {
     for (const member of cluster.nodes) {
       expect(raftOf(member.node).groups.replicas.places.groups()).toHaveLength(3);
       expect(findingsAt(member)).toMatchObject([
-        { kind: 'old_copies_block', message: expect.stringContaining('recover --force-new-cluster') },
+        {
+          kind: 'old_copies_block',
+          message: expect.stringMatching(`recover --force-new-cluster.* ${shortId(cluster.nodes[2]!.id)} `),
+        },
       ]);
     }
   });
