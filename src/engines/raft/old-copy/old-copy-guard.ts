@@ -57,6 +57,8 @@ export class OldCopyGuard implements OldReplicas {
   #history = EMPTY_HISTORY;
   #verdict: OldCopyVerdict | undefined;
   #keptGroups: GroupSet | undefined;
+  /** Such a node promises nothing, so it announces no position. Its current directory can then still be put back. */
+  #hasOnlyOldReplicas = false;
   /** The groups with a single voter, and the table and record that they were derived from. */
   #lone: { byNode: Map<string, GroupSet>; version: number; record: unknown } | undefined;
 
@@ -89,7 +91,8 @@ export class OldCopyGuard implements OldReplicas {
     const { table, record } = cluster;
     this.#row.retry();
     this.#witness.tick();
-    if (this.#lone?.version !== table.version || this.#lone.record !== record)
+    // The record is missing for a moment while this node's replica of it is replaced.
+    if (record !== undefined && (this.#lone?.version !== table.version || this.#lone.record !== record))
       this.#lone = {
         byNode: groupsByOnlyVoter(cluster, replicas(), placement),
         version: table.version,
@@ -149,7 +152,7 @@ export class OldCopyGuard implements OldReplicas {
   }
 
   get #position(): DiskPosition | undefined {
-    const open = this.#row.isStored ? openStartOf(this.#history) : undefined;
+    const open = this.#row.isStored && !this.#hasOnlyOldReplicas ? openStartOf(this.#history) : undefined;
     return open && { epoch: this.#history.epoch, start: open.start, mark: open.mark, batch: this.#batch };
   }
 
@@ -212,11 +215,11 @@ export class OldCopyGuard implements OldReplicas {
   #judgeHealth(): void {
     if (this.#verdict === undefined) return;
     const replicas = this.#options.replicas();
-    const isLeft = [...this.#verdict.oldReplicas].some(
-      ([group, id]) => replicas.stored(group)?.replicaId === id,
-    );
+    const groups = replicas.places.groups();
+    const oldCount = groups.filter((group) => this.isOld(group, replicas.stored(group)!.replicaId)).length;
+    this.#hasOnlyOldReplicas = oldCount > 0 && oldCount === groups.length;
     const message =
       'its data directory is an old copy, so it neither votes nor serves until the other nodes have replaced its replicas';
-    this.#options.health.set('old_copy', isLeft ? message : undefined);
+    this.#options.health.set('old_copy', oldCount > 0 ? message : undefined);
   }
 }

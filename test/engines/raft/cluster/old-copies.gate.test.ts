@@ -98,8 +98,9 @@ async function loseWritesOfC(cluster: MemoryCluster, copied: 'stopped' | 'runnin
     a.node.store.remove({ customerId: 'gone', aggregateType: 'customer' }, anyCall),
   );
   await Promise.all([cluster.crash(a), cluster.crash(c)]);
+  const undo = await copyOf(c);
   await revert();
-  return { a, b, c };
+  return { a, b, c, undo };
 }
 
 async function expectNoAnswers(cluster: MemoryCluster): Promise<void> {
@@ -138,19 +139,33 @@ describe('a node on an old copy of its data directory', () => {
     },
   );
 
-  it('remembers the verdict after its witness has seen its new start', async () => {
+  it('remembers the verdict without its witness', async () => {
     await using cluster = await start(3);
     const { a, b, c } = await loseWritesOfC(cluster, 'stopped');
     await cluster.restart(b);
     await cluster.restart(c);
     await expectNoAnswers(cluster);
-    await cluster.crash(c);
+    await Promise.all([cluster.crash(b), cluster.crash(c)]);
     await cluster.restart(c);
     expect(isOld(c)).toBe(true);
+    await cluster.restart(b);
     await expectNoAnswers(cluster);
 
     await cluster.restart(a);
     await expectWholeAgain(cluster);
+    expect(verdictsOf(c)).toHaveLength(1);
+  });
+
+  it('works again when its current directory is put back in time', async () => {
+    await using cluster = await start(3);
+    const { b, c, undo } = await loseWritesOfC(cluster, 'stopped');
+    await cluster.restart(b);
+    await cluster.restart(c);
+    await expectNoAnswers(cluster);
+    await cluster.crash(c);
+    await undo();
+    await cluster.restart(c);
+    expect(await statuses(b)).toEqual(FOUND);
     expect(verdictsOf(c)).toHaveLength(1);
   });
 
