@@ -52,12 +52,12 @@ const WORKS: Record<string, (at: StoryNode, kept: readonly string[]) => Promise<
     );
   },
 
-  async fold({ node }) {
+  async fold({ node }, kept) {
     const result = await retried(() => node.store.get(aGet(ADA), anyCall));
-    // The fold has read its last commit, so it answers as of the time before a removal.
-    expect(result.status === 'found' && parseJsonBytes(result.state)).toMatchObject({
-      orders: { placed: 5 },
-    });
+    // A removal ends the fold, although that has read its last commit.
+    expect(result.status).toBe(kept.includes(ADA) ? 'found' : 'removed');
+    if (result.status === 'found')
+      expect(parseJsonBytes(result.state)).toMatchObject({ orders: { placed: 5 } });
   },
 
   async AppendBatch(at, kept) {

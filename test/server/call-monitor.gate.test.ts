@@ -133,8 +133,10 @@ it('counts an answer after the deadline as a timeout, and logs it under the id o
   await expect
     .poll(() => scrape(shop.node))
     .toContain('{call="Get",port="grpc",result="DEADLINE_EXCEEDED"} 1');
+  // The call ends at its deadline, in the middle of the fold.
+  const foldedEvents = expect.toSatisfy((count: number) => count > 0 && count < 100);
   expect(log.requests).toMatchObject([
-    { requestId, code: 'DEADLINE_EXCEEDED', aggregate: 'game', foldedEvents: 100 },
+    { requestId, code: 'DEADLINE_EXCEEDED', aggregate: 'game', foldedEvents },
   ]);
 });
 
