@@ -5,7 +5,7 @@ import { fullDisks, oldDisks } from './worlds.js';
 
 describe('a cluster of whole nodes in the simulator', () => {
   it('keeps its promises in every seed', async () => {
-    await simulateSeeds(1, times(7, 500));
+    await simulateSeeds(1, times(10, 500));
   });
 
   it('keeps them when disks are full time and again', async () => {
