@@ -95,14 +95,29 @@ describe('--keep', () => {
     expect((await readdir(repository)).filter((name) => /^\d/.test(name))).toHaveLength(4);
   });
 
-  it("deletes nothing early if the command's machine has a date in the future", async () => {
+  it("deletes and scrubs nothing early if the command's machine has a date in the future", async () => {
+    await runOn(shop, ['append', 'eve', 'tagged', '{"tag":"new"}']);
     const recent = [...(await aChain(3)), ...(await aChain(2))];
+    const manifests = () => Promise.all(recent.map(async (backup) => (await openBackup(backup)).manifest));
+    const before = await manifests();
+    expect(await runOn(shop, ['remove', 'eve', '--yes'])).toMatchObject({ exitCode: 0 });
     const wrongDate = join(import.meta.dirname, '../../support/wrong-date.mjs');
     await succeed(
-      ['backup', repository, '--once', '--keep', '7d', '--control', shop.controlAddress],
+      [
+        'backup',
+        repository,
+        '--once',
+        '--keep',
+        '7d',
+        '--scrub-after',
+        '7d',
+        '--control',
+        shop.controlAddress,
+      ],
       ['env', `NODE_OPTIONS=--import=${wrongDate}`, `WRONG_DATE_FILE=${repository}`],
     );
     expect(await backupsIn(repository)).toEqual([...recent, expect.any(String)]);
+    expect(await manifests()).toEqual(before);
   });
 
   it('keeps the last chain of a cluster that was replaced by an empty one, and says so', async () => {

@@ -80,6 +80,11 @@ class Schedule {
   #previous: Backup | undefined;
   /** Undefined until the cluster has answered. */
   #clusterId: string | undefined;
+  /**
+   * How far this machine's clock is ahead of the cluster's, as this round's backup shows. A date in the future must not
+   * make backups or removals look old.
+   */
+  #clockAheadMs = 0;
   readonly #reportedUnreadable = new Set<string>();
   /**
    * The ids of the backups that `--keep` found unrestorable. They are remembered, because the check before a backup
@@ -95,6 +100,7 @@ class Schedule {
   async runRound(): Promise<number> {
     const { session, directory, everyMs, scrubAfterMs: ageMs } = this.#options;
     const startedAtMs = Date.now();
+    this.#clockAheadMs = 0;
     const dueAtMs = await this.#reportingFailure('no backup', async () => {
       await makeDirectory(directory);
       const onWait = (message: string) => this.#note(message);
@@ -115,7 +121,7 @@ class Schedule {
         const exitCode = await scrubAndReport({
           session,
           location: directory,
-          ageMs,
+          ageMs: ageMs + this.#clockAheadMs,
           round: { clusterId: this.#clusterId },
         });
         this.exitCode ||= exitCode;
@@ -143,6 +149,7 @@ class Schedule {
       newest && (await this.#canContinue(repository, newest)) ? newest : undefined,
     );
     this.#previous = made;
+    this.#clockAheadMs = Math.max(0, startOf(made) - momentOf(made));
     if (previous !== undefined) await this.#reportOtherCluster(previous, made);
     await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
     // With `--once`, replace a damaged chain now, because the next run would not know of the damage. `--every` starts a
@@ -223,8 +230,7 @@ class Schedule {
       unrestorable: this.#unrestorable,
     };
     await deleteUnfinished(context);
-    // One machine with a date in the future must not delete backups, so the cluster's clock has to agree.
-    const nowMs = Math.min(Date.now(), momentOf(made));
+    const nowMs = Date.now() - this.#clockAheadMs;
     if (keepMs !== undefined) await deleteOld(context, Math.min(nowMs - keepMs, startOf(made)));
   }
 
