@@ -31,21 +31,20 @@ import { isUnreachable } from '../find-customers-by-index.js';
 import { ANY, unchanged } from '../reserved-streams.js';
 import { addressHistories } from './address-history.js';
 import { identity, refusalsIndex, restriction } from './aggregates.js';
-import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, handoversOf } from './customer-identities.js';
 import { ensureIdentity } from './ensure-identity.js';
-import type { CheckedRestriction } from './identifier-claims.js';
 import { ANONYMOUS, EMAIL, isSameIdentifier, normalized, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { isByContext } from './link-evidence.js';
+import type { UsableName } from './name-reads.js';
 import { claimedAddresses } from './own-email-addresses.js';
 import { sideOf } from './provisional-links.js';
 import { findMentions } from './redact-mentions.js';
 import type { IdentityServices } from './services.js';
 
 /** One record's use of an address. */
-export interface AddressUse {
-  readonly address: Identifier & CheckedRestriction & { readonly lookup: ClaimLookup };
+export interface AddressUse<Address = UsableName> {
+  readonly address: Address;
   /** Whether the address alone names the record's customer, or is an account's own address, or its contact. */
   readonly role: 'name' | 'own' | 'contact';
   /** The customer that the record's account has so far. */

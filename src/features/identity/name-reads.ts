@@ -20,18 +20,34 @@
  * is read again after a profile's write. These checks repeat a read on purpose, so no cache may answer them.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
+import type { Identifier, IdentifyRequest, Refusal } from '../../core/shop/people.js';
 import { startedEarly } from '../../lib/async/started-early.js';
+import type { ClaimLookup } from './claim-lookup.js';
 import type { CustomerIdentities } from './customer-identities.js';
-import type { Claims } from './identifier-claims.js';
+import type { CheckedRestriction, Claims } from './identifier-claims.js';
 import { ANONYMOUS, CUSTOMER_ID, EMAIL, isJunk } from './identifiers.js';
 import type { GivenNames } from './requested-identifiers.js';
 import type { IdentityServices } from './services.js';
 
 /** A name with its restriction and its claim. Junk has neither. */
-export interface ReadName {
+interface ReadName {
   readonly identifier: Identifier;
   readonly stored?: Awaited<ReturnType<Claims['inspect']>>;
+}
+
+/** A name that is neither junk nor blocked, with its restriction. */
+export type UsableName = Identifier & CheckedRestriction & { readonly lookup: ClaimLookup };
+
+export function screened(names: readonly ReadName[]): { usable: UsableName[]; refused: Refusal[] } {
+  const usable: UsableName[] = [];
+  const refused: Refusal[] = [];
+  for (const { identifier, stored } of names) {
+    const { kind, value } = identifier;
+    if (stored === undefined) refused.push({ kind, value, reason: 'junk' });
+    else if (stored.restriction.isBlocked) refused.push({ kind, value, reason: 'blocked' });
+    else usable.push({ kind, value, lookup: stored.lookup, ...stored.restriction });
+  }
+  return { usable, refused };
 }
 
 /** Asks the owners of all names in a request at once. It serves one attempt, and needs the keys of `HiddenIds`. */

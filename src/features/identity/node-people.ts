@@ -58,7 +58,7 @@ import { isOvertakenAtAddress, linkedStrangers, reusedAddresses } from './doubtf
 import { EarlyNameReads } from './early-name-reads.js';
 import { ensureIdentity } from './ensure-identity.js';
 import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from './identifiers.js';
-import { Identification } from './identify.js';
+import { attemptIdentify, type Identified } from './identify.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import { unconfirmedDeviceIds } from './link-evidence.js';
 import { isJoined, type JoinOutcome } from './links.js';
@@ -146,40 +146,37 @@ export class NodePeople implements People {
   }
 
   /** As `identify`, for a caller that writes next. */
-  async admit(
-    request: IdentifyRequest,
-    caller: CallContext,
-  ): Promise<
-    { identified: IdentifyResult; hasAllNames?: boolean } & Pick<Recipient, 'aloneAt' | 'likelyReads'>
-  > {
+  async admit(request: IdentifyRequest, caller: CallContext): Promise<Identified> {
     const context = await this.writing(caller);
     let hasPassedOn = false;
     return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
-      const identification = new Identification(this.services, request, guards, context);
-      let result = await identification.run(await this.earlyReads.take(request, context));
-      // A handover ends its attempt, so a later one reports it.
-      hasPassedOn ||= identification.formerAddress === 'passed-on';
-      if (result && hasPassedOn) result = { ...result, formerAddress: 'passed-on' };
-      for (const id of identification.links.joinedIds) {
+      const early = await this.earlyReads.take(request, context);
+      const { end, joinedIds } = await attemptIdentify(this.services, request, { guards, early }, context);
+      const found = typeof end === 'string' ? undefined : end;
+      for (const customerId of joinedIds) {
+        const likelyReads = customerId === found?.identified.customerId ? found.likelyReads : undefined;
         const profiles = await this.profiles.restate(
-          { customerId: id, likelyReads: identification.likelyReadsFor(id) },
+          { customerId, likelyReads },
           context,
           request.isImported,
         );
         for (const part of overfullParts(profiles)) this.services.drops.record(part);
       }
-      if (result === undefined) return undefined;
-      if (result.status === 'suppressed' || request.isDryRun) return { identified: result };
-      const { customerId } = result;
+      // A handover ends its attempt, so a later one reports it.
+      hasPassedOn ||= end === 'passed-on';
+      if (found === undefined) return undefined;
+      const { identified } = found;
+      const { customerId, status } = identified;
+      const isWritten = status !== 'suppressed' && !request.isDryRun;
       try {
         // Add the contact to the profile now, because an import writes its records later, when the link to the contact
         // may have ended.
-        if (request.isImported && result.usesContact)
-          await this.completeProfile(request, result, context, {
+        if (isWritten && request.isImported && identified.usesContact)
+          await this.completeProfile(request, identified, context, {
             notRemovedAfter: guards.of(customerId),
             isImported: true,
           });
-        for (const name of identification.namesWithWithdrawals(result)) {
+        for (const name of found.namesWithWithdrawals ?? []) {
           const withdrawals = await this.services.claims.withdrawalsOf(name, context);
           await this.applyWithdrawals(withdrawals, customerId, guards, context);
         }
@@ -187,10 +184,7 @@ export class NodePeople implements People {
         if (guards.record(customerId, thrown)) return undefined;
         throw thrown;
       }
-      const { hasAllNames } = identification;
-      const { aloneAt } = identification.links;
-      const likelyReads = identification.likelyReadsFor(customerId);
-      return { identified: result, aloneAt, likelyReads, hasAllNames };
+      return hasPassedOn ? { ...found, identified: { ...identified, formerAddress: 'passed-on' } } : found;
     });
   }
 

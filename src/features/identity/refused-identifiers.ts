@@ -12,13 +12,19 @@ import type { TakeBack } from './undo-unguarded-writes.js';
 
 /** The identifiers that one attempt of `identify` has refused. */
 export class Refusals {
-  readonly all: Refusal[] = [];
+  readonly all: Refusal[];
   readonly #services: IdentityServices;
   readonly #takeBack: TakeBack<ReadonlySet<string>>;
   readonly #context: CallContext;
 
   /** @param takeBack gets a step that redacts stored refusals, because one may name a person who is being removed */
-  constructor(services: IdentityServices, takeBack: TakeBack<ReadonlySet<string>>, context: CallContext) {
+  constructor(
+    services: IdentityServices,
+    first: readonly Refusal[],
+    takeBack: TakeBack<ReadonlySet<string>>,
+    context: CallContext,
+  ) {
+    this.all = [...first];
     this.#services = services;
     this.#takeBack = takeBack;
     this.#context = context;

@@ -4,7 +4,7 @@ import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { DEVICE_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';
 import type { Reading } from '../reading/reading.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
-import { PHONE } from './identifiers.js';
+import { EMAIL, PHONE } from './identifiers.js';
 import { BROWSER_EVIDENCE, CONTEXT_EVIDENCE, confirms, isByBrowser, isByContext } from './link-evidence.js';
 import { type DeviceLink, type Grounds, isJoined, type JoinOutcome } from './links.js';
 import { isKnown } from './person-graph.js';
@@ -17,18 +17,15 @@ import type { IdentityServices } from './services.js';
 export class SubjectLinks {
   /** One customer of each person whose profiles this call, or an earlier try of it, may have linked. */
   readonly joinedIds = new Set<string>();
-  /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
-  aloneAt: number | undefined;
   /** The customers that this attempt has linked to the subject. */
   readonly linked: string[] = [];
-  /** This attempt has given the customer an identifier, or has linked a known customer to it. */
-  hasNewNames = false;
+  #aloneAt: number | undefined;
+  /** This attempt has given the customer an email address, or has linked a known customer to it. */
+  #hasNewNames = false;
   /** This attempt has written to the subject since it has read it. */
-  isSubjectStale = false;
+  #isSubjectStale = false;
   /** Whether the request has a usable email address of the subject's own. */
-  hasAddress = false;
-  /** Whether this attempt has created the subject, with only a link to its contact. */
-  isNewBuyer = false;
+  readonly #hasAddress: boolean;
   readonly #services: IdentityServices;
   readonly #request: IdentifyRequest;
   readonly #refusals: Refusals;
@@ -37,13 +34,19 @@ export class SubjectLinks {
   constructor(
     services: IdentityServices,
     request: IdentifyRequest,
-    refusals: Refusals,
+    { refusals, hasAddress }: { refusals: Refusals; hasAddress: boolean },
     context: CallContext,
   ) {
     this.#services = services;
     this.#request = request;
     this.#refusals = refusals;
+    this.#hasAddress = hasAddress;
     this.#context = context;
+  }
+
+  /** The revision of `$identity`, if this call has created the customer (see `Recipient.aloneAt`). */
+  get aloneAt(): number | undefined {
+    return this.#aloneAt;
   }
 
   get marksLinks(): boolean {
@@ -53,13 +56,16 @@ export class SubjectLinks {
   /**
    * Ends the provisional links that the customers' own addresses disprove. If two calls add an address and such a link
    * at once, at least one of them sees both in this check.
+   * @param isNewBuyer this attempt has created the subject, with only a link to its contact
    */
-  async endDisproved(subject: CustomerIdentity): Promise<void> {
-    if (this.marksLinks && (this.hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
+  async endDisproved(subject: CustomerIdentity, { isNewBuyer = false } = {}): Promise<void> {
+    if (this.marksLinks && (this.#hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
       // Store the refusals first, because a refused own address can disprove a link too.
       await this.#refusals.store(subject);
-      const disproved = await this.#inspectPerson(subject, (person, reading) =>
-        disprovedLinksOf(this.#services, person, reading),
+      const disproved = await this.#inspectPerson(
+        subject,
+        (person, reading) => disprovedLinksOf(this.#services, person, reading),
+        isNewBuyer,
       );
       if (disproved.length > 0) await endDisprovedLinks(this.#services, subject.customerId, this.#context);
     }
@@ -76,6 +82,7 @@ export class SubjectLinks {
   #inspectPerson<Result>(
     earlier: CustomerIdentity,
     inspect: (person: CustomerIdentity[], reading: Reading) => Promise<Result>,
+    isNewBuyer = false,
   ): Promise<Result> {
     const { readings, identities, model } = this.#services;
     const { customerId } = earlier;
@@ -83,7 +90,7 @@ export class SubjectLinks {
     return readings.glance(this.#context, async (reading) => {
       reading.readAhead(likelyReadsOf(model, { ...earlier, links }, []));
       // A new buyer has no devices to skip. Its whole walk is cached, which shortens that of the sale's writer.
-      const person = this.isNewBuyer
+      const person = isNewBuyer
         ? (await storedPerson(this.#services, customerId, reading)).walked
         : await identities.walkKnown(await identities.read(customerId, reading), reading);
       return await inspect(person, reading);
@@ -135,13 +142,13 @@ export class SubjectLinks {
     const isNew = outcome === 'linked' || outcome === 'confirmed';
     if ((isNew || (outcome === 'unchanged' && isKnown(other))) && (await this.#mayHaveProfile(other)))
       this.joinedIds.add(subject.customerId);
-    this.hasNewNames ||= isNew && isKnown(other);
+    this.#hasNewNames ||= isNew && isKnown(other);
     return outcome;
   }
 
   async #linkAsRead(subject: CustomerIdentity, other: CustomerIdentity, grounds: Grounds): Promise<boolean> {
-    const isCurrent = !this.isSubjectStale;
-    this.isSubjectStale = true;
+    const isCurrent = !this.#isSubjectStale;
+    this.#isSubjectStale = true;
     const link = isCurrent
       ? await this.#services.links.joinAsRead(subject, other, grounds, this.#context)
       : undefined;
@@ -163,7 +170,7 @@ export class SubjectLinks {
     const { identities, ownAddresses } = this.#services;
     if (account.kind !== 'account' || this.#request.isFromBrowser || !device.links.some(isByContext))
       return undefined;
-    if (this.hasAddress) return undefined;
+    if (this.#hasAddress) return undefined;
     const [, ...owners] = await identities.walkKnown(device, this.#context);
     if (owners.some(({ kind }) => kind === 'account')) return undefined;
     const person = await identities.walkKnown(account, this.#context);
@@ -182,9 +189,32 @@ export class SubjectLinks {
     );
   }
 
+  /** Drops the half of a link that the subject was created with, and that its partner never got. */
+  async withdraw(subject: CustomerIdentity, partnerId: string): Promise<void> {
+    await this.#services.links.withdraw(subject, partnerId, this.#context);
+    this.#isSubjectStale = true;
+  }
+
+  recordCreation(subject: CustomerIdentity): void {
+    this.#aloneAt = subject.revision;
+  }
+
+  /** Records that the attempt has claimed an identifier for the subject. */
+  recordClaim({ kind }: Identifier): void {
+    this.#hasNewNames ||= kind === EMAIL;
+    this.#isSubjectStale = true;
+  }
+
+  /** Records the link between an address's holder and the customer whose id is that address. */
+  recordPair({ customerId }: CustomerIdentity, pair: readonly string[]): void {
+    this.joinedIds.add(pair[0]!);
+    this.#hasNewNames = true;
+    if (pair.includes(customerId)) this.linked.push(...pair.filter((id) => id !== customerId));
+  }
+
   recordDeviceLink(subject: CustomerIdentity, { mayHaveProfile }: DeviceLink): void {
     if (!mayHaveProfile) return;
-    this.aloneAt = undefined;
+    this.#aloneAt = undefined;
     if (!this.#request.isFromBrowser) this.joinedIds.add(subject.customerId);
   }
 }

@@ -19,8 +19,8 @@ export const PEOPLE_BUGS: readonly PlantedBug[] = [
     name: 'an order from before the removal of its person brings the person back',
     patches: [
       insertAfter(
-        'src/features/identity/identify.ts',
-        'isAfter(removedAtMs: number): boolean {',
+        'src/features/identity/plan-identify.ts',
+        'removedAtMs: number,\n): boolean {',
         'return true;',
       ),
     ],

@@ -43,8 +43,8 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/inherited-suppression.test.ts',
     patches: [
       {
-        file: 'src/features/identity/identify.ts',
-        find: 'mayBeRemoved ? [naming, ...shared] : [naming]',
+        file: 'src/features/identity/plan-identify.ts',
+        find: 'isNew || isBare ? [naming, ...shared] : [naming]',
         replace: '[naming]',
       },
     ],
@@ -125,7 +125,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/features/identity/identify.ts',
+        file: 'src/features/identity/removal-check.ts',
         find: '!isOnlyDevice || !isKnown(customer)',
         replace: 'true',
       },
