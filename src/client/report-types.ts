@@ -107,6 +107,8 @@ export interface ImportedProfileReport extends ProfileReport {
     isDryRun?: boolean | undefined;
     /** Orders have left the customer, so the node retracts their billing names. */
     hasLostSales?: boolean | undefined;
+    /** The withdrawals are an opt-out by this address, and are stored only for other persons who have it. */
+    address?: { kind: 'email' | 'phone'; value: string } | undefined;
     /** By purpose: whether the list's answer has a date of its own, or the customer has never answered. */
     consents?: Readonly<Record<string, 'dated' | 'undated' | 'unasked'>> | undefined;
     /** The tags of the list that `metadata` names. With `all`, the customer has no others there. */

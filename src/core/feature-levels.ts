@@ -160,6 +160,8 @@ export const FEATURE_LEVELS = {
   buildSurveys: 11,
   /** Nodes mark their starts, and store those of the others. Older software marks none, so it would pass for an old copy. */
   diskWitnesses: 11,
+  /** An opt-out by address is kept with the address. Older software lacks that event. */
+  addressOptOuts: 11,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,6 +1,7 @@
 import type { Coverage, FindPage, FindRequest } from '../core/customer-queries.js';
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { LIMITS } from '../core/limits.js';
 import { isBuiltInViewVersion, isInUse } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
 import { isModelFault } from '../core/model/model-fault.js';
@@ -95,12 +96,27 @@ async function search(
 }
 
 /** Finds the reachable customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
-export function searchProfiles(
+export async function searchProfiles(
   parts: SearchParts,
-  { kind, value }: Identifier,
+  { kind: index, value: equals }: Identifier,
+  countMax: number,
   context: CallContext,
 ): Promise<HolderSearch> {
-  return search(parts, [{ index: kind, equals: value }], context, 'reachable');
+  if (!hasBuiltInIndex(parts, index)) return { ...NO_SEARCH, lacksIndex: true };
+  const customerIds: string[] = [];
+  let missing: RingfoldError | undefined;
+  let pageToken = '';
+  do {
+    // Nearly all addresses have one customer, and a small page is cheaper.
+    const limit =
+      pageToken === '' ? HOLDERS_PER_KEY_MAX : Math.min(LIMITS.pageItemsMax, countMax - customerIds.length);
+    const request = { index, keys: { equals }, limit, pageToken, isDescending: false };
+    const page = await parts.calls.findReachable(request, context);
+    customerIds.push(...page.customers.map(({ customerId }) => customerId));
+    missing ??= page.missing;
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '' && customerIds.length < countMax);
+  return { customerIds, lacksIndex: false, hasMore: pageToken !== '', missing };
 }
 
 export function findPage(

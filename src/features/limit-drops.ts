@@ -13,7 +13,7 @@ const CONSEQUENCES = {
   unlinks: 'a customer has forgotten its oldest unlink, so `identify` may link the two again',
   handovers: 'an email address has forgotten its earliest owner, whose late records go to the next one',
   withdrawals:
-    "a removed person's oldest withdrawal is forgotten, so an older yes may count if the person returns",
+    'the oldest withdrawal of an address or a removed person is forgotten, so an older consent may count',
   tombstones: 'a trashed order is forgotten, so an older webhook or file may store it',
   liftings: 'an undone removal is forgotten, so an old list of removals may suppress the person again',
   'removed-sales': "a removal or a vendor's deletion has read only the latest sales of a customer",

@@ -9,7 +9,7 @@ import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import { ORDER_TOMBSTONE, type OrderTombstone, withTombstone } from '../../core/shop/order-tombstone.js';
 import type { CustomerKind, Identifier, Refusal } from '../../core/shop/people.js';
 import { REFUSAL_REASONS } from '../../core/shop/refusal-reasons.js';
-import { LIFTING, LIFTINGS_MAX } from '../../core/shop/suppression.js';
+import { LIFTING, LIFTINGS_MAX, type Withdrawal } from '../../core/shop/suppression.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 const identifier = { kind: z.string(), value: z.string() };
@@ -192,16 +192,21 @@ export interface Restriction {
   /** The times of the removals that were undone. */
   readonly liftedMs?: readonly number[];
   /** By purpose: the latest withdrawal. It applies if the removal is undone, or if it is later and the person comes back. */
-  readonly withdrawals?: Readonly<Record<string, number>>;
+  readonly withdrawals?: TimesByPurpose;
+  /** For an email address or a phone number: its latest opt-outs. */
+  readonly optOuts?: TimesByPurpose;
 }
 
+type TimesByPurpose = Readonly<Record<string, number>>;
+
+const withdrawal = z.strictObject({ purpose: z.string(), atMs: z.number() });
 const RECORD_IDS_MAX = 8;
 const { purposesMax } = CUSTOMER_STATE_LIMITS;
 
 export const NO_RESTRICTION: Restriction = { removedAtMs: 0, isBlocked: false };
 
 /**
- * Records whether an identifier is blocked or suppressed. It is stored in a hidden customer derived from the
+ * Records whether an identifier is blocked, suppressed or opted out. It is stored in a hidden customer derived from the
  * identifier, and stays when the claim is removed.
  */
 export const restriction = defineReserved({
@@ -239,16 +244,12 @@ export const restriction = defineReserved({
     /** A vendor's request to delete the removed person. It is listed again if the removal is undone. */
     'deletion-requested': { schema: keptRequest, fold: (state) => state },
     withdrawn: {
-      schema: z.strictObject({ purpose: z.string(), atMs: z.number() }),
-      fold(state, { data: { purpose, atMs } }) {
-        const earlier = Object.entries(state.withdrawals ?? {});
-        if (earlier.some(([other, otherAtMs]) => other === purpose && otherAtMs >= atMs)) return state;
-        const others = earlier.filter(([other]) => other !== purpose);
-        return {
-          ...state,
-          withdrawals: Object.fromEntries([...others.slice(1 - purposesMax), [purpose, atMs]]),
-        };
-      },
+      schema: withdrawal,
+      fold: (state, { data }) => ({ ...state, withdrawals: withLatest(state.withdrawals, data) }),
+    },
+    'opted-out': {
+      schema: withdrawal,
+      fold: (state, { data }) => ({ ...state, optOuts: withLatest(state.optOuts, data) }),
     },
     'passed-on': {
       schema: z.strictObject({ untilMs: z.number() }),
@@ -267,6 +268,13 @@ export const restriction = defineReserved({
     unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },
   },
 });
+
+function withLatest(times: TimesByPurpose | undefined, { purpose, atMs }: Withdrawal): TimesByPurpose {
+  const earlier = Object.entries(times ?? {});
+  if (earlier.some(([other, otherAtMs]) => other === purpose && otherAtMs >= atMs)) return times!;
+  const others = earlier.filter(([other]) => other !== purpose);
+  return Object.fromEntries([...others.slice(1 - purposesMax), [purpose, atMs]]);
+}
 
 function withRemovalsInForce({ earlierMs = [], ...state }: Restriction, addedMs = 0): Restriction {
   const timesMs = [...new Set([...earlierMs, state.removedAtMs, addedMs])]

@@ -111,6 +111,7 @@ export class NodePeople implements People {
       catalog,
       updates: this.services.updates,
       drops: this.services.drops,
+      optOuts: this.services.optOuts,
       personOf: (recipient, context) => this.#profiledPerson(recipient, context),
       settleLinks,
       hasReusedAddress: async (id, context) => {
@@ -155,7 +156,7 @@ export class NodePeople implements People {
       const found = typeof end === 'string' ? undefined : end;
       for (const customerId of joinedIds) {
         const likelyReads = customerId === found?.identified.customerId ? found.likelyReads : undefined;
-        const profiles = await this.profiles.restate(
+        const profiles = await this.profiles.afterLink(
           { customerId, likelyReads },
           context,
           request.isImported,
@@ -299,7 +300,7 @@ export class NodePeople implements People {
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
     // Check the provisional links again, because the new link may bring in an email address that disproves one.
     if (hasProvisionalLinks) await endDisprovedLinks(this.services, first.customerId, context);
-    const profiles = await this.profiles.restate(first, context);
+    const profiles = await this.profiles.afterLink(first, context);
     const person = await this.identitiesOf(request.customerId, context);
     const joinedIds = isNew ? [one.customerId, other.customerId] : [];
     const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);

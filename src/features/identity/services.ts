@@ -6,6 +6,7 @@ import { LimitDrops } from '../limit-drops.js';
 import { Updates } from '../optimistic-updates.js';
 import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
 import { type ReadCopies, ReservedStreams } from '../reserved-streams.js';
+import { AddressOptOuts } from './address-opt-outs.js';
 import { CustomerIdentities } from './customer-identities.js';
 import { EmailCustomerIds } from './email-customer-ids.js';
 import { HiddenIds } from './hidden-customer-ids.js';
@@ -53,6 +54,7 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
     claims,
     links,
     ownAddresses,
+    optOuts: new AddressOptOuts({ streams, hiddenIds, drops, catalog }),
     addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
   };
 }

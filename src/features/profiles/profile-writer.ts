@@ -17,16 +17,25 @@
 
 import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isRuleError } from '../../core/model/rule-errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
+import type { Identifier } from '../../core/shop/people.js';
+import { addressesToCheck, addressIn, EMPTY_STATEMENT } from '../../core/shop/profile/address-opt-outs.js';
 import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
+import { RESTATED } from '../../core/shop/profile/change.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
   type ProfileDecision,
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
-import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
+import {
+  consentCases,
+  decideConsents,
+  isConsentRepeat,
+  purposesOf,
+} from '../../core/shop/profile/decide-consents.js';
 import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
 import {
   addressChangeOf,
@@ -47,14 +56,22 @@ import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-
 import { type FieldNotice, hasNewValue, withoutRedacted } from '../../core/shop/profile/redacted-fields.js';
 import { decideFittingTags } from '../../core/shop/profile/tag-limit.js';
 import { hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
+import type { Withdrawal } from '../../core/shop/suppression.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
 import { CustomerLocks } from '../admission/customer-locks.js';
+import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { identity } from '../identity/aggregates.js';
+import { isAddressId } from '../identity/identifiers.js';
 import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
-import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
+import {
+  type ProfileParts,
+  ProfileStreams,
+  type ReadProfile,
+  unlessModelFailure,
+} from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 import { forgetsTimes } from './stated-times.js';
 
@@ -66,6 +83,8 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
   /** A tracked message, which is stored in the same write. */
   readonly message?: { readonly appendId: Uint8Array; readonly activity: StreamEvents };
   readonly isDryRun?: boolean | undefined;
+  /** The email address that has identified the customer, in its normal form. It counts if the profile has none. */
+  readonly givenAddress?: string | undefined;
 }
 
 interface WriterDecision extends ProfileDecision {
@@ -115,6 +134,8 @@ interface DecisionInputs {
   readonly keepsAnswers: boolean;
   /** The statement, as far as the model and the cluster can store it. */
   readonly statement: ProfileStatement;
+  /** The addresses that the statement brings, and whose opt-outs it has. */
+  readonly newAddresses: readonly Identifier[];
   /** As in `ProfiledPerson`, if the statement needs them. */
   readonly lostAddresses: readonly string[];
   /** The paths of the fields that the model or the cluster cannot store. */
@@ -135,6 +156,7 @@ export interface ProfiledPerson {
 export interface WriterParts extends ProfileParts {
   readonly clock: Clock;
   readonly drops: LimitDrops;
+  readonly optOuts: AddressOptOuts;
   /** Whether somebody has used an address of the customer's person after it was given up. */
   hasReusedAddress(customerId: string, context: CallContext): Promise<boolean>;
   personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
@@ -172,6 +194,11 @@ export class ProfileWriter {
       !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
     const linked = person.filter((other) => other.customerId !== customerId);
     const doubts = inputs?.keepsAnswers ? consentDoubts(inputs.own, linked, inputs.statement) : [];
+    if (!isDryRun && request.statement !== EMPTY_STATEMENT) {
+      if (inputs && (await this.#hasMissedOptOut(inputs, context)))
+        doubts.push(...(await this.applyOptOuts({ customerId, isImported }, context)));
+      await this.#applyLinkedOptOuts(person, context, isImported);
+    }
     const grown = outcome.events.map(({ type }) => GROWING_PARTS.get(type));
     const overfull = overfullParts(person).filter((part) => grown.includes(part));
     if (!isDryRun) for (const part of overfull) this.#parts.drops.record(part);
@@ -207,6 +234,86 @@ export class ProfileWriter {
     const { customerIds, profiledIds } = await this.#parts.personOf(recipient, context);
     // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
     return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
+  }
+
+  /** As `restate`. A link can also put an address next to a consent that had none. */
+  async afterLink(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
+    const person = await this.restate(recipient, context, isImported);
+    await this.#applyLinkedOptOuts(person, context, isImported);
+    return person;
+  }
+
+  /** Ends the customer's consents that the opt-outs of its addresses defeat. Returns a doubt for each. */
+  async applyOptOuts(
+    customer: Pick<ProfileRequest, 'customerId' | 'isImported'>,
+    context: CallContext,
+  ): Promise<readonly ConsentDoubt[]> {
+    if (!this.streams.keepsAnswers || !(await this.#parts.optOuts.mayExist(context))) return [];
+    const request = { ...customer, statement: EMPTY_STATEMENT, isAccount: false, metadata: RESTATED };
+    const outcome = await this.write(request, context).catch((thrown) =>
+      isRuleError(thrown) ? undefined : unlessModelFailure(thrown),
+    );
+    return outcome?.doubts ?? [];
+  }
+
+  /** As `applyOptOuts`, but it first checks profiles that were read anyway. Nearly all addresses have no opt-out. */
+  async #applyOptOutsTo(
+    own: ReadProfile,
+    person: readonly ReadProfile[],
+    context: CallContext,
+    isImported: boolean | undefined,
+  ): Promise<readonly ConsentDoubt[]> {
+    const { customerId } = own;
+    const request = { customerId, statement: EMPTY_STATEMENT };
+    const { optOuts } = await this.#readOptOuts(request, own, async () => person, context);
+    const isDue = optOuts.length > 0 && consentCases(own, person, { ...EMPTY_STATEMENT, optOuts }).length > 0;
+    return isDue ? await this.applyOptOuts({ customerId, isImported }, context) : [];
+  }
+
+  /** A list may show a linked customer's address for the consent of a customer without one. */
+  async #applyLinkedOptOuts(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
+    for (const own of person)
+      if (addressIn(own, 'email') === '') await this.#applyOptOutsTo(own, person, context, isImported);
+  }
+
+  /**
+   * Whether a new address has got an opt-out since the statement was decided. An opt-out is kept before it searches for
+   * customers, so either its search or this check sees the other's write.
+   */
+  async #hasMissedOptOut(
+    { newAddresses, statement }: DecisionInputs,
+    context: CallContext,
+  ): Promise<boolean> {
+    const { optOuts } = this.#parts;
+    if (newAddresses.length === 0 || !(await optOuts.mayExist(context))) return false;
+    return (await optOuts.inForce(newAddresses, context)).some(
+      ({ purpose, atMs }) => !statement.optOuts?.some((one) => one.purpose === purpose && one.atMs >= atMs),
+    );
+  }
+
+  /** Returns the opt-outs of the addresses that a mailing list could show for the customer after the statement. */
+  async #readOptOuts(
+    {
+      customerId,
+      statement,
+      givenAddress,
+    }: Pick<ProfileRequest, 'customerId' | 'statement' | 'givenAddress'>,
+    own: ReadProfile,
+    readOthers: () => Promise<readonly ReadProfile[]>,
+    context: CallContext,
+  ): Promise<{ optOuts: Withdrawal[]; newAddresses: Identifier[] }> {
+    const checked = own.keepsTimes && this.streams.keepsAnswers ? addressesToCheck(own, statement) : [];
+    const newAddresses = checked.filter(({ isNew }) => isNew);
+    if (checked.length === 0 || !(await this.#parts.optOuts.mayExist(context)))
+      return { optOuts: [], newAddresses };
+    const addresses: Identifier[] = [];
+    for (const { kind, value } of checked) {
+      const given = kind === 'email' ? (givenAddress ?? (isAddressId(customerId) ? customerId : '')) : '';
+      const values =
+        value || given ? [value || given] : (await readOthers()).map((one) => addressIn(one, kind));
+      addresses.push(...values.filter(Boolean).map((one) => ({ kind, value: one })));
+    }
+    return { optOuts: await this.#parts.optOuts.inForce(addresses, context), newAddresses };
   }
 
   /** Reads the profiles of a customer's person. It returns none if there is only one. */
@@ -327,11 +434,12 @@ export class ProfileWriter {
    * revisions anyway. `restate` makes up for a concurrent change to them.
    */
   async #readInputs(
-    { customerId, likelyReads, statement, isAccount, isImported, isDryRun, message }: ProfileRequest,
+    request: ProfileRequest,
     { own, isAlone, isPlanned }: { own: ReadProfile; isAlone: boolean; isPlanned?: boolean },
     reading: CallContext,
     context: CallContext,
   ): Promise<DecisionInputs> {
+    const { customerId, likelyReads, statement, isAccount, isImported, isDryRun, message } = request;
     const { model, personOf } = this.#parts;
     const { streams } = this;
     let others: ReadProfile[] | undefined = isAlone ? [] : undefined;
@@ -348,8 +456,10 @@ export class ProfileWriter {
     const { address } = statement.profile;
     const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
     const keepsAnswers = own.keepsTimes && streams.keepsAnswers;
+    const { optOuts, newAddresses } = await this.#readOptOuts(request, own, readOthers, context);
     const weighsConsents =
-      keepsAnswers && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement));
+      optOuts.length > 0 ||
+      (keepsAnswers && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement)));
     const linked =
       own.keepsTimes && (isFirstLogIn || mayBeKnown || weighsConsents || !statement.isDated)
         ? await readOthers()
@@ -379,7 +489,8 @@ export class ProfileWriter {
       own: isTraced ? { ...own, events: await streams.eventsOf(customerId, PROFILE_TYPES, reading) } : own,
       linked: mayUndoRedaction ? await readOthers() : linked,
       keepsAnswers,
-      statement: { ...statement, profile, registeredAtMs },
+      statement: { ...statement, profile, registeredAtMs, optOuts },
+      newAddresses,
       lostAddresses: replacesAddress(own, statement) ? (await readPerson()).lostAddresses : [],
       unsupported,
       tagged,

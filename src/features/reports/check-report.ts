@@ -116,6 +116,8 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport | { rea
     const statement = data.import
       ? withListedConsents(stated, data.import)
       : { ...stated, consentSource: { name: source, shop: data.shop?.toString() } };
+    if (data.import?.address && !statement.consents.some(({ isGiven }) => !isGiven))
+      throw invalid('import.address', 'needs a withdrawal');
     const { registeredAtMs, asOfMs } = statement;
     const customer = {
       ...named,

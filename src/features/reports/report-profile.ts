@@ -9,13 +9,22 @@ import {
   withdrawalsOf,
 } from '../../core/shop/profile/decide.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
-import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
+import { isUnreachable } from '../find-customers-by-index.js';
+import { buyerAddressOf } from '../identity/node-people.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
-import { fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
+import { type FieldWarning, fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
+import { warnOfSharedAddress, withdrawAtAddress } from './withdraw-at-address.js';
+
+interface ReportedProfile extends CheckedProfile {
+  /** The phone number that a webhook's opt-outs are about. */
+  readonly optOutPhone?: string | undefined;
+  /** The result goes to a caller. A webhook's warnings are stored instead. */
+  readonly isCall?: boolean;
+}
 
 interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
   readonly customer: IdentifyRequest;
@@ -30,11 +39,12 @@ interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
  */
 export async function reportProfile(
   parts: SalesParts,
-  checked: CheckedProfile & { readonly optOutPhone?: string | undefined },
+  checked: ReportedProfile,
   customer: IdentifyRequest,
   context: CallContext,
 ): Promise<NodeReportResult> {
   const { source, statement, import: imported } = checked;
+  if (imported?.address) return await reportAtAddress(parts, checked, customer.customerId!, context);
   const write = (addressed: Addressed) =>
     imported === undefined ? store(parts, addressed, context) : storeRow(parts, addressed, imported, context);
   const whole: Addressed = { source, statement, customer, isNamed: true };
@@ -76,15 +86,30 @@ export async function reportProfile(
     // Try once more. If the person came back just before `keepWithdrawals`, nothing else would apply the withdrawals.
     result = await tryWrite(withdrawal);
   }
-  const named = customer.customerId === undefined ? customer.identifiers[0] : undefined;
-  const address = checked.optOutPhone === undefined ? named : { kind: 'phone', value: checked.optOutPhone };
-  const warnings =
-    address && optOuts.length > 0
-      ? await withdrawAtAddress(parts, withdrawal, address, result?.customerId ?? '', tryWrite, context)
-      : [];
+  const address = optOutAddressOf(checked, customer);
+  const holderId = result?.customerId ?? '';
+  let warnings: SaleWarning[] = [];
+  let shared: FieldWarning[] = [];
+  if (optOuts.length > 0 && address !== undefined) {
+    const writeFor = (customerId: string, reaching: ProfileStatement) =>
+      tryWrite({
+        ...withdrawal,
+        statement: reaching,
+        customer: { ...withdrawal.customer, customerId, identifiers: [] },
+      });
+    const byAddress = { address, statement: { ...withdrawing, consents: optOuts }, holderId };
+    warnings = await withdrawAtAddress(parts, byAddress, writeFor, context);
+  } else if (optOuts.length > 0 && holderId !== '' && imported === undefined) {
+    const purposes = optOuts.map(({ purpose }) => purpose);
+    shared = await warnOfSharedAddress(
+      parts,
+      { customerId: holderId, purposes, namesThem: !!checked.isCall },
+      context,
+    );
+  }
   if (unreached !== undefined) throw unreached;
   if (refusal !== undefined) throw withOutcome(refusal, 'the withdrawals that no rule refuses were stored');
-  return withWarnings(result!, warnings);
+  return withWarnings({ ...result!, warnings: [...shared, ...result!.warnings] }, warnings);
 }
 
 async function storeRow(
@@ -109,23 +134,57 @@ async function storeRow(
   return profileResult(customerId, await profiles.write(request, context), []);
 }
 
-/** A withdrawal by email address or phone number applies to every customer with that address or number. */
-async function withdrawAtAddress(
+/** Returns the address of an opt-out by address: one that does not name its customer by id. */
+function optOutAddressOf(
+  { optOutPhone }: ReportedProfile,
+  customer: IdentifyRequest,
+): Identifier | undefined {
+  if (optOutPhone !== undefined) return { kind: 'phone', value: optOutPhone };
+  return customer.customerId === undefined
+    ? customer.identifiers.find(({ kind }) => kind === 'email')
+    : undefined;
+}
+
+/**
+ * Passes an opt-out that an import has stored for one customer to the others with its address. The result has their
+ * events.
+ */
+async function reportAtAddress(
   parts: SalesParts,
-  withdrawal: Addressed,
-  address: Identifier,
+  { source, statement, import: imported }: CheckedProfile,
   holderId: string,
-  write: (withdrawal: Addressed) => Promise<unknown>,
   context: CallContext,
-): Promise<SaleWarning[]> {
-  const { customerIds, lacksIndex, hasMore, missing } = await searchProfiles(parts, address, context);
-  const ownIds = holderId === '' ? [] : await parts.people.customersOf(holderId, context);
-  const otherIds = customerIds.filter((id) => !ownIds.includes(id));
-  for (const customerId of otherIds)
-    await write({ ...withdrawal, customer: { ...withdrawal.customer, customerId, identifiers: [] } });
-  if (missing !== undefined) throw missing;
-  if (lacksIndex || hasMore) return ['address-not-searched'];
-  return otherIds.length > 0 ? ['shared-address'] : [];
+): Promise<NodeReportResult> {
+  const { address, isDryRun } = imported!;
+  const events: NodeReportResult['events'][number][] = [];
+  let failure: RingfoldError | undefined;
+  const write = async (customerId: string, reaching: ProfileStatement) => {
+    // Its linked customers are not skipped, because an undated row is compared only with its own customer.
+    if (customerId === holderId) return;
+    const request = {
+      statement: reaching,
+      isAccount: false,
+      isImported: true,
+      isDryRun,
+      metadata: { source },
+    };
+    const sender = { customerId, identifiers: [], isPassive: true, isDryRun: true };
+    await forCustomer(parts.people, sender, context, async (recipient, { status }) => {
+      // The customer was removed after the search.
+      if (status === 'created') return status;
+      const outcome = await parts.people.profiles.write({ ...recipient, ...request }, context);
+      events.push(...outcome.events.map(({ type, data }) => ({ type, data })));
+      return outcome;
+    }).catch((thrown) => {
+      if (!isUnreachable(thrown) && !isRuleError(thrown)) throw thrown;
+      if (!failure?.retryable) failure = thrown;
+    });
+  };
+  const byAddress = { address: address!, statement: withdrawalsOf(statement)!, holderId: '', isDryRun };
+  const warnings = await withdrawAtAddress(parts, byAddress, write, context);
+  if (failure !== undefined) throw failure;
+  const status = events.length > 0 ? 'stored' : 'unchanged';
+  return withWarnings({ status, customerId: holderId, events, warnings: [] }, warnings);
 }
 
 async function store(
@@ -151,7 +210,13 @@ async function store(
       ({ isGiven, atMs = statement.asOfMs }) => !isGiven || removedAtMs === 0 || atMs > removedAtMs,
     );
     const outcome = await people.profiles.write(
-      { ...recipient, statement: { ...statement, consents }, isAccount, metadata: { source } },
+      {
+        ...recipient,
+        statement: { ...statement, consents },
+        isAccount,
+        metadata: { source },
+        givenAddress: buyerAddressOf(customer, identified),
+      },
       context,
     );
     if (consents.some(({ isGiven }) => isGiven) && identified.refusals.length === 0)

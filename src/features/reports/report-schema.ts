@@ -90,6 +90,7 @@ const importSchema = z.strictObject({
   notRemovedAfter: z.int().min(0).optional(),
   isDryRun: z.boolean().optional(),
   hasLostSales: z.boolean().optional(),
+  address: z.strictObject({ kind: z.enum(['email', 'phone']), value: z.string().min(1) }).optional(),
   consents: z.record(purpose, z.enum(['dated', 'undated', 'unasked'])).optional(),
   tags: z
     .strictObject({

@@ -143,7 +143,7 @@ export class Reporter {
       );
       return withWarnings(result, saleAgeMs(sale, result, receivedAtMs));
     }
-    const result = await reportProfile(this.#parts, checked, customer, context);
+    const result = await reportProfile(this.#parts, { ...checked, isCall: true }, customer, context);
     return withWarnings(result, checked.import ? 0 : profileAgeMs(checked.statement, result, receivedAtMs));
   }
 

@@ -22,7 +22,7 @@ export const SALE_WARNINGS = {
   'former-address':
     'The customer with this email address had given it up. If the report is about its new owner, name that one by customerId, and correct the profile.',
   'shared-address':
-    'Other customers have this email address in their profiles, so the withdrawal also applies to them. If they are one person, link them.',
+    'Other customers have this email address or phone number in their profiles, so the withdrawal also applies to them. If they are one person, link them.',
   'address-not-searched':
     'Other customers may have this email address and keep their consent, because the built-in index `email` is missing or lists too many. Withdraw it by customerId.',
   'before-removal':

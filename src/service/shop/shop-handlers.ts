@@ -13,6 +13,7 @@ import { redactWithCopies } from '../../features/profiles/redact-copies.js';
 import { type PeekState, roomCheck } from '../../features/profiles/room-check.js';
 import { listOrders } from '../../features/reports/person-orders.js';
 import { settleBeforeRemoval } from '../../features/reports/settle-before-removal.js';
+import { sharedAddressCheck } from '../../features/reports/withdraw-at-address.js';
 import { InnerContext } from '../../features/reserved-streams.js';
 import type { NodeSegments } from '../../features/segments/node-segments.js';
 import type { WriteKeys } from '../../features/tracking/write-keys.js';
@@ -52,6 +53,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
   };
   const writeChecks = [
     consentCheck(people.profiles),
+    sharedAddressCheck(deliveryParts),
     roomCheck(store, services.peek, people.profiles, people.services),
   ];
   return {
@@ -70,6 +72,8 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
       const inner = new InnerContext(context);
       const undoneRemoval =
         sinceMs === undefined ? undefined : await undoRemoval(deliveryParts, customerId, sinceMs, inner);
+      // The customer's address may have opted out while the customer was gone.
+      if (settlesSales) await people.profiles.applyOptOuts({ customerId }, inner);
       return {
         ...restored,
         ...(undoneRemoval && { undoneRemoval }),

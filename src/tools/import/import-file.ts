@@ -188,7 +188,7 @@ export class FileImport {
     const people = client && peopleChecks(client, callOptions, resolved, options);
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
-    const { streams } = writer;
+    const { streams, optOuts } = writer;
     const formerBuyers =
       people &&
       new FormerBuyers({
@@ -203,7 +203,7 @@ export class FileImport {
       badLines,
       target: new ResolveStage(
         sender,
-        { client, people, formerBuyers, callOptions, streams, result: resolved, badLines },
+        { client, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },
         options,
       ),
       leftOutOrders: new LeftOutOrders({

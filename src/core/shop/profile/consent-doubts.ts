@@ -35,10 +35,11 @@ export function overriddenWithdrawals(profiles: readonly StoredProfile[]): strin
     .map((name) => pathOf({ kind: 'consents', name }));
 }
 
-function doubtOf({ answer, earlier }: ConsentCase): ConsentDoubt['code'] | undefined {
+function doubtOf({ answer, earlier, inherited }: ConsentCase): ConsentDoubt['code'] | undefined {
   const all = [...earlier, answer];
   const [before, after] = [inForce(earlier), inForce(all)];
   if (after.length === 0) {
+    if (inherited !== undefined && (isYes(answer) || answer === inherited)) return 'withdrawal-stands';
     const isOthers = (other: Answer) => !isSameSource(answer, other);
     if (answer.kind === 'listed-no' && before.length > 0 && before.every(isOthers))
       return 'consent-overridden';

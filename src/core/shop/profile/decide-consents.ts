@@ -32,24 +32,46 @@ export interface ConsentCase {
   readonly own: ConsentRecord;
   /** The answers of all of the person's customers. */
   readonly earlier: readonly Answer[];
+  /** The opt-out of the customer's address, if the person lacked it. It is then `answer`, or one of `own`. */
+  readonly inherited?: Answer | undefined;
 }
 
+/** Returns a case for each consent of a statement, and for each stored consent that an opt-out of its address ends. */
 export function consentCases(
   stored: StoredProfile,
   linked: readonly StoredProfile[],
-  { consents, consentSource, asOfMs, isDated }: ProfileStatement,
+  { consents, consentSource, optOuts = [], asOfMs, isDated }: ProfileStatement,
 ): ConsentCase[] {
-  return consents.map((consent) => {
-    const own = consentRecordOf(stored, consent.purpose);
-    const earlier = [
-      ...own.answers,
-      ...linked.flatMap((one) => consentRecordOf(one, consent.purpose).answers),
-    ];
-    const opposedAtMs = latestMs(earlier.filter((other) => isYes(other) !== consent.isGiven));
+  const known = (purpose: string) => {
+    const own = consentRecordOf(stored, purpose);
+    const earlier = [...own.answers, ...linked.flatMap((one) => consentRecordOf(one, purpose).answers)];
+    const optOut = optOuts.find((one) => one.purpose === purpose);
+    const isLacking = optOut !== undefined && optOut.atMs > latestMs(earlier.filter(isWithdrawal));
+    const inherited = isLacking
+      ? ({ ...originOf(undefined), kind: 'no', atMs: optOut.atMs } as const)
+      : undefined;
+    return { own, earlier, inherited };
+  };
+  const stated = consents.map((consent): ConsentCase => {
+    const { own, earlier, inherited } = known(consent.purpose);
+    const added = inherited ? [inherited] : [];
+    const opposedAtMs = latestMs([...earlier, ...added].filter((other) => isYes(other) !== consent.isGiven));
     const atMs = consent.atMs ?? (isDated ? asOfMs : Math.max(asOfMs, opposedAtMs + 1));
-    const answer = { ...originOf(consentSource), kind: kindOf(consent), atMs };
-    return { answer, evidence: consent.evidence, own, earlier };
+    return {
+      answer: { ...originOf(consentSource), kind: kindOf(consent), atMs },
+      evidence: consent.evidence,
+      own: { ...own, answers: [...own.answers, ...added] },
+      earlier: [...earlier, ...added],
+      inherited,
+    };
   });
+  const ended = optOuts.flatMap(({ purpose }) => {
+    const { own, earlier, inherited } = known(purpose);
+    if (!inherited || !own.fact.value || consents.some((one) => one.purpose === purpose)) return [];
+    const isEnded = inForce(own.answers, [...earlier, inherited]).length === 0;
+    return isEnded ? { answer: inherited, evidence: undefined, own, earlier, inherited } : [];
+  });
+  return [...stated, ...ended];
 }
 
 function kindOf({ isGiven, atMs, basis }: StatedConsent): AnswerKind {

@@ -11,6 +11,7 @@
  * - A winning value's event is never dated before the event that it replaces, or the fold would ignore it.
  */
 import { UNDATED_AT_MS } from '../../undated-time.js';
+import type { Withdrawal } from '../suppression.js';
 import {
   eventsOf,
   eventTypeOf,
@@ -59,6 +60,8 @@ export interface ProfileStatement {
   readonly consents: readonly StatedConsent[];
   /** Undefined if the source of the consents is unknown. */
   readonly consentSource?: ConsentSource | undefined;
+  /** The opt-outs of the customer's addresses. Only the writer sets them, and only `decideConsents` reads them. */
+  readonly optOuts?: readonly Withdrawal[] | undefined;
   /** What an empty email address means: the source's account has none, or the sender may just not know it. */
   readonly emptyEmail?: 'none' | 'unknown' | undefined;
   readonly asOfMs: number;

@@ -29,6 +29,7 @@ import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { FormerBuyers } from '../write/former-buyers.js';
 import type { PeopleChecks } from '../write/guarded-writes.js';
+import type { OptOuts } from '../write/opt-outs.js';
 import { EvidenceFinder, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount } from './contact-appends.js';
 import { DefaultIds } from './default-ids.js';
@@ -55,6 +56,7 @@ interface Parts {
   readonly client: Client | undefined;
   readonly people: PeopleChecks | undefined;
   readonly formerBuyers: FormerBuyers | undefined;
+  readonly optOuts: OptOuts | undefined;
   readonly callOptions: CallOptions;
   readonly streams: StoredStreams;
   readonly result: ResolveResult;
@@ -91,6 +93,7 @@ export class ResolveStage implements ImportTarget {
   readonly #streams: StoredStreams | undefined;
   readonly #people: PeopleChecks | undefined;
   readonly #formerBuyers: FormerBuyers | undefined;
+  readonly #optOuts: OptOuts | undefined;
   readonly #globalIds: ShopifyGlobalIds | undefined;
   readonly #contacts: MisreadContacts | undefined;
   readonly #exported: ExportedIdentities | undefined;
@@ -107,6 +110,7 @@ export class ResolveStage implements ImportTarget {
     this.#streams = people && streams;
     this.#people = people;
     this.#formerBuyers = parts.formerBuyers;
+    this.#optOuts = parts.optOuts;
     this.#globalIds = people && new ShopifyGlobalIds(people.identities, streams);
     const corrects = options.asOf !== undefined && options.onChange === 'correct';
     this.#contacts =
@@ -124,6 +128,7 @@ export class ResolveStage implements ImportTarget {
   }
 
   add(append: NumberedAppend): Promise<void> | undefined {
+    this.#optOuts?.see(append);
     if (!this.#ids.appliesTo(append)) return this.#sendUnlessRemoved(append);
     return this.#window.add(append) ? undefined : this.#flush('if-full').then(() => this.add(append));
   }
@@ -138,6 +143,7 @@ export class ResolveStage implements ImportTarget {
     await this.#formerBuyers?.flush();
     await this.#next.end();
     if (this.#badLines.stoppedAt === undefined) await this.#exported?.claimAll();
+    await this.#optOuts?.end();
   }
 
   async #flush(when: 'if-full' | 'always'): Promise<void> {
@@ -291,6 +297,7 @@ export class ResolveStage implements ImportTarget {
   async #drop(appends: readonly NumberedAppend[]): Promise<void> {
     this.#result.suppressed.add(appends);
     await this.#formerBuyers?.add(appends);
+    await this.#optOuts?.addDropped(appends);
   }
 
   #refuse({ lineNumber, text, record }: NumberedAppend, error: RingfoldError): void {

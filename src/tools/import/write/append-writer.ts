@@ -6,6 +6,7 @@
  * 2. Values that the model refuses are repaired or left out (invalid-fields/).
  * 3. The lines are compared with the store, and the resulting appends are sent. After a conflict, this step repeats.
  * 4. The node decides on the dated statements of list rows.
+ * 5. Opt-outs go on to the other customers with their addresses.
  *
  * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back, if the
  * cluster's feature level has removal guards. All appends of a customer share a lane, which keeps their order.
@@ -31,6 +32,7 @@ import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
 import { ValueRepairer } from './invalid-fields/value-repairer.js';
 import { sendMovesInOrder } from './move-order.js';
+import { OptOuts } from './opt-outs.js';
 import { RefusedOrders, withdrawalsLeftBy } from './rule-refusals.js';
 import { StatementWriter } from './statement-writer.js';
 
@@ -41,6 +43,8 @@ const RETRIED_APPENDS_MIN = 4;
 
 export class AppendWriter {
   readonly streams: StoredStreams;
+  /** Undefined in a dry run that reaches no node. */
+  readonly optOuts: OptOuts | undefined;
   readonly #people: PeopleChecks | undefined;
   readonly #repairer: ValueRepairer;
   readonly #sideFields: SideFieldRepairer;
@@ -66,6 +70,16 @@ export class AppendWriter {
     const streams = new StoredStreams(store, callOptions);
     const changedLines = new ChangedLines(store, callOptions, writes, policy.onChange, compared.remarks);
     this.streams = streams;
+    this.optOuts =
+      people &&
+      new OptOuts({
+        store,
+        callOptions,
+        streams,
+        identities: people.identities,
+        remarks: compared.remarks,
+        asOfMs: policy.asOfMs,
+      });
     this.#people = people;
     this.#changedLines = changedLines;
     this.#restorer = new ExportRestorer(writes);
@@ -90,6 +104,7 @@ export class AppendWriter {
     await this.#statements.write(this.#lists.statementsOf(others), fates);
     await this.#statements.stateWithdrawals(fates, this.#people?.identities);
     await this.#statements.restoreAfter(fates, this.#people?.identities);
+    await this.optOuts?.afterWrite(batch, fates);
     return fates;
   }
 

@@ -142,12 +142,12 @@ export class DryRunStore implements ImportStore {
 
   /** The node decides which events a statement needs. Of these, this store drops the ones that it has planned already. */
   async report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
-    const { metadata, isDryRun, tags, consents } = report.import;
+    const { metadata, isDryRun, tags, consents, address } = report.import;
     const result = await this.#node.report(
-      { ...report, import: { metadata, isDryRun: true, tags, consents } },
+      { ...report, import: { metadata, isDryRun: true, tags, consents, address } },
       options,
     );
-    if (result.events.length === 0) return result;
+    if (result.events.length === 0 || address !== undefined) return result;
     const name = { customerId: report.customerId, aggregate: 'customer' };
     const stream = (await this.#stored.read([name])).get(name)!;
     const known = [...stream.events, ...(this.#overlayOf(name)?.plannedEvents ?? [])].map(storedEventOf);

@@ -68,7 +68,7 @@ export class RetriedWrites {
   /** @param report names its customer by id */
   async report(report: Report | ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
     const imported = 'import' in report ? report.import : undefined;
-    if (imported?.isDryRun) return await this.#client.report(report, options);
+    if (imported?.isDryRun || imported?.address) return await this.#client.report(report, options);
     const name = { customerId: report.customerId!, aggregate: 'customer' };
     const heads = await this.#lookUpHeads([name], options);
     const { result, wasRetried } = await watchRetries(options, (watched) =>

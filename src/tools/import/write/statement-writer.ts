@@ -1,5 +1,6 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { EMPTY_STATEMENT } from '../../../core/shop/profile/address-opt-outs.js';
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { withdrawalsOf } from '../../../core/shop/profile/decide.js';
 import { pathOf } from '../../../core/shop/profile/facts.js';
@@ -10,7 +11,6 @@ import {
 } from '../../../core/shop/profile/lists/statement-outcome.js';
 import type { ReportResult } from '../../../core/shop/reports.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
-import { UNDATED_AT_MS } from '../../../core/undated-time.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import { isSame } from '../../../lib/json/json-equality.js';
@@ -93,11 +93,10 @@ export class StatementWriter {
         ? append
         : [],
     );
-    const statement = { profile: {}, consents: [], asOfMs: UNDATED_AT_MS, isDated: true };
     const byCustomer = [...groupBy(doubtful, ({ customerId }) => customerId).values()];
     // Ignore failures, because the orders are already stored. The customer's next statement also restores the value.
     await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, ([append]) =>
-      this.#writes.report({ append: append!, statement, metadata: {} }),
+      this.#writes.report({ append: append!, statement: EMPTY_STATEMENT, metadata: {} }),
     );
   }
 

@@ -51,10 +51,7 @@ export class WriteResult {
     this.fates.add(fate, append, eventCount);
     if (fate !== 'waiting') this.filteredEvents += filteredEvents;
     for (const { code, message } of append.warnings ?? [])
-      this.remarks.add(
-        { code, text: (count) => `${counted(count, 'append')} met a limit. ${message}` },
-        append,
-      );
+      this.remarks.add({ code, text: (count) => `${counted(count, 'append')} to check. ${message}` }, append);
     if (fate === 'removed') this.removedCustomers.add(append.customerId);
     if (fate === 'revived') this.revivedCustomers.add(append.customerId);
   }

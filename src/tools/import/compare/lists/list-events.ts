@@ -15,7 +15,7 @@ export function storedEventOf({ revision, occurredAt, recordedAt, ...event }: Re
 export function rowEventsOf({ events, row }: ImportedAppend): RowEvent[] {
   return events.map(({ occurredAt, ...event }, at) => ({
     ...event,
-    appendId: row!.appendIds[at],
+    appendId: row?.appendIds[at],
     occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
   }));
 }

@@ -1,0 +1,71 @@
+/**
+ * An opt-out by address belongs to the address: docs/internals/decisions/0096-opt-outs-stay-with-the-address.md. These
+ * rules say when a profile must be compared with the opt-outs of its addresses.
+ */
+import { normalEmail, normalPhone } from '../../model/normal-forms.js';
+import { UNDATED_AT_MS } from '../../undated-time.js';
+import { handoverAfter } from '../address-periods.js';
+import type { Identifier } from '../people.js';
+import type { Withdrawal } from '../suppression.js';
+import type { ProfileStatement } from './decide.js';
+import { type StoredProfile, storedFact } from './facts.js';
+
+export type Channel = 'email' | 'phone';
+
+const NORMAL_FORMS = { email: normalEmail, phone: normalPhone };
+
+/** A statement that says nothing. Storing it only brings the profile up to date with its address's opt-outs. */
+export const EMPTY_STATEMENT: ProfileStatement = {
+  profile: {},
+  consents: [],
+  asOfMs: UNDATED_AT_MS,
+  isDated: true,
+};
+
+/** Returns the kind of address that a consent is about. */
+export function channelOf(purpose: string): Channel {
+  return purpose === 'sms-marketing' ? 'phone' : 'email';
+}
+
+/** Leaves out the opt-outs of the address's former owners. */
+export function ofPresentOwner(optOuts: readonly Withdrawal[], handoversMs: readonly number[]): Withdrawal[] {
+  return optOuts.filter(({ atMs }) => handoverAfter(handoversMs, atMs) === undefined);
+}
+
+export function givenPurposes({ state }: Pick<StoredProfile, 'state'>): string[] {
+  return Object.entries(state?.consents ?? {}).flatMap(([purpose, consent]) =>
+    consent?.withdrawnAtMs === undefined ? purpose : [],
+  );
+}
+
+/** Returns the profile's address in its normal form, or an empty string. */
+export function addressIn({ state }: Pick<StoredProfile, 'state'>, channel: Channel): string {
+  const value = state?.profile?.[channel];
+  return typeof value === 'string' ? NORMAL_FORMS[channel](value) : '';
+}
+
+export interface CheckedAddress extends Identifier {
+  readonly kind: Channel;
+  /** The statement gives the profile this address, so an opt-out that arrives meanwhile may not find the customer. */
+  readonly isNew: boolean;
+}
+
+/**
+ * Returns the addresses whose opt-outs can defeat a consent of the customer after the statement. A value is empty if the
+ * profile has no such address. A statement that brings neither a yes nor a new address needs no check.
+ */
+export function addressesToCheck(own: StoredProfile, statement: ProfileStatement): CheckedAddress[] {
+  const stated = statement.consents.flatMap(({ purpose, isGiven }) => (isGiven ? purpose : []));
+  const purposes = [...stated, ...givenPurposes(own)];
+  if (purposes.length === 0) return [];
+  const isEmpty = statement.consents.length + Object.keys(statement.profile).length === 0;
+  // An opt-out by email address can name any purpose.
+  const channels = new Set<Channel>(['email', ...purposes.map(channelOf)]);
+  return [...channels].flatMap((kind) => {
+    const stored = addressIn(own, kind);
+    const given = NORMAL_FORMS[kind](statement.profile[kind] ?? '');
+    const { statedAtMs } = storedFact(own, { kind: 'contact', name: kind });
+    const isNew = given !== '' && given !== stored && (!statement.isDated || statement.asOfMs >= statedAtMs);
+    return isNew || isEmpty || stated.length > 0 ? { kind, value: isNew ? given : stored, isNew } : [];
+  });
+}

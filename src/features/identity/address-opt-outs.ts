@@ -1,0 +1,96 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { ownField } from '../../core/model/label-maps.js';
+import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
+import type { Identifier } from '../../core/shop/people.js';
+import { ofPresentOwner } from '../../core/shop/profile/address-opt-outs.js';
+import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
+import type { Catalog } from '../../ports/engine.js';
+import type { LimitDrops } from '../limit-drops.js';
+import { ANY, type ReservedStreams } from '../reserved-streams.js';
+import { type Restriction, restriction } from './aggregates.js';
+import type { HiddenIds } from './hidden-customer-ids.js';
+import { isJunk } from './identifiers.js';
+
+interface Services {
+  readonly streams: ReservedStreams;
+  readonly hiddenIds: HiddenIds;
+  readonly drops: LimitDrops;
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
+}
+
+/**
+ * Keeps the opt-outs of email addresses and phone numbers in their `$rule`, which has no name and outlasts releases and
+ * removals. Addresses are in their normal form.
+ */
+export class AddressOptOuts {
+  readonly #services: Services;
+
+  constructor(services: Services) {
+    this.#services = services;
+  }
+
+  get #hasLevel(): boolean {
+    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.addressOptOuts;
+  }
+
+  /** False if no address can have an opt-out. */
+  async mayExist(context: CallContext): Promise<boolean> {
+    return this.#hasLevel && (await this.#services.hiddenIds.load(context));
+  }
+
+  /** Returns the latest opt-out of each purpose, unless the address has passed on since. Call `mayExist` first. */
+  async inForce(addresses: readonly Identifier[], context: CallContext): Promise<Withdrawal[]> {
+    const all = await Promise.all(
+      addresses.map(async (address) => {
+        const rules = await this.#rulesOf(address, context);
+        const optOuts = rules.flatMap((rule) => Object.entries(rule.optOuts ?? {}));
+        return ofPresentOwner(
+          optOuts.map(([purpose, atMs]) => ({ purpose, atMs })),
+          handoversIn(rules),
+        );
+      }),
+    );
+    return latestWithdrawals(all.flat());
+  }
+
+  /**
+   * Stores opt-outs, if the feature level allows that. Call it before searching for the customers with the address.
+   * @returns the times of the address's handovers
+   */
+  async keep(
+    address: Identifier,
+    optOuts: readonly Withdrawal[],
+    context: CallContext,
+    isDryRun = false,
+  ): Promise<number[]> {
+    const { streams, hiddenIds, drops } = this.#services;
+    const stores = this.#hasLevel && !isDryRun && !isJunk(address);
+    await (stores ? hiddenIds.loadOrCreate(context) : hiddenIds.load(context));
+    const rules = await this.#rulesOf(address, context);
+    const kept = rules[0]?.optOuts ?? {};
+    const events = optOuts
+      .filter(({ purpose, atMs }) => atMs > (ownField(kept, purpose) ?? Number.NEGATIVE_INFINITY))
+      .map(({ purpose, atMs }) => ({ type: 'opted-out', data: { purpose, atMs } }) as const);
+    if (stores && events.length > 0) {
+      await streams.append(hiddenIds.of(address)[0]!, restriction, { events, expected: ANY }, context);
+      const purposes = new Set([...Object.keys(kept), ...optOuts.map(({ purpose }) => purpose)]);
+      if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) drops.record('withdrawals');
+    }
+    return handoversIn(rules);
+  }
+
+  /** Returns one for each digest key. */
+  #rulesOf(address: Identifier, context: CallContext): Promise<Restriction[]> {
+    const { streams, hiddenIds } = this.#services;
+    return Promise.all(
+      hiddenIds
+        .of(address)
+        .map(async (id) => (await streams.get(id, restriction, context))?.state ?? restriction.initial),
+    );
+  }
+}
+
+function handoversIn(rules: readonly Restriction[]): number[] {
+  return rules.flatMap(({ handoversMs = [] }) => handoversMs);
+}
