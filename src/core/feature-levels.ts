@@ -162,6 +162,8 @@ export const FEATURE_LEVELS = {
   diskWitnesses: 11,
   /** An opt-out by address is kept with the address. Older software lacks that event. */
   addressOptOuts: 11,
+  /** A mark can ask the cluster to weigh a customer's consents again. Older software does not know that task. */
+  consentMarks: 11,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

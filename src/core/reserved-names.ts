@@ -18,7 +18,7 @@ export const LINK_EVENTS: readonly string[] = ['linked', 'unlinked', 'link-dropp
  */
 export const PROFILE_AGGREGATE = '$profile';
 
-/** The aggregate that lists a customer's unfinished sales. It is removed with the stream `customer`. */
+/** The aggregate that lists a customer's unfinished sales and consents. It is removed with the stream `customer`. */
 export const MARKS_AGGREGATE = '$marks';
 
 /** The aggregate whose events record that a person has entered or left a segment. */

@@ -45,7 +45,7 @@ export const JOBS = {
   postingFilters: 'the keys of an index could not be read into memory',
   expirySweep: 'expired totals could not be deleted yet',
   segments: 'the members of segments are not brought up to date',
-  sales: 'unfinished sales could not be listed',
+  sales: 'unfinished sales and consents could not be listed',
   visitors: 'quiet visitors could not be removed',
   consumer: "a partition's events are not handed out",
 } as const;

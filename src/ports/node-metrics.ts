@@ -60,6 +60,10 @@ export const NODE_METRICS = {
     'ringfold_unfinished_sales',
     'Old or blocked marks of sales in the partitions that this node leads. Such a sale may count twice.',
   ),
+  unfinishedConsents: gauge(
+    'ringfold_unfinished_consents',
+    'Customers in the partitions that this node leads whose appended consent events have long waited for their check. An opt-out may not count yet.',
+  ),
   memberUp: gauge(
     'ringfold_member_up',
     '1 if this node sees a member running, otherwise 0. Absent once the member is removed.',

@@ -24,6 +24,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   appendChecks: 2,
   billingNames: 2,
   buildSurveys: 2,
+  consentMarks: 1,
   consentSources: 1,
   consumerFilters: 2,
   customerValues: 1,

@@ -42,6 +42,7 @@ export type FindingKind =
   | 'erasure_busy'
   | 'manifest_overgrown'
   | 'sales_unfinished'
+  | 'consents_unfinished'
   | 'model_lacks'
   | 'models_differ'
   | 'model_rollout'

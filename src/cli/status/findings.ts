@@ -39,7 +39,7 @@ export function findingsOf(status: ClusterStatus): Finding[] {
     ...oldCopyFindings(status),
     ...stalledJobs(status),
     ...erasureFindings(status),
-    ...unfinishedSales(status),
+    ...UNFINISHED.flatMap((subject) => unfinished(status, subject)),
     ...modelFindings(status),
     ...lossFindings(status),
     ...buildFindings(status),
@@ -151,15 +151,31 @@ function stalledJobs({ members }: ClusterStatus): Finding[] {
   );
 }
 
-function unfinishedSales({ members }: ClusterStatus): Finding[] {
+const UNFINISHED = [
+  {
+    kind: 'sales_unfinished',
+    field: 'unfinishedSales',
+    text: (count: number) => `${counted(count, 'unfinished sale')} may count twice`,
+  },
+  {
+    kind: 'consents_unfinished',
+    field: 'unfinishedConsents',
+    text: (count: number) => `appended opt-outs may not count yet for ${counted(count, 'customer')}`,
+  },
+] as const;
+
+function unfinished(
+  { members }: ClusterStatus,
+  { kind, field, text }: (typeof UNFINISHED)[number],
+): Finding[] {
   const all = members
-    .flatMap(({ node }) => node?.unfinishedSales ?? [])
+    .flatMap(({ node }) => node?.[field] ?? [])
     .sort((one, other) => other.oldestAgeMs - one.oldestAgeMs);
   if (all.length === 0) return [];
   const count = all.reduce((sum, one) => sum + one.count, 0);
   const cause = all.find((one) => one.cause !== '')?.cause ?? 'the cluster is finishing them';
-  const message = `${counted(count, 'unfinished sale')} may count twice, the oldest for ${ageText(all[0]!.oldestAgeMs)}: ${printable(cause)}`;
-  return [{ severity: 'warning', kind: 'sales_unfinished', message }];
+  const message = `${text(count)}, the oldest for ${ageText(all[0]!.oldestAgeMs)}: ${printable(cause)}`;
+  return [{ severity: 'warning', kind, message }];
 }
 
 function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {

@@ -1,27 +1,90 @@
 /**
  * A fold goes by dates, but the date of a yes may be that of a repeat, and a repeated opt-out has no event. So after a
  * plain write of a dated consent event, the node ends each consent that the sources' answers defeat. It never gives one.
+ *
+ * If that check fails, the node marks the customer before it answers, and the cluster repeats the check. A mark in the
+ * write's own entry would need a second entry to clear it, after every such write. So a node that is killed before its
+ * answer may leave no mark. The caller's retry runs the check again.
  */
+import type { CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
-import type { WriteCheck } from './checked-writes.js';
+import type { Clock } from '../../ports/clock.js';
+import type { IdentityServices } from '../identity/services.js';
+import { isConsentMark, Marks } from '../reports/sale-marks.js';
+import { InnerContext } from '../reserved-streams.js';
+import type { StoredWrite, WriteCheck } from './checked-writes.js';
 import type { ProfileWriter } from './profile-writer.js';
+import { type FieldWarning, fieldWarning } from './warnings.js';
 
 const CHECKS_AT_ONCE_MAX = 32;
+/** @limit shop Time that an appended consent event waits for its comparison with other sources and linked customers. The append succeeds with the warning `consents-unfinished`, and the cluster finishes it. */
+const CHECK_MS_MAX = 5000;
+/** Time to store a mark, which allows for a change of leader. The check may have used up the caller's own time. */
+const MARK_MS_MAX = 5000;
 
-export function consentCheck(profiles: ProfileWriter): WriteCheck {
-  const checks = new Semaphore(CHECKS_AT_ONCE_MAX);
-  return {
-    concerns: ({ type, occurredAtMs }) =>
-      occurredAtMs !== undefined && (type === GIVEN || type === WITHDRAWN),
-    failure:
-      'an appended consent event was not compared with other sources, so an opt-out may not count: send it again',
-    async run(written, context) {
-      const withdraws = written.events.some(({ type }) => type === WITHDRAWN);
-      // A first import brings a yes for most customers, and must not read each of them.
-      if (profiles.streams.keepsAnswers && (withdraws || !written.beganStream))
-        await checks.run(() => profiles.weighAppended(written, context));
+export class ConsentCheck implements WriteCheck {
+  readonly failure =
+    'an appended consent event was not compared with other sources, so an opt-out may not count: send it again';
+  readonly failureWarnings = fieldWarning('consents-unchecked', ['consents']);
+  readonly #profiles: ProfileWriter;
+  readonly #marks: Marks;
+  readonly #clock: Clock;
+  readonly #checks = new Semaphore(CHECKS_AT_ONCE_MAX);
+
+  constructor(profiles: ProfileWriter, services: IdentityServices) {
+    this.#profiles = profiles;
+    this.#marks = new Marks(services);
+    this.#clock = services.clock;
+  }
+
+  readonly concerns = ({ type, occurredAtMs }: ProposedEvent): boolean =>
+    occurredAtMs !== undefined && (type === GIVEN || type === WITHDRAWN);
+
+  async run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]> {
+    const { customerId, events, isImported = false, firstRevision, lastRevision } = written;
+    if (!this.#profiles.streams.keepsAnswers || lastRevision < firstRevision) return [];
+    // A first import brings a yes for most customers, and must not read each of them.
+    if (written.beganStream && !events.some(({ type }) => type === WITHDRAWN)) return [];
+    // A stage changes neither the type nor the date of an event.
+    const withdrawnAtMs = events.flatMap(({ type, occurredAtMs }) =>
+      type === WITHDRAWN ? (occurredAtMs ?? []) : [],
+    );
+    const range = { fromRevision: firstRevision, toRevision: lastRevision };
+    const canMark = this.#marks.areKeptForConsents;
+    try {
+      await this.#checks.run(() =>
+        this.#profiles.weighAppended(
+          { customerId, isImported, withdrawnAtMs, range },
+          canMark ? this.#within(CHECK_MS_MAX, context, context.deadlineMs) : context,
+        ),
+      );
       return [];
-    },
-  };
+    } catch (thrown) {
+      if (!canMark) throw thrown;
+      const mark = this.#marks.create({ kind: 'consents', withdrawnAtMs, isImported });
+      await this.#marks.add(customerId, mark, this.#within(MARK_MS_MAX, context));
+      return fieldWarning('consents-unfinished', ['consents']);
+    }
+  }
+
+  /** Weighs a marked customer's consents again, and clears the mark. */
+  async finishMark(customerId: string, context: CallContext): Promise<void> {
+    const mark = (await this.#marks.openAt(customerId, context)).find(isConsentMark);
+    if (mark === undefined) return;
+    const { withdrawnAtMs, isImported } = mark.task;
+    if (this.#profiles.streams.keepsAnswers)
+      await this.#profiles.weighAppended(
+        { customerId, isImported, withdrawnAtMs },
+        new InnerContext(context),
+      );
+    await this.#marks.clear(customerId, [mark], context);
+  }
+
+  #within(durationMs: number, { principal }: CallContext, latestMs = Number.POSITIVE_INFINITY): CallContext {
+    return new InnerContext({
+      principal,
+      deadlineMs: Math.min(this.#clock.monotonicMs() + durationMs, latestMs),
+    });
+  }
 }

@@ -35,6 +35,8 @@ export interface WriteCheck {
   run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]>;
   /** The line that is logged if `run` fails. The write succeeds anyway. */
   readonly failure: string;
+  /** What the caller is told if `run` fails. Default: nothing. */
+  readonly failureWarnings?: readonly FieldWarning[];
 }
 
 export function withChecks(
@@ -59,13 +61,16 @@ export function withChecks(
   };
   const withWarnings = async <Result>(result: Result, written: StoredWrite, caller: CallContext) => {
     const warnings: FieldWarning[] = [];
-    for (const { run, failure } of checks.filter(({ concerns }) => written.events.some(concerns))) {
+    for (const check of checks.filter(({ concerns }) => written.events.some(concerns))) {
       // The write has succeeded, so its answer must arrive in time even if a linked customer cannot be reached.
       const deadlineMs = (clock.monotonicMs() + caller.deadlineMs) / 2;
       try {
-        warnings.push(...(await run(written, new InnerContext({ principal: caller.principal, deadlineMs }))));
+        warnings.push(
+          ...(await check.run(written, new InnerContext({ principal: caller.principal, deadlineMs }))),
+        );
       } catch (thrown) {
-        logger.warn({ code: RingfoldError.from(thrown).code }, failure);
+        logger.warn({ code: RingfoldError.from(thrown).code }, check.failure);
+        warnings.push(...(check.failureWarnings ?? []));
       }
     }
     return warnings.length === 0 ? result : { ...result, warnings };

@@ -15,7 +15,7 @@
  * decided on the node, unlike a file of orders.
  */
 
-import type { AppendResult, CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
+import type { CallContext, ReadRequest, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
@@ -85,6 +85,14 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
   readonly isDryRun?: boolean | undefined;
   /** The email address that has identified the customer, in its normal form. It counts if the profile has none. */
   readonly givenAddress?: string | undefined;
+}
+
+/** What is known of the plain writes after which a customer's consents are weighed. */
+export interface AppendedConsents extends Pick<WriteRequest, 'customerId' | 'isImported'> {
+  /** The dates of their withdrawals. */
+  readonly withdrawnAtMs: readonly number[];
+  /** The revisions that have those withdrawals. Default: the whole stream. */
+  readonly range?: Pick<ReadRequest, 'fromRevision' | 'toRevision'>;
 }
 
 interface WriterDecision extends ProfileDecision {
@@ -322,20 +330,19 @@ export class ProfileWriter {
     return profiledIds.length > 1 ? await this.streams.readAll(profiledIds, context) : [];
   }
 
-  /** Keeps the withdrawals of a plain write as answers, and ends the person's consents that no longer count. */
-  async weighAppended(
-    written: Pick<WriteRequest, 'customerId' | 'isImported'> &
-      Pick<AppendResult, 'firstRevision' | 'lastRevision'>,
-    context: CallContext,
-  ): Promise<void> {
-    const { customerId, isImported, firstRevision: fromRevision, lastRevision: toRevision } = written;
-    if (toRevision < fromRevision) return;
+  /**
+   * Keeps the withdrawals of plain writes as answers, and ends the person's consents that no longer count. If it fails,
+   * the customer gets a mark, and the cluster calls it until it succeeds. So every step must be safe to repeat.
+   */
+  async weighAppended(appended: AppendedConsents, context: CallContext): Promise<void> {
+    const { customerId, isImported, withdrawnAtMs, range } = appended;
     const { streams } = this;
     const isStated = ({ times }: StoredProfile) => Object.keys(times).length > 0;
     const wanted = streams.wanted(customerId, async (own, reading) => {
       // Read the stored events, because a stage may have changed the request's.
-      const range = { fromRevision, toRevision };
-      const events = isStated(own) ? await streams.eventsOf(customerId, [WITHDRAWN], reading, range) : [];
+      const mayBeIgnored = isStated(own) && withdrawnAtMs.length > 0;
+      const stored = mayBeIgnored ? await streams.eventsOf(customerId, [WITHDRAWN], reading, range) : [];
+      const events = stored.filter(({ occurredAtMs }) => withdrawnAtMs.includes(occurredAtMs));
       const times = {};
       for (const { data, occurredAtMs } of events.toSorted(
         (one, other) => one.occurredAtMs - other.occurredAtMs,

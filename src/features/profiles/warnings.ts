@@ -42,6 +42,10 @@ const CAUSES = {
     'These consents stay in force, because this source has no answer from the customer, and it is unknown which source gave them. If the customer has opted out, report the withdrawal',
   'consent-overridden':
     'These consents are withdrawn although another source gave them, because a later list or webhook says no without a date of its own. If the customer has agreed, correct the source that says no',
+  'consents-unfinished':
+    'The events are stored, but not yet compared with what other sources and linked customers say, so an opt-out may not count for now. You need not send them again. The cluster finishes these fields',
+  'consents-unchecked':
+    'The events are stored, but not compared with what other sources and linked customers say, so an opt-out may not count. Send the events for these fields again',
 } as const;
 
 /** A warning about profile fields. Its message names the fields, and never their values. */

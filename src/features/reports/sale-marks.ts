@@ -1,6 +1,7 @@
 /**
- * A mark says that a sale may have steps left: docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. It names no
- * person and holds no payload, so a removal or a redaction elsewhere finds nothing in it.
+ * A mark says that a sale, or the check of appended consents, may have steps left:
+ * docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. It names no person and holds no payload, so a removal or
+ * a redaction elsewhere finds nothing in it.
  */
 import { z } from 'zod';
 import { CUSTOMER } from '../../core/access/caller.js';
@@ -22,6 +23,9 @@ import { ANY, STREAM_EXISTS } from '../reserved-streams.js';
  */
 export const MARKS_PER_CUSTOMER_MAX = 1000;
 
+/** The dates of withdrawals in one mark. It keeps the latest, because only the latest withdrawal of a purpose decides. */
+const WITHDRAWAL_DATES_MAX = 1000;
+
 /** `orders` has the hashes of the order numbers that the entry names. */
 const ofEntry = { entryId: z.string(), source: z.string(), orders: z.array(z.number()) };
 
@@ -37,7 +41,13 @@ const task = z.discriminatedUnion('kind', [
     shop: z.string(),
     registeredAtMs: z.number(),
   }),
-  /** Stands for the marks past the limit. */
+  /** Weigh the customer's consents again. Withdrawals are named by their dates, because a restore changes revisions. */
+  z.strictObject({
+    kind: z.literal('consents'),
+    withdrawnAtMs: z.array(z.number()),
+    isImported: z.boolean(),
+  }),
+  /** Stands for the marks of sales past the limit. */
   z.strictObject({ kind: z.literal('all') }),
 ]);
 const mark = z.strictObject({ id: z.string(), atMs: z.number(), task });
@@ -45,6 +55,19 @@ const mark = z.strictObject({ id: z.string(), atMs: z.number(), task });
 export type Task = z.output<typeof task>;
 export type TaskOf<Kind extends Task['kind']> = Extract<Task, { kind: Kind }>;
 export type Mark = z.output<typeof mark>;
+export type ConsentMark = Mark & { readonly task: TaskOf<'consents'> };
+export type SaleMark = Mark & { readonly task: Exclude<Task, TaskOf<'consents'>> };
+
+/** What a mark is about. Each subject is finished and reported by itself, because they need different partitions. */
+export type Subject = 'sales' | 'consents';
+
+export function isConsentMark(one: Mark): one is ConsentMark {
+  return one.task.kind === 'consents';
+}
+
+export function isSaleMark(one: Mark): one is SaleMark {
+  return !isConsentMark(one);
+}
 
 /** A customer's open marks, oldest first. */
 export const saleMarks = defineReserved({
@@ -62,14 +85,23 @@ export const saleMarks = defineReserved({
   },
 });
 
-/** Finds the customers with open marks. A key is the time of the oldest mark, and the number of marks. */
+/** The time of a subject's oldest mark, and the number of its marks. A key without a subject is about sales. */
+export type MarksKey = [sinceMs: number, count: number, subject?: Subject];
+
+/** Finds the customers with open marks. */
 export const marksIndex = {
   ...reservedIndex(
     defineBuiltInIndex({
       name: 'marks',
       version: 1,
       of: saleMarks,
-      keys: ({ open }) => (open.length === 0 ? [] : [[open[0]!.atMs, open.length]]),
+      keys({ open }) {
+        const sales = open.filter(isSaleMark);
+        return [
+          ...(sales.length === 0 ? [] : [[sales[0]!.atMs, sales.length]]),
+          ...open.filter(isConsentMark).map(({ atMs }) => [atMs, 1, 'consents']),
+        ];
+      },
       events: ['marked', 'cleared'],
     }),
   ),
@@ -77,11 +109,22 @@ export const marksIndex = {
 };
 
 function withMark(open: readonly Mark[], added: Mark): Mark[] {
+  if (isConsentMark(added))
+    return [...open.filter(isSaleMark), joined(open.find(isConsentMark) ?? added, added)];
   const ofKind = open.filter((one) => one.task.kind === added.task.kind);
   if (ofKind.length < MARKS_PER_CUSTOMER_MAX) return [...open, added];
   // The id changes with each further mark, and no writer knows it. So only a check that begins later can clear it.
   const all: Mark = { id: `all ${added.id}`, atMs: added.atMs, task: { kind: 'all' } };
   return [...open.filter((one) => one.task.kind !== 'all'), all];
+}
+
+/** A customer has one mark for its consents. It takes the newer id, so that only a check that begins later can clear it. */
+function joined(earlier: ConsentMark, { id, task }: ConsentMark): ConsentMark {
+  const withdrawnAtMs = [...new Set([...earlier.task.withdrawnAtMs, ...task.withdrawnAtMs])]
+    .sort((one, other) => one - other)
+    .slice(-WITHDRAWAL_DATES_MAX);
+  const isImported = earlier.task.isImported && task.isImported;
+  return { id, atMs: earlier.atMs, task: { kind: 'consents', withdrawnAtMs, isImported } };
 }
 
 /** Returns the fields by which a task names a ledger entry. */
@@ -116,6 +159,10 @@ export class Marks {
     return this.#services.catalog.featureLevel >= FEATURE_LEVELS.saleMarks;
   }
 
+  get areKeptForConsents(): boolean {
+    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.consentMarks;
+  }
+
   /** Returns a mark that is not stored yet. */
   create(task: Task): Mark {
     const { random, clock } = this.#services;
@@ -127,7 +174,7 @@ export class Marks {
     return (await this.#services.streams.get(customerId, saleMarks, context))?.state.open ?? [];
   }
 
-  /** Stores nothing if the sale's holder was removed. */
+  /** Stores nothing if the customer was removed. */
   async add(customerId: string, data: Mark, context: CallContext): Promise<void> {
     const guards = data.task.kind === 'account' ? undefined : WHILE_HOLDER_EXISTS;
     const change = { events: [{ type: 'marked', data }], expected: ANY, guards } as const;

@@ -24,7 +24,7 @@ import { InnerContext } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
 import { finishAccountClaim } from '../webhooks/imported-account.js';
 import { retractNames } from './billing-names.js';
-import { entryFieldsOf, type Mark, type TaskOf } from './sale-marks.js';
+import { entryFieldsOf, isSaleMark, type Mark, type SaleMark, type TaskOf } from './sale-marks.js';
 import { SaleMoves } from './sale-moves.js';
 import { SaleStreams, type WriteParts } from './sale-streams.js';
 import { type Arrival, type BlockedSale, blockedBy, entryOf, Settlement } from './settlement.js';
@@ -49,14 +49,14 @@ export class SaleSettler {
     this.#parts = { ...parts, calls: waitingForIndexes(parts.calls, parts.clock) };
   }
 
-  /** Does what a customer's marks ask for, oldest first, and clears them. A blocked sale keeps its mark. */
+  /** Does what the marks of a customer's sales ask for, oldest first, and clears them. A blocked sale keeps its mark. */
   async finishMarks(customerId: string, context: CallContext): Promise<BlockedSale[]> {
     const { marks, clock } = this.#parts;
     const slice = new TimeSlice(clock, 'ledger', context);
     const blocked: BlockedSale[] = [];
     const finished: Mark[] = [];
     const triedTasks = new Set<string>();
-    for (const mark of await marks.openAt(customerId, context)) {
+    for (const mark of (await marks.openAt(customerId, context)).filter(isSaleMark)) {
       if (slice.isOver) await slice.next();
       const name = JSON.stringify(mark.task);
       const result = triedTasks.has(name) ? undefined : await this.#finish(customerId, mark, context);
@@ -156,7 +156,7 @@ export class SaleSettler {
   /** Returns `waiting` if the writer of the mark may still be at work. */
   async #finish(
     customerId: string,
-    { task, atMs }: Mark,
+    { task, atMs }: SaleMark,
     context: CallContext,
   ): Promise<BlockedSale | 'waiting' | undefined> {
     if (task.kind === 'account')

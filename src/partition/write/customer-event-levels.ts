@@ -53,6 +53,8 @@ export function checkRestoredEventLevels(
     checkFeatureLevel(level, FEATURE_LEVELS.profiles, 'keep the times of profiles');
   if (events.some(({ aggregateType }) => aggregateType === MARKS_AGGREGATE))
     checkFeatureLevel(level, FEATURE_LEVELS.saleMarks, 'keep the marks of unfinished sales');
+  if (events.some(isConsentMark))
+    checkFeatureLevel(level, FEATURE_LEVELS.consentMarks, 'keep the marks of unfinished consents');
   if (events.some(({ aggregateType, type }) => LIFTING_EVENTS.get(aggregateType)?.includes(type)))
     checkFeatureLevel(
       level,
@@ -87,11 +89,19 @@ function isHandover(event: RecordedEvent): boolean {
   );
 }
 
-function hasField({ data }: EncodedEvent, field: string): boolean {
+function isConsentMark(event: RecordedEvent): boolean {
+  return event.aggregateType === MARKS_AGGREGATE && fieldOf(fieldIn(event, 'task'), 'kind') === 'consents';
+}
+
+function hasField(event: EncodedEvent, field: string): boolean {
+  return fieldIn(event, field) !== undefined;
+}
+
+function fieldIn({ data }: EncodedEvent, field: string): unknown {
   try {
-    return fieldOf(parseJsonBytes(data), field) !== undefined;
+    return fieldOf(parseJsonBytes(data), field);
   } catch {
     // The restore refuses data that is not JSON, and names its place.
-    return false;
+    return undefined;
   }
 }

@@ -7,7 +7,7 @@ import type { Directory } from '../../features/directory/directory.js';
 import { personOverview } from '../../features/directory/person-overview.js';
 import type { NodePeople } from '../../features/identity/node-people.js';
 import { withRemovalCleanup } from '../../features/identity/removal-cleanup.js';
-import { consentCheck } from '../../features/profiles/appended-consents.js';
+import type { ConsentCheck } from '../../features/profiles/appended-consents.js';
 import { withChecks } from '../../features/profiles/checked-writes.js';
 import { redactWithCopies } from '../../features/profiles/redact-copies.js';
 import { type PeekState, roomCheck } from '../../features/profiles/room-check.js';
@@ -29,6 +29,7 @@ interface ShopServices {
   readonly store: NodeCustomerStore;
   readonly peek: PeekState;
   readonly people: NodePeople;
+  readonly consentCheck: ConsentCheck;
   readonly segments: NodeSegments;
   readonly directory: Directory;
   readonly accessReports: AccessReports;
@@ -52,7 +53,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     redactOne: store.redact.bind(store),
   };
   const writeChecks = [
-    consentCheck(people.profiles),
+    services.consentCheck,
     sharedAddressCheck(deliveryParts),
     roomCheck(store, services.peek, people.profiles, people.services),
   ];

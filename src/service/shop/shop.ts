@@ -12,6 +12,7 @@ import { AdmissionQueues } from '../../features/admission/admission-queues.js';
 import { Directory } from '../../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../../features/directory/limits.js';
 import { NodePeople } from '../../features/identity/node-people.js';
+import { ConsentCheck } from '../../features/profiles/appended-consents.js';
 import { Reporter } from '../../features/reports/reporter.js';
 import { SaleWriter } from '../../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../../features/reserved-aggregates.js';
@@ -87,7 +88,8 @@ export class Shop implements NodeFeatures {
     const salesParts = { calls: readings.calls, people, model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
     const { settler } = this.sales;
-    this.#unfinishedSales = new UnfinishedSalesJob(settler, parts.queries, catalog);
+    const consentCheck = new ConsentCheck(people.profiles, people.services);
+    this.#unfinishedSales = new UnfinishedSalesJob(settler, consentCheck, parts.queries, catalog);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
       local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, catalog, digest, logger }));
@@ -119,6 +121,7 @@ export class Shop implements NodeFeatures {
       peek: (customerId, type) =>
         local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type),
       people,
+      consentCheck,
       segments: this.#segments.calls,
       directory: this.#directory,
       accessReports,
@@ -132,7 +135,8 @@ export class Shop implements NodeFeatures {
   get status(): NodeFeatures['status'] {
     const webhookLosses = this.#losses.status;
     return {
-      unfinishedSales: this.#unfinishedSales.status(this.#clock.nowMs()),
+      unfinishedSales: this.#unfinishedSales.status('sales', this.#clock.nowMs()),
+      unfinishedConsents: this.#unfinishedSales.status('consents', this.#clock.nowMs()),
       ...(webhookLosses && { webhookLosses }),
     };
   }
@@ -146,7 +150,9 @@ export class Shop implements NodeFeatures {
   }
 
   scrape(report: Report): void {
-    report(NODE_METRICS.unfinishedSales, this.status.unfinishedSales?.count ?? 0);
+    const { unfinishedSales, unfinishedConsents } = this.status;
+    report(NODE_METRICS.unfinishedSales, unfinishedSales?.count ?? 0);
+    report(NODE_METRICS.unfinishedConsents, unfinishedConsents?.count ?? 0);
     report(NODE_METRICS.segmentEvaluations, this.#segments.evaluationCount);
     this.admission.scrape(report);
     this.people.services.drops.scrape(report);

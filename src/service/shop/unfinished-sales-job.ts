@@ -1,4 +1,5 @@
 import type { UnfinishedSales } from '../../core/cluster-admin.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPlace } from '../../core/key-pages.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
@@ -6,7 +7,8 @@ import { messageForLog } from '../../core/model/failure-for-log.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import { isUnreachable } from '../../features/find-customers-by-index.js';
 import { numbersIndex } from '../../features/identity/vendor-number-lookup.js';
-import { marksIndex, saleMarks } from '../../features/reports/sale-marks.js';
+import type { ConsentCheck } from '../../features/profiles/appended-consents.js';
+import { type MarksKey, marksIndex, type Subject, saleMarks } from '../../features/reports/sale-marks.js';
 import type { SaleSettler } from '../../features/reports/sale-settler.js';
 import type { BlockedSale } from '../../features/reports/settlement.js';
 import type { Job } from '../../partition/jobs.js';
@@ -22,17 +24,21 @@ const CUSTOMER_DEADLINE_MS = 120_000;
 /** Pause before the cluster tries a blocked sale again. It begins at a second, and doubles up to this. */
 const RETRY_MS_MAX = 300_000;
 /**
- * Time for which a sale can be unfinished before `ringfold status` reports `sales_unfinished`. A blocked sale is
- * reported at once.
+ * Time for which a mark can be open before `ringfold status` reports `sales_unfinished` or `consents_unfinished`. A
+ * blocked one is reported at once.
  */
 const UNREPORTED_MS_MAX = 10_000;
-/** Writers search one of these indexes before they mark a sale. A partition that has none need not build `$marks`. */
+/**
+ * Writers search one of these indexes before they mark a sale. A partition that has none need not build `$marks`.
+ * Consents are marked only at levels that build `$marks` unasked.
+ */
 const SALES_INDEXES = ['order', 'payment', numbersIndex.name, marksIndex.name].map(
   (name) => `index/${name}/`,
 );
 
-/** A customer with open marks. */
+/** A customer with open marks of one subject. */
 interface Marked {
+  readonly subject: Subject;
   readonly customerId: string;
   /** When its oldest mark was stored, by the wall clock. */
   readonly sinceMs: number;
@@ -48,37 +54,42 @@ interface Marked {
 
 interface Backlog {
   customers: readonly Marked[];
-  /** The failure that has ended the last round. */
-  outage: RingfoldError | undefined;
+  /** The failures that have ended the last round of each subject. */
+  outages: ReadonlyMap<Subject, RingfoldError>;
 }
 
-/** Finishes the marked sales of the partitions that this node leads. All of them share this job. */
+/** Finishes the marked sales and consents of the partitions that this node leads. All of them share this job. */
 export class UnfinishedSalesJob implements Job {
   readonly name = 'sales';
   readonly on = 'leader';
   readonly #settler: SaleSettler;
+  readonly #consents: ConsentCheck;
   readonly #queries: Pick<KeyQueries, 'keysOf'>;
   readonly #catalog: Pick<Catalog, 'featureLevel'>;
   readonly #backlogs = new Set<Backlog>();
 
   constructor(
     settler: SaleSettler,
+    consents: ConsentCheck,
     queries: Pick<KeyQueries, 'keysOf'>,
     catalog: Pick<Catalog, 'featureLevel'>,
   ) {
     this.#settler = settler;
+    this.#consents = consents;
     this.#queries = queries;
     this.#catalog = catalog;
   }
 
   /** The marks that are old or blocked. Undefined if there are none. */
-  status(nowMs: number): UnfinishedSales | undefined {
+  status(subject: Subject, nowMs: number): UnfinishedSales | undefined {
     const backlogs = [...this.#backlogs];
     const isLate = ({ isDone, blockedBy, sinceMs }: Marked) =>
       blockedBy !== undefined || (!isDone && nowMs - sinceMs > UNREPORTED_MS_MAX);
-    const late = backlogs.flatMap(({ customers }) => customers.filter(isLate));
+    const late = backlogs.flatMap(({ customers }) =>
+      customers.filter((one) => one.subject === subject && isLate(one)),
+    );
     if (late.length === 0) return undefined;
-    const outage = backlogs.find((one) => one.outage !== undefined)?.outage;
+    const outage = backlogs.find(({ outages }) => outages.has(subject))?.outages.get(subject);
     return {
       count: late.reduce((sum, { count }) => sum + count, 0),
       oldestAgeMs: Math.floor(late.reduce((ageMs, { sinceMs }) => Math.max(ageMs, nowMs - sinceMs), 0)),
@@ -87,13 +98,13 @@ export class UnfinishedSalesJob implements Job {
   }
 
   async run(scope: PartitionScope): Promise<void> {
-    const backlog: Backlog = { customers: [], outage: undefined };
+    const backlog: Backlog = { customers: [], outages: new Map() };
     this.#backlogs.add(backlog);
     try {
       // The index of the last change of marks that `backlog` has seen.
       let listedAt: number | undefined;
       for (;;) {
-        await scope.nextRound(backlog.outage === undefined ? ROUND_MS : OUTAGE_ROUND_MS);
+        await scope.nextRound(backlog.outages.size === 0 ? ROUND_MS : OUTAGE_ROUND_MS);
         if (!isInUse(marksIndex, this.#catalog.featureLevel)) continue;
         const changedAt = scope.tail.lastIndexOf(saleMarks.type);
         if (changedAt !== listedAt && (changedAt > 0 || hasSalesIndex(scope))) {
@@ -101,7 +112,7 @@ export class UnfinishedSalesJob implements Job {
           if (listed === undefined) continue;
           [backlog.customers, listedAt] = [listed, changedAt];
         }
-        if (backlog.customers.length > 0) backlog.outage = await this.#finishDue(scope, backlog.customers);
+        if (backlog.customers.length > 0) backlog.outages = await this.#finishDue(scope, backlog.customers);
       }
     } finally {
       this.#backlogs.delete(backlog);
@@ -110,7 +121,7 @@ export class UnfinishedSalesJob implements Job {
 
   /** A new mark is due in the next round, because its writer usually clears it. Returns undefined during the index's build. */
   async #list(scope: PartitionScope, known: readonly Marked[]): Promise<Marked[] | undefined> {
-    const byId = new Map(known.map((one) => [one.customerId, one]));
+    const byId = new Map(known.map((one) => [`${one.subject} ${one.customerId}`, one]));
     const dueAtMs = scope.clock.monotonicMs() + ROUND_MS / 2;
     const listed: Marked[] = [];
     for (let after: KeyPlace | undefined; ; ) {
@@ -119,10 +130,10 @@ export class UnfinishedSalesJob implements Job {
       );
       if (page === undefined) return undefined;
       for (const { key, who } of page.rows) {
-        const [sinceMs, count] = decodeKey(key).key as [number, number];
+        const [sinceMs, count, subject = 'sales'] = decodeKey(key).key as MarksKey;
         const customerId = customerOf(who);
-        const fresh = { customerId, sinceMs, count, dueAtMs, pauseMs: ROUND_MS };
-        const earlier = byId.get(customerId);
+        const fresh = { subject, customerId, sinceMs, count, dueAtMs, pauseMs: ROUND_MS };
+        const earlier = byId.get(`${subject} ${customerId}`);
         if (earlier?.sinceMs !== sinceMs) listed.push(fresh);
         else if (earlier.count === count) listed.push(earlier);
         else listed.push({ ...earlier, count, isDone: false, dueAtMs: Math.min(dueAtMs, earlier.dueAtMs) });
@@ -132,25 +143,37 @@ export class UnfinishedSalesJob implements Job {
     }
   }
 
-  /** Returns the failure of a partition that is down. That ends the round, because every sale needs all partitions. */
-  async #finishDue(scope: PartitionScope, customers: readonly Marked[]): Promise<RingfoldError | undefined> {
+  /**
+   * Returns the failures of partitions that are down. One ends its subject's round, because the other marks are likely to
+   * need that partition too. The next round begins with them.
+   */
+  async #finishDue(scope: PartitionScope, customers: readonly Marked[]): Promise<Backlog['outages']> {
     const { clock, signal } = scope;
+    const outages = new Map<Subject, RingfoldError>();
     const due = customers.filter(({ dueAtMs }) => dueAtMs <= clock.monotonicMs());
     for (const customer of due.sort((one, other) => one.dueAtMs - other.dueAtMs)) {
+      if (outages.has(customer.subject)) continue;
       if (scope.slice.isOver) await scope.nextSlice();
       const context = { principal: '', deadlineMs: clock.monotonicMs() + CUSTOMER_DEADLINE_MS, signal };
       // Catch every failure, so that another partition's damage does not quarantine this one.
-      const result = await scope.wait(
-        this.#settler.finishMarks(customer.customerId, context).catch(RingfoldError.from),
-      );
+      const result = await scope.wait(this.#finish(customer, context).catch(RingfoldError.from));
       customer.dueAtMs = clock.monotonicMs();
-      if (result instanceof RingfoldError && isUnreachable(result)) return result;
+      if (result instanceof RingfoldError && isUnreachable(result)) {
+        outages.set(customer.subject, result);
+        continue;
+      }
       customer.blockedBy = causeOf(result);
       customer.isDone = true;
       customer.dueAtMs += customer.pauseMs;
       customer.pauseMs = Math.min(2 * customer.pauseMs, RETRY_MS_MAX);
     }
-    return undefined;
+    return outages;
+  }
+
+  async #finish({ subject, customerId }: Marked, context: CallContext): Promise<BlockedSale[]> {
+    if (subject === 'sales') return await this.#settler.finishMarks(customerId, context);
+    await this.#consents.finishMark(customerId, context);
+    return [];
   }
 }
 

@@ -1,5 +1,6 @@
 /** Nodes on simulated time that take reports and webhooks, and can be killed between two writes. */
 import { askMembers } from '../../../src/cli/status/cluster-status.js';
+import type { Finding } from '../../../src/cli/status/finding.js';
 import { findingsOf } from '../../../src/cli/status/findings.js';
 import type { CallContext } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
@@ -129,14 +130,12 @@ export class SimulatedShop implements AsyncDisposable {
     return found.map(({ customerId }) => customerId);
   }
 
-  /** What `ringfold status` says about unfinished sales. */
-  async findings(): Promise<string[]> {
+  /** What `ringfold status` says about unfinished sales, or in findings of another kind. */
+  async findings(wanted: Finding['kind'] = 'sales_unfinished'): Promise<string[]> {
     const { admin } = this.node;
     const view = await admin.describeCluster();
     const members = await askMembers(view.members, ({ nodeId }) => admin.describeNode(this.context, nodeId));
-    return findingsOf({ ...view, members }).flatMap(({ kind, message }) =>
-      kind === 'sales_unfinished' ? message : [],
-    );
+    return findingsOf({ ...view, members }).flatMap(({ kind, message }) => (kind === wanted ? message : []));
   }
 
   /** Adds up the persons that have one of the names. */

@@ -1,0 +1,171 @@
+/** Consent events that are appended while a linked customer's partition is down. No sender repeats anything. */
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import type { ProposedEvent } from '../../../src/core/customer-store.js';
+import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import type { CustomerState } from '../../../src/core/model/index.js';
+import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
+import { collect } from '../../support/collect.js';
+import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
+import { day, hook, SimulatedShop } from '../reports/simulated-shop.js';
+import { shopifyCustomer } from '../webhooks/connected-shop.js';
+
+const BUSY = new RingfoldError('UNAVAILABLE', 'the leader has changed');
+const EMAIL = 'email-marketing';
+const SMS = 'sms-marketing';
+
+let shop: SimulatedShop;
+let serial = 0;
+
+beforeAll(async () => {
+  shop = await SimulatedShop.start({ nodes: 3, settings: { partitions: 6 } });
+});
+afterEach(() => {
+  shop.beforeJobWrite = undefined;
+  return shop.rest();
+});
+afterAll(() => shop[Symbol.asyncDispose]());
+
+const dated = (type: string, onDay: number, purpose = EMAIL) => ({
+  ...anEvent(type, { purpose }),
+  occurredAtMs: Date.parse(day(onDay)),
+});
+const no = (onDay: number, purpose?: string) => dated('consent-withdrawn', onDay, purpose);
+
+const isDown = (customerId: string) => shop.cluster.partitionOf(customerId) === shop.ordinaryPartition;
+
+async function newUser(where: 'down' | 'up'): Promise<string> {
+  while (isDown(`user-${++serial}`) !== (where === 'down'));
+  const id = `user-${serial}`;
+  await shop.node.store.append(anAppend(id, [anEvent('tagged', { tag: 'app' })]), shop.context);
+  return id;
+}
+
+/** Returns a customer whose consents have no date of their own. A shop has repeated them on day 5. */
+async function newSubscriber(where: 'down' | 'up'): Promise<string> {
+  const consent = { state: 'subscribed', consent_updated_at: null };
+  const fields = { updated_at: day(5), email_marketing_consent: consent, sms_marketing_consent: consent };
+  for (;;) {
+    const who = { kind: 'email', value: `nell${++serial}@example.com` };
+    const record = hook(shopifyCustomer(serial, who.value, 'subscribed', fields));
+    await shop.connect([record]);
+    await shop.send(record);
+    const { personId } = await shop.node.store.getPerson({ who, aggregateType: 'customer' }, shop.context);
+    if (isDown(personId) === (where === 'down')) return personId;
+  }
+}
+
+/** Returns two linked customers, of which one has subscribed. */
+async function linkedPair(subscriber: 'down' | 'up' = 'down') {
+  const newCustomer = (where: 'down' | 'up') => (where === subscriber ? newSubscriber : newUser)(where);
+  const ids = { up: await newCustomer('up'), down: await newCustomer('down') };
+  await shop.node.store.link({ customerId: ids.up, otherId: ids.down, evidence: '' }, shop.context);
+  return ids;
+}
+
+/** Returns the codes of the warnings. */
+async function append(customerId: string, events: ProposedEvent[]): Promise<string[]> {
+  const { warnings = [] } = await shop.node.store.append(anAppend(customerId, events), shop.context);
+  return warnings.map(({ code }) => code);
+}
+
+async function agreedPurposes(who: string): Promise<string[]> {
+  const { state } = await shop.node.store.getPerson({ who, aggregateType: 'customer' }, shop.context);
+  const { consents } = parseJsonBytes(state) as CustomerState;
+  return Object.keys(consents)
+    .filter((purpose) => consents[purpose]!.withdrawnAtMs === undefined)
+    .sort();
+}
+
+it('marks no customer while all partitions answer', async () => {
+  const { up } = await linkedPair();
+  expect(await append(up, [no(2)])).toEqual([]);
+  expect(await agreedPurposes(up)).toEqual([SMS]);
+  const { streams } = shop.node.features.people.services;
+  expect(await streams.lookUp(up, '$marks', shop.context)).toMatchObject({ status: 'not_found' });
+});
+
+it('lets a backdated opt-out end a repeated yes when the partition is back, and warns until then', async () => {
+  const { up } = await linkedPair();
+  await shop.takeDown(shop.ordinaryPartition);
+  const codes = await append(up, [no(2)]);
+  await shop.pass(15_000);
+  const findings = [await shop.findings('consents_unfinished'), await shop.findings()];
+  await shop.rest();
+  expect(await agreedPurposes(up)).toEqual([SMS]);
+  expect(codes).toEqual(['consents-unfinished']);
+  expect(findings).toEqual([[expect.stringMatching(/may not count yet for 1 customer.*partition/)], []]);
+  await shop.pass(3000);
+  expect(await shop.findings('consents_unfinished')).toEqual([]);
+});
+
+it('finishes the opt-out of a write after every node has been killed', async () => {
+  const { up } = await linkedPair();
+  await shop.takeDown(shop.ordinaryPartition);
+  const { appendId, ...stream } = anAppend(up, [no(2)]);
+  await shop.node.store.write({ customerId: up, appendId, streams: [stream], values: [] }, shop.context);
+  shop.beforeJobWrite = () => Promise.reject(BUSY);
+  shop.cluster.network.heal();
+  for (const member of shop.cluster.nodes) await shop.crashAndRestart(member);
+  await shop.cluster.settled();
+  expect(await shop.markedIds()).toEqual([up]);
+  shop.beforeJobWrite = undefined;
+  await shop.rest();
+  expect(await agreedPurposes(up)).toEqual([SMS]);
+});
+
+it('keeps each opt-out that the fold has ignored, if even the first step of its check fails', async () => {
+  const { up } = await linkedPair('up');
+  shop.beforeJobWrite = (_, aggregateType) => aggregateType !== '$marks' && Promise.reject(BUSY);
+  for (const event of [no(2), no(3, SMS)]) expect(await append(up, [event])).toEqual(['consents-unfinished']);
+  expect(await agreedPurposes(up)).toEqual([EMAIL, SMS]);
+  shop.beforeJobWrite = undefined;
+  await shop.rest();
+  expect(await agreedPurposes(up)).toEqual([]);
+});
+
+it('keeps a yes that was really given after the opt-out', async () => {
+  const { up, down } = await linkedPair();
+  await append(down, [dated('consent-given', 7)]);
+  await shop.takeDown(shop.ordinaryPartition);
+  await append(up, [no(2)]);
+  await shop.rest();
+  expect(await agreedPurposes(up)).toEqual([EMAIL, SMS]);
+});
+
+it('removes a customer during the outage, and its mark with it', async () => {
+  const { up } = await linkedPair();
+  await shop.takeDown(shop.ordinaryPartition);
+  await append(up, [no(2)]);
+  await shop.node.store.remove({ customerId: up, aggregateType: 'customer' }, shop.context);
+  await shop.rest();
+  expect(await eventsOf(shop.node.store, up)).toEqual([]);
+});
+
+it('asks for the event again if the mark cannot be stored either', async () => {
+  const { up } = await linkedPair();
+  shop.beforeJobWrite = () => Promise.reject(BUSY);
+  const request = { ...anAppend(up, [no(2)]), appendId: new Uint8Array(16).fill(7) };
+  const { warnings } = await shop.node.store.append(request, shop.context);
+  expect(warnings).toMatchObject([{ code: 'consents-unchecked' }]);
+  shop.beforeJobWrite = undefined;
+  expect(await shop.node.store.append(request, shop.context)).toMatchObject({ repeated: true });
+  expect(await agreedPurposes(up)).toEqual([SMS]);
+});
+
+it('stores and restores no such mark before the upgrade', async () => {
+  const [marked, unmarked] = [(await linkedPair()).up, (await linkedPair()).up];
+  await shop.takeDown(shop.ordinaryPartition);
+  await append(marked, [no(2)]);
+  stayAtFeatureLevel(FEATURE_LEVELS.consentMarks - 1, ...shop.cluster.running.map(({ node }) => node));
+  expect(await append(unmarked, [no(2)])).toEqual(['consents-unchecked']);
+  await shop.rest();
+  const chunks = await collect(
+    shop.node.store.export({ customerId: marked, after: new Uint8Array() }, shop.context),
+  );
+  const [history] = chunks.flatMap(({ customers }) => customers);
+  await expect(shop.node.store.restore(history!, shop.context)).rejects.toThrow(
+    'marks of unfinished consents',
+  );
+});
