@@ -1,6 +1,7 @@
 /**
  * A fold goes by dates, but the date of a yes may be that of a repeat, and a repeated opt-out has no event. So after a
  * plain write of a dated consent event, the node ends each consent that the sources' answers defeat. It never gives one.
+ * It also applies the opt-outs of the customer's addresses, after a consent or a new address.
  *
  * If that check fails, the node marks the customer before it answers, and the cluster repeats the check. A mark in the
  * write's own entry would need a second entry to clear it, after every such write. So a node that is killed before its
@@ -13,10 +14,12 @@ import type { Clock } from '../../ports/clock.js';
 import type { IdentityServices } from '../identity/services.js';
 import { isConsentMark, Marks } from '../reports/sale-marks.js';
 import { InnerContext } from '../reserved-streams.js';
-import type { StoredWrite, WriteCheck } from './checked-writes.js';
+import type { StoredRange, StoredWrite, WriteCheck } from './checked-writes.js';
 import type { ProfileWriter } from './profile-writer.js';
-import { type FieldWarning, fieldWarning } from './warnings.js';
+import { isKnownToBeAlone, type PeekState } from './room-check.js';
+import { type FieldWarning, fieldWarning, noticeWarnings } from './warnings.js';
 
+const ADDRESS_TYPES = ['registered', 'email-changed', 'phone-changed'];
 const CHECKS_AT_ONCE_MAX = 32;
 /** @limit shop Time that an appended consent event waits for its comparison with other sources and linked customers. The append succeeds with the warning `consents-unfinished`, and the cluster finishes it. */
 const CHECK_MS_MAX = 5000;
@@ -30,36 +33,51 @@ export class ConsentCheck implements WriteCheck {
   readonly #profiles: ProfileWriter;
   readonly #marks: Marks;
   readonly #clock: Clock;
+  readonly #peek: PeekState;
   readonly #checks = new Semaphore(CHECKS_AT_ONCE_MAX);
 
-  constructor(profiles: ProfileWriter, services: IdentityServices) {
+  constructor(profiles: ProfileWriter, services: IdentityServices, peek: PeekState) {
+    this.#peek = peek;
     this.#profiles = profiles;
     this.#marks = new Marks(services);
     this.#clock = services.clock;
   }
 
-  readonly concerns = ({ type, occurredAtMs }: ProposedEvent): boolean =>
-    occurredAtMs !== undefined && (type === GIVEN || type === WITHDRAWN);
+  readonly concerns = (event: ProposedEvent): boolean =>
+    event.type === GIVEN || isDatedAnswer(event) || ADDRESS_TYPES.includes(event.type);
+
+  /** A new customer who is linked to nobody has no consent that an address could end. */
+  passesAtOnce(
+    customerId: string,
+    events: readonly ProposedEvent[],
+    { firstRevision }: StoredRange,
+  ): boolean {
+    if (!this.#profiles.streams.keepsAnswers) return true;
+    const hasAnswer = events.some(({ type }) => type === GIVEN || type === WITHDRAWN);
+    return !hasAnswer && firstRevision === 0 && isKnownToBeAlone(this.#peek, customerId);
+  }
 
   async run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]> {
     const { customerId, events, isImported = false, firstRevision, lastRevision } = written;
     if (!this.#profiles.streams.keepsAnswers || lastRevision < firstRevision) return [];
-    // A first import brings a yes for most customers, and must not read each of them.
-    if (written.beganStream && !events.some(({ type }) => type === WITHDRAWN)) return [];
+    // A live consent without a time is later than every opt-out.
+    if (!isImported && !events.some((one) => isDatedAnswer(one) || ADDRESS_TYPES.includes(one.type)))
+      return [];
     // A stage changes neither the type nor the date of an event.
     const withdrawnAtMs = events.flatMap(({ type, occurredAtMs }) =>
       type === WITHDRAWN ? (occurredAtMs ?? []) : [],
     );
     const range = { fromRevision: firstRevision, toRevision: lastRevision };
+    const mayMeetAnswers = withdrawnAtMs.length > 0 || (!written.beganStream && events.some(isDatedAnswer));
     const canMark = this.#marks.areKeptForConsents;
     try {
-      await this.#checks.run(() =>
-        this.#profiles.weighAppended(
-          { customerId, isImported, withdrawnAtMs, range },
-          canMark ? this.#within(CHECK_MS_MAX, context, context.deadlineMs) : context,
-        ),
-      );
-      return [];
+      const doubts = await this.#checks.run(async () => {
+        const limited = canMark ? this.#within(CHECK_MS_MAX, context, context.deadlineMs) : context;
+        // A first import brings a yes for most customers. Without opt-outs by address, none of them needs a read.
+        if (!mayMeetAnswers && !(await this.#profiles.optOuts.mayExist(limited))) return [];
+        return await this.#profiles.weighAppended({ customerId, isImported, withdrawnAtMs, range }, limited);
+      });
+      return noticeWarnings(doubts);
     } catch (thrown) {
       if (!canMark) throw thrown;
       const mark = this.#marks.create({ kind: 'consents', withdrawnAtMs, isImported });
@@ -87,4 +105,8 @@ export class ConsentCheck implements WriteCheck {
       deadlineMs: Math.min(this.#clock.monotonicMs() + durationMs, latestMs),
     });
   }
+}
+
+function isDatedAnswer({ type, occurredAtMs }: ProposedEvent): boolean {
+  return occurredAtMs !== undefined && (type === GIVEN || type === WITHDRAWN);
 }

@@ -25,7 +25,7 @@ interface Writes {
 
 export type StoredWrite = Pick<AppendRequest, 'customerId' | 'isImported' | 'events'> & AppendResult;
 
-type StoredRange = Pick<AppendResult, 'lastRevision'>;
+export type StoredRange = Pick<AppendResult, 'firstRevision' | 'lastRevision'>;
 
 export interface WriteCheck {
   /** Whether a write with this event needs the check. Every append calls it. */

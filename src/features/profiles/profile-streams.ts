@@ -1,5 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { CallContext, ReadRequest } from '../../core/customer-store.js';
+import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
@@ -47,6 +47,8 @@ export interface ReadProfile extends StoredProfile {
   /** Whether `$profile` was in use at the time of the read. An upgrade before the write must not change the answer. */
   readonly keepsTimes: boolean;
 }
+
+type ProfileEvent = TaggedProfile['events'][number] & Pick<RecordedEvent, 'isImported' | 'isTimeGiven'>;
 
 export interface ProfileParts {
   readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
@@ -155,7 +157,7 @@ export class ProfileStreams {
     types: readonly string[],
     context: CallContext,
     range?: Pick<ReadRequest, 'fromRevision' | 'toRevision'>,
-  ): Promise<TaggedProfile['events']> {
+  ): Promise<ProfileEvent[]> {
     const all = {
       ...range,
       customerId,

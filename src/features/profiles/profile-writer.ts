@@ -17,25 +17,17 @@
 
 import type { CallContext, ReadRequest, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isRuleError } from '../../core/model/rule-errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { Identifier } from '../../core/shop/people.js';
-import { addressesToCheck, addressIn, EMPTY_STATEMENT } from '../../core/shop/profile/address-opt-outs.js';
 import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
-import { RESTATED } from '../../core/shop/profile/change.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
   type ProfileDecision,
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
-import {
-  consentCases,
-  decideConsents,
-  isConsentRepeat,
-  purposesOf,
-} from '../../core/shop/profile/decide-consents.js';
+import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
 import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
 import {
   addressChangeOf,
@@ -56,22 +48,16 @@ import { needsEvents, type TracedProfile } from '../../core/shop/profile/record-
 import { type FieldNotice, hasNewValue, withoutRedacted } from '../../core/shop/profile/redacted-fields.js';
 import { decideFittingTags } from '../../core/shop/profile/tag-limit.js';
 import { hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
-import type { Withdrawal } from '../../core/shop/suppression.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
 import { CustomerLocks } from '../admission/customer-locks.js';
 import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { identity } from '../identity/aggregates.js';
-import { isAddressId } from '../identity/identifiers.js';
 import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
-import {
-  type ProfileParts,
-  ProfileStreams,
-  type ReadProfile,
-  unlessModelFailure,
-} from './profile-streams.js';
+import { InheritedOptOuts } from './inherited-opt-outs.js';
+import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 import { forgetsTimes } from './stated-times.js';
 
@@ -85,6 +71,8 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
   readonly isDryRun?: boolean | undefined;
   /** The email address that has identified the customer, in its normal form. It counts if the profile has none. */
   readonly givenAddress?: string | undefined;
+  /** The write only applies an address's opt-outs, so it needs no check for others afterwards. */
+  readonly isInherited?: boolean;
 }
 
 /** What is known of the plain writes after which a customer's consents are weighed. */
@@ -178,6 +166,7 @@ export interface WriterParts extends ProfileParts {
 /** Stores profile statements. A node has one writer for all ways in which they arrive. */
 export class ProfileWriter {
   readonly streams: ProfileStreams;
+  readonly optOuts: InheritedOptOuts;
   readonly #parts: WriterParts;
   /** Runs one write at a time for each customer, because concurrent ones would conflict and retry. */
   readonly #writes: CustomerLocks;
@@ -186,6 +175,7 @@ export class ProfileWriter {
     this.#parts = parts;
     this.#writes = new CustomerLocks(parts.clock);
     this.streams = new ProfileStreams(parts);
+    this.optOuts = new InheritedOptOuts(this, parts.optOuts);
   }
 
   /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
@@ -202,10 +192,10 @@ export class ProfileWriter {
       !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
     const linked = person.filter((other) => other.customerId !== customerId);
     const doubts = inputs?.keepsAnswers ? consentDoubts(inputs.own, linked, inputs.statement) : [];
-    if (!isDryRun && request.statement !== EMPTY_STATEMENT) {
-      if (inputs && (await this.#hasMissedOptOut(inputs, context)))
-        doubts.push(...(await this.applyOptOuts({ customerId, isImported }, context)));
-      await this.#applyLinkedOptOuts(person, context, isImported);
+    if (!isDryRun && !request.isInherited) {
+      if (inputs)
+        doubts.push(...(await this.optOuts.applyMissed({ customerId, isImported }, inputs, context)));
+      await this.optOuts.applyToLinked(person, isImported, context);
     }
     const grown = outcome.events.map(({ type }) => GROWING_PARTS.get(type));
     const overfull = overfullParts(person).filter((part) => grown.includes(part));
@@ -247,81 +237,8 @@ export class ProfileWriter {
   /** As `restate`. A link can also put an address next to a consent that had none. */
   async afterLink(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
     const person = await this.restate(recipient, context, isImported);
-    await this.#applyLinkedOptOuts(person, context, isImported);
+    await this.optOuts.applyToLinked(person, isImported, context);
     return person;
-  }
-
-  /** Ends the customer's consents that the opt-outs of its addresses defeat. Returns a doubt for each. */
-  async applyOptOuts(
-    customer: Pick<ProfileRequest, 'customerId' | 'isImported'>,
-    context: CallContext,
-  ): Promise<readonly ConsentDoubt[]> {
-    if (!this.streams.keepsAnswers || !(await this.#parts.optOuts.mayExist(context))) return [];
-    const request = { ...customer, statement: EMPTY_STATEMENT, isAccount: false, metadata: RESTATED };
-    const outcome = await this.write(request, context).catch((thrown) =>
-      isRuleError(thrown) ? undefined : unlessModelFailure(thrown),
-    );
-    return outcome?.doubts ?? [];
-  }
-
-  /** As `applyOptOuts`, but it first checks profiles that were read anyway. Nearly all addresses have no opt-out. */
-  async #applyOptOutsTo(
-    own: ReadProfile,
-    person: readonly ReadProfile[],
-    context: CallContext,
-    isImported: boolean | undefined,
-  ): Promise<readonly ConsentDoubt[]> {
-    const { customerId } = own;
-    const request = { customerId, statement: EMPTY_STATEMENT };
-    const { optOuts } = await this.#readOptOuts(request, own, async () => person, context);
-    const isDue = optOuts.length > 0 && consentCases(own, person, { ...EMPTY_STATEMENT, optOuts }).length > 0;
-    return isDue ? await this.applyOptOuts({ customerId, isImported }, context) : [];
-  }
-
-  /** A list may show a linked customer's address for the consent of a customer without one. */
-  async #applyLinkedOptOuts(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
-    for (const own of person)
-      if (addressIn(own, 'email') === '') await this.#applyOptOutsTo(own, person, context, isImported);
-  }
-
-  /**
-   * Whether a new address has got an opt-out since the statement was decided. An opt-out is kept before it searches for
-   * customers, so either its search or this check sees the other's write.
-   */
-  async #hasMissedOptOut(
-    { newAddresses, statement }: DecisionInputs,
-    context: CallContext,
-  ): Promise<boolean> {
-    const { optOuts } = this.#parts;
-    if (newAddresses.length === 0 || !(await optOuts.mayExist(context))) return false;
-    return (await optOuts.inForce(newAddresses, context)).some(
-      ({ purpose, atMs }) => !statement.optOuts?.some((one) => one.purpose === purpose && one.atMs >= atMs),
-    );
-  }
-
-  /** Returns the opt-outs of the addresses that a mailing list could show for the customer after the statement. */
-  async #readOptOuts(
-    {
-      customerId,
-      statement,
-      givenAddress,
-    }: Pick<ProfileRequest, 'customerId' | 'statement' | 'givenAddress'>,
-    own: ReadProfile,
-    readOthers: () => Promise<readonly ReadProfile[]>,
-    context: CallContext,
-  ): Promise<{ optOuts: Withdrawal[]; newAddresses: Identifier[] }> {
-    const checked = own.keepsTimes && this.streams.keepsAnswers ? addressesToCheck(own, statement) : [];
-    const newAddresses = checked.filter(({ isNew }) => isNew);
-    if (checked.length === 0 || !(await this.#parts.optOuts.mayExist(context)))
-      return { optOuts: [], newAddresses };
-    const addresses: Identifier[] = [];
-    for (const { kind, value } of checked) {
-      const given = kind === 'email' ? (givenAddress ?? (isAddressId(customerId) ? customerId : '')) : '';
-      const values =
-        value || given ? [value || given] : (await readOthers()).map((one) => addressIn(one, kind));
-      addresses.push(...values.filter(Boolean).map((one) => ({ kind, value: one })));
-    }
-    return { optOuts: await this.#parts.optOuts.inForce(addresses, context), newAddresses };
   }
 
   /** Reads the profiles of a customer's person. It returns none if there is only one. */
@@ -333,8 +250,9 @@ export class ProfileWriter {
   /**
    * Keeps the withdrawals of plain writes as answers, and ends the person's consents that no longer count. If it fails,
    * the customer gets a mark, and the cluster calls it until it succeeds. So every step must be safe to repeat.
+   * @returns a doubt for each consent that an address's opt-out has ended
    */
-  async weighAppended(appended: AppendedConsents, context: CallContext): Promise<void> {
+  async weighAppended(appended: AppendedConsents, context: CallContext): Promise<readonly ConsentDoubt[]> {
     const { customerId, isImported, withdrawnAtMs, range } = appended;
     const { streams } = this;
     const isStated = ({ times }: StoredProfile) => Object.keys(times).length > 0;
@@ -357,6 +275,9 @@ export class ProfileWriter {
     const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
     const ids = person.map((one) => one.customerId);
     if (purposes.length > 0) await streams.restate(ids, context, isImported, purposes);
+    const doubts = await this.optOuts.applyTo(decision.after, person, isImported, context);
+    if (linked.length > 0) await this.optOuts.applyToLinked(linked, isImported, context);
+    return doubts;
   }
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
@@ -463,7 +384,7 @@ export class ProfileWriter {
     const { address } = statement.profile;
     const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
     const keepsAnswers = own.keepsTimes && streams.keepsAnswers;
-    const { optOuts, newAddresses } = await this.#readOptOuts(request, own, readOthers, context);
+    const { optOuts, newAddresses } = await this.optOuts.read(request, own, readOthers, context);
     const weighsConsents =
       optOuts.length > 0 ||
       (keepsAnswers && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement)));

@@ -68,14 +68,6 @@ export function roomCheck(
     return leftOut?.[part] === undefined && count + cached.laterEventCount < EVENTS_THAT_FIT[part];
   }
 
-  function isKnownToBeAlone(customerId: string): boolean {
-    const cached = peek(customerId, identity.type);
-    return (
-      cached?.laterEventCount === 0 &&
-      isAlone(cached.state && (parseJsonBytes(cached.state) as IdentityState))
-    );
-  }
-
   async function checkCustomer(written: StoredWrite, parts: readonly BoundedPart[], context: CallContext) {
     const mayBeFull = parts.some((part) => written.lastRevision >= EVENTS_THAT_FIT[part]);
     const state = mayBeFull ? await stateAfter<CustomerState>(written, CUSTOMER, context) : undefined;
@@ -99,7 +91,7 @@ export function roomCheck(
     concerns: ({ type }) => isBuiltIn && GROWING_PARTS.has(type),
     passesAtOnce: (customerId, events, { lastRevision }) =>
       events.every(({ type }) => hasRoom(customerId, lastRevision, GROWING_PARTS.get(type))) &&
-      isKnownToBeAlone(customerId),
+      isKnownToBeAlone(peek, customerId),
     failure:
       'an appended tag, consent or trait is stored, but it is unknown whether the state had room for it',
     async run(written, context) {
@@ -117,6 +109,13 @@ export function roomCheck(
       ];
     },
   };
+}
+
+export function isKnownToBeAlone(peek: PeekState, customerId: string): boolean {
+  const cached = peek(customerId, identity.type);
+  return (
+    cached?.laterEventCount === 0 && isAlone(cached.state && (parseJsonBytes(cached.state) as IdentityState))
+  );
 }
 
 /** Most persons are one customer and its devices, and their appends must not wait for other partitions. */

@@ -74,7 +74,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
       const undoneRemoval =
         sinceMs === undefined ? undefined : await undoRemoval(deliveryParts, customerId, sinceMs, inner);
       // The customer's address may have opted out while the customer was gone.
-      if (settlesSales) await people.profiles.applyOptOuts({ customerId }, inner);
+      if (settlesSales) await people.profiles.optOuts.apply({ customerId }, inner);
       return {
         ...restored,
         ...(undoneRemoval && { undoneRemoval }),

@@ -13,6 +13,7 @@ import { Directory } from '../../features/directory/directory.js';
 import { DIRECTORY_LIMITS } from '../../features/directory/limits.js';
 import { NodePeople } from '../../features/identity/node-people.js';
 import { ConsentCheck } from '../../features/profiles/appended-consents.js';
+import type { PeekState } from '../../features/profiles/room-check.js';
 import { Reporter } from '../../features/reports/reporter.js';
 import { SaleWriter } from '../../features/reports/sale-writer.js';
 import { withReservedAggregates } from '../../features/reserved-aggregates.js';
@@ -88,7 +89,9 @@ export class Shop implements NodeFeatures {
     const salesParts = { calls: readings.calls, people, model, catalog, clock, digest };
     this.sales = new SaleWriter(salesParts);
     const { settler } = this.sales;
-    const consentCheck = new ConsentCheck(people.profiles, people.services);
+    const peek: PeekState = (customerId, type) =>
+      local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type);
+    const consentCheck = new ConsentCheck(people.profiles, people.services, peek);
     this.#unfinishedSales = new UnfinishedSalesJob(settler, consentCheck, parts.queries, catalog);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
@@ -118,8 +121,7 @@ export class Shop implements NodeFeatures {
 
     this.handlers = shopHandlers({
       store: localStore,
-      peek: (customerId, type) =>
-        local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type),
+      peek,
       people,
       consentCheck,
       segments: this.#segments.calls,

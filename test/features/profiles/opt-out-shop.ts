@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { runAt } from '../../support/real-node.js';
+import { runOn } from '../../support/backup-repository.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { membersOf } from '../reports/law/readers.js';
@@ -44,7 +44,7 @@ export async function openShop(shared = 2) {
     agree,
     optOut: (who: { customerId: string } | { email: string }, at = month(6)) =>
       client.report({ source: 'mailer', ...who, asOf: at, profile: answer(false, at) }),
-    run: (...words: string[]) => runAt(shop.node, words),
+    run: (...words: string[]) => runOn(shop.node, words),
     async importWith(mapping: keyof typeof MAPPINGS, text: string, ...words: string[]) {
       const path = join(directory, `${mapping}.json`);
       await writeFile(path, JSON.stringify(MAPPINGS[mapping]));

@@ -104,6 +104,17 @@ describe('an import', () => {
     expect(await subscribed()).toEqual([]);
   });
 
+  it('of events does not count a yes without a time after an opt-out', async () => {
+    const { shop, optOut, subscribed } = await openShop(1);
+    await optOut({ email: CLEO });
+    const lines = [registered(), { type: 'consent-given', data: { purpose: NEWS } }];
+    const { output } = await shop.import(
+      lines.map((one) => JSON.stringify({ customerId: 'u-3', ...one })).join('\n'),
+    );
+    expect(output).toContain('stay withdrawn');
+    expect(await subscribed()).toEqual([]);
+  });
+
   it('of an export does not bring back a yes from before an opt-out', async () => {
     const elsewhere = await openShop(0);
     await elsewhere.agree('u-9', month(3));

@@ -52,13 +52,15 @@ export interface CheckedAddress extends Identifier {
 
 /**
  * Returns the addresses whose opt-outs can defeat a consent of the customer after the statement. A value is empty if the
- * profile has no such address. A statement that brings neither a yes nor a new address needs no check.
+ * profile has no such address. A statement that brings neither a yes nor a new address needs no check, unless it
+ * is empty.
  */
 export function addressesToCheck(own: StoredProfile, statement: ProfileStatement): CheckedAddress[] {
   const stated = statement.consents.flatMap(({ purpose, isGiven }) => (isGiven ? purpose : []));
   const purposes = [...stated, ...givenPurposes(own)];
   if (purposes.length === 0) return [];
-  const isEmpty = statement.consents.length + Object.keys(statement.profile).length === 0;
+  const { traits, ...contact } = statement.profile;
+  const isEmpty = statement.consents.length + Object.keys({ ...traits, ...contact }).length === 0;
   // An opt-out by email address can name any purpose.
   const channels = new Set<Channel>(['email', ...purposes.map(channelOf)]);
   return [...channels].flatMap((kind) => {
