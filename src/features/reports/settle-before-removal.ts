@@ -11,7 +11,7 @@ import type { IdentityServices } from '../identity/services.js';
 import { identifierOf, numbersOf } from '../identity/vendor-number-lookup.js';
 import { findAll } from '../reserved-streams.js';
 import { waitingForIndexes } from '../wait-for-index.js';
-import { Marks, marksIndex } from './sale-marks.js';
+import { type Mark, Marks, marksIndex, type TaskOf } from './sale-marks.js';
 import { type SaleSettler, voidTaskOf } from './sale-settler.js';
 
 /** Settles a person's sales before the removal deletes their marks, and the copies that decide where they belong. */
@@ -22,22 +22,55 @@ export function settleBeforeRemoval(services: IdentityServices, settler: SaleSet
       for (const customer of person.filter(isKnown))
         for (const hiddenId of await accountIdsOf(services, customer, context))
           await settler.finishMarks(hiddenId, context);
-    const isOfPerson = ({ customerId }: Step) => person.some((one) => one.customerId === customerId);
-    const foreignIds = new Set<string>();
-    for (const { customerId } of await withCustomerEvents(services, person, context)) {
-      const blocked = await settler.settleSalesOf(customerId, {}, context);
-      for (const sale of blocked)
-        await settler.handOver(sale, sale.stepsIn?.filter((step) => !isOfPerson(step)) ?? [], context);
-      for (const step of blocked.flatMap(({ stepsOut }) => stepsOut)) {
-        const entry = entriesOf(step.report, { customerId: step.customerId, nowMs: 0 })[0]!;
-        if (isOfPerson(step)) foreignIds.add(entry.id);
-        // The person's mark ends with the removal, so the former buyer needs one of its own.
-        else if (marks.areKept && placesOrder(entry))
-          await marks.add(step.customerId, marks.create(voidTaskOf(entry)), context);
-      }
-    }
-    return foreignIds;
+    const removedIds = person.map(({ customerId }) => customerId);
+    const foreignIds: string[][] = [];
+    for (const { customerId } of await withCustomerEvents(services, person, context))
+      foreignIds.push(await settleRemoved({ settler, marks }, customerId, removedIds, context));
+    return new Set(foreignIds.flat());
   };
+}
+
+/**
+ * Settles the sales of one of the customers that are about to be removed. Returns the ids of its entries that belong to
+ * others, but cannot move.
+ */
+export async function settleRemoved(
+  { settler, marks }: { settler: SaleSettler; marks: Marks },
+  customerId: string,
+  removedIds: readonly string[],
+  context: CallContext,
+): Promise<string[]> {
+  const isRemoved = (step: Step) => removedIds.includes(step.customerId);
+  const blocked = await settler.settleSalesOf(customerId, {}, context);
+  for (const sale of blocked)
+    await settler.handOver(sale, sale.stepsIn?.filter((step) => !isRemoved(step)) ?? [], context);
+  const foreignIds: string[] = [];
+  for (const step of blocked.flatMap(({ stepsOut }) => stepsOut)) {
+    const entry = entriesOf(step.report, { customerId: step.customerId, nowMs: 0 })[0]!;
+    if (isRemoved(step)) foreignIds.push(entry.id);
+    else if (marks.areKept && placesOrder(entry))
+      await markFormerBuyer(marks, step.customerId, voidTaskOf(entry), context);
+  }
+  return foreignIds;
+}
+
+/**
+ * The removed customer's mark ends, so the former buyer needs one of its own. A person's removal gets here twice, because
+ * it ends with the removal of each customer.
+ */
+async function markFormerBuyer(
+  marks: Marks,
+  customerId: string,
+  wanted: TaskOf<'void'>,
+  context: CallContext,
+) {
+  const isWanted = ({ task }: Mark) =>
+    task.kind === 'void' &&
+    task.entryId === wanted.entryId &&
+    task.source === wanted.source &&
+    task.asOfMs === wanted.asOfMs;
+  if (!(await marks.openAt(customerId, context)).some(isWanted))
+    await marks.add(customerId, marks.create(wanted), context);
 }
 
 /** Returns the hidden customers that would have the marks of the customer's accounts at vendors. */

@@ -11,6 +11,7 @@ import type { ConsentCheck } from '../../features/profiles/appended-consents.js'
 import { withChecks } from '../../features/profiles/checked-writes.js';
 import { redactWithCopies } from '../../features/profiles/redact-copies.js';
 import { type PeekState, roomCheck } from '../../features/profiles/room-check.js';
+import { MarkedRemovals } from '../../features/reports/marked-removals.js';
 import { listOrders } from '../../features/reports/person-orders.js';
 import { settleBeforeRemoval } from '../../features/reports/settle-before-removal.js';
 import { sharedAddressCheck } from '../../features/reports/withdraw-at-address.js';
@@ -57,12 +58,20 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     sharedAddressCheck(deliveryParts),
     roomCheck(store, services.peek, people.profiles, people.services),
   ];
+  const removals = new MarkedRemovals({
+    local: store,
+    peek: services.peek,
+    remove: withRemovalCleanup(store, people),
+    settler,
+    services: people.services,
+  });
+  const writes = { append: removals.inOrder(store.append), write: removals.inOrder(store.write) };
   return {
     ...methodsOf(people, PEOPLE_CALLS),
     ...methodsOf(segments, SEGMENT_CALLS),
     ...methodsOf(writeKeys, WRITE_KEY_CALLS),
-    ...withChecks(store, writeChecks, people.services.clock, logger),
-    remove: withRemovalCleanup(store, people),
+    ...withChecks(writes, writeChecks, people.services.clock, logger),
+    remove: removals.remove,
     redact: (request, context) => redactWithCopies(redaction, request, context),
     removePerson: (request, context) =>
       people.removePerson(request, context, settleBeforeRemoval(people.services, settler)),

@@ -51,8 +51,10 @@ async function newSubscriber(where: 'down' | 'up'): Promise<string> {
     const record = hook(shopifyCustomer(serial, who.value, 'subscribed', fields));
     await shop.connect([record]);
     await shop.send(record);
-    const { personId } = await shop.node.store.getPerson({ who, aggregateType: 'customer' }, shop.context);
-    if (isDown(personId) === (where === 'down')) return personId;
+    const { personId } = await shop.cluster.patiently(() =>
+      shop.node.store.getPerson({ who, aggregateType: 'customer' }, shop.context),
+    );
+    if (personId !== '' && isDown(personId) === (where === 'down')) return personId;
   }
 }
 
@@ -138,7 +140,7 @@ it('removes a customer during the outage, and its mark with it', async () => {
   const { up } = await linkedPair();
   await shop.takeDown(shop.ordinaryPartition);
   await append(up, [no(2)]);
-  await shop.node.store.remove({ customerId: up, aggregateType: 'customer' }, shop.context);
+  await shop.node.store.remove({ customerId: up }, shop.context);
   await shop.rest();
   expect(await eventsOf(shop.node.store, up)).toEqual([]);
 });

@@ -77,6 +77,21 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
     expect(await ordersOf(latest)).toMatchObject([{ isDoubtful: false }]);
   });
 
+  it.for(['customer', 'person'])('names the order of a removed %s until it is voided', async (removed) => {
+    const [former, latest] = await halfMove();
+    if (removed === 'person') await connected.erase(latest);
+    else await connected.shop.client.remove((await connected.idOf({ email: latest }))!);
+    expect(await ordersOf(former)).toMatchObject([{ isDoubtful: true }]);
+    const { stdout } = await run('export', '--customer', (await connected.idOf({ email: former }))!);
+    expect(stdout.match(/"kind":"void"/g)).toHaveLength(1);
+    await expect
+      .poll(findings, PATIENTLY)
+      .toMatchObject([{ message: expect.stringContaining(`order ${number} of`) }]);
+    isRefused = false;
+    await expect.poll(() => sumsOf(former), PATIENTLY).toEqual([[0, 0]]);
+    await expect.poll(findings, PATIENTLY).toEqual([]);
+  });
+
   it("finishes the move of a charge to its order's buyer", async () => {
     const [payer, buyer] = newBuyers();
     isRefused = true;
