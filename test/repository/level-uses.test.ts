@@ -54,7 +54,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   partitionSplits: 2,
   personScans: 1,
   profiles: 3,
-  provisionalLinks: 3,
+  provisionalLinks: 4,
   readings: 1,
   readLeases: 1,
   refusedWrites: 2,

@@ -2,7 +2,7 @@
  * Gives a customer the opt-outs of its addresses when a consent or an address arrives after them:
  * docs/internals/decisions/0096-opt-outs-stay-with-the-address.md.
  */
-import type { CallContext } from '../../core/customer-store.js';
+import type { CallContext, WriteRequest } from '../../core/customer-store.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { addressesToCheck, addressIn, EMPTY_STATEMENT } from '../../core/shop/profile/address-opt-outs.js';
@@ -16,16 +16,29 @@ import { fieldOf, GIVEN } from '../../core/shop/profile/lists/list-history.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
 import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { isAddressId } from '../identity/identifiers.js';
-import { type ReadProfile, unlessModelFailure } from './profile-streams.js';
-import type { ProfileOutcome, ProfileRequest, ProfileWriter } from './profile-writer.js';
+import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 
-type Customer = Pick<ProfileRequest, 'customerId' | 'isImported'>;
+type Customer = Pick<WriteRequest, 'customerId' | 'isImported'>;
+
+/** The part of `ProfileWriter` that is used here. */
+interface Profiles {
+  readonly streams: ProfileStreams;
+  write(
+    request: Customer & {
+      statement: ProfileStatement;
+      isAccount: false;
+      isInherited: true;
+      metadata: object;
+    },
+    context: CallContext,
+  ): Promise<{ readonly doubts?: readonly ConsentDoubt[] }>;
+}
 
 export class InheritedOptOuts {
-  readonly #profiles: Pick<ProfileWriter, 'streams' | 'write'>;
+  readonly #profiles: Profiles;
   readonly #kept: AddressOptOuts;
 
-  constructor(profiles: Pick<ProfileWriter, 'streams' | 'write'>, kept: AddressOptOuts) {
+  constructor(profiles: Profiles, kept: AddressOptOuts) {
     this.#profiles = profiles;
     this.#kept = kept;
   }
@@ -39,7 +52,7 @@ export class InheritedOptOuts {
    * addresses that the statement brings.
    */
   async read(
-    { statement, givenAddress }: Pick<ProfileRequest, 'statement' | 'givenAddress'>,
+    { statement, givenAddress }: { statement: ProfileStatement; givenAddress?: string | undefined },
     own: ReadProfile,
     readOthers: () => Promise<readonly ReadProfile[]>,
     context: CallContext,
@@ -60,7 +73,7 @@ export class InheritedOptOuts {
   /** Ends the customer's consents that the opt-outs of its addresses defeat. Returns a doubt for each. */
   async apply(customer: Customer, context: CallContext): Promise<readonly ConsentDoubt[]> {
     if (!(await this.mayExist(context))) return [];
-    return (await this.#state(customer, EMPTY_STATEMENT, context))?.doubts ?? [];
+    return (await this.#state(customer, EMPTY_STATEMENT, context)) ?? [];
   }
 
   /**
@@ -134,13 +147,15 @@ export class InheritedOptOuts {
     }));
   }
 
+  /** Returns undefined if the model refuses the withdrawal. */
   #state(
     customer: Customer,
     statement: ProfileStatement,
     context: CallContext,
-  ): Promise<ProfileOutcome | undefined> {
+  ): Promise<readonly ConsentDoubt[] | undefined> {
     return this.#profiles
       .write({ ...customer, statement, isAccount: false, isInherited: true, metadata: RESTATED }, context)
+      .then(({ doubts = [] }) => doubts)
       .catch((thrown) => (isRuleError(thrown) ? undefined : unlessModelFailure(thrown)));
   }
 }

@@ -35,7 +35,7 @@ const CAUSES = {
   'withdrawal-stands':
     'These consents stay withdrawn, because the customer or its address has opted out, and no record shows a later decision. If the customer has agreed again, report that with `at`',
   'address-stays-listed':
-    'The address stays on mailing lists, because other customers have it too. To reach them, report the opt-out with `email` and without `customerId`. They keep these consents',
+    'The email address or phone number stays on mailing lists, because other customers have it too. To reach them, report the opt-out for each, or with `email` and without `customerId`. They keep these consents',
   'withdrawal-overridden':
     'These consents are in force despite a withdrawal, because a later record gives them without `at`. If that record only repeats an old answer, report the withdrawal again without a time, and send `at` with each consent',
   'consent-stands':

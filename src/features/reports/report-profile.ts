@@ -3,6 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
+import { channelOf } from '../../core/shop/profile/address-opt-outs.js';
 import {
   type ProfileDecision,
   type ProfileStatement,
@@ -13,7 +14,7 @@ import { isUnreachable } from '../find-customers-by-index.js';
 import { buyerAddressOf } from '../identity/node-people.js';
 import { forCustomer } from '../identity/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
-import { type FieldWarning, fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
+import { fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 import { SALE_WARNINGS, type SaleWarning } from './warnings.js';
@@ -89,7 +90,6 @@ export async function reportProfile(
   const address = optOutAddressOf(checked, customer);
   const holderId = result?.customerId ?? '';
   let warnings: SaleWarning[] = [];
-  let shared: FieldWarning[] = [];
   if (optOuts.length > 0 && address !== undefined) {
     const writeFor = (customerId: string, reaching: ProfileStatement) =>
       tryWrite({
@@ -99,14 +99,17 @@ export async function reportProfile(
       });
     const byAddress = { address, statement: { ...withdrawing, consents: optOuts }, holderId };
     warnings = await withdrawAtAddress(parts, byAddress, writeFor, context);
-  } else if (optOuts.length > 0 && holderId !== '' && imported === undefined) {
-    const purposes = optOuts.map(({ purpose }) => purpose);
-    shared = await warnOfSharedAddress(
-      parts,
-      { customerId: holderId, purposes, namesThem: !!checked.isCall },
-      context,
-    );
   }
+  // An opt-out from text messages by email address leaves out those who share only the phone number.
+  const purposes = optOuts.map(({ purpose }) => purpose).filter((one) => channelOf(one) !== address?.kind);
+  const shared =
+    purposes.length > 0 && holderId !== '' && imported === undefined
+      ? await warnOfSharedAddress(
+          parts,
+          { customerId: holderId, purposes, namesThem: !!checked.isCall },
+          context,
+        )
+      : [];
   if (unreached !== undefined) throw unreached;
   if (refusal !== undefined) throw withOutcome(refusal, 'the withdrawals that no rule refuses were stored');
   return withWarnings({ ...result!, warnings: [...shared, ...result!.warnings] }, warnings);

@@ -115,6 +115,26 @@ describe('an import', () => {
     expect(await subscribed()).toEqual([]);
   });
 
+  it('of opt-outs from text messages goes by the phone number, if that is the id', async () => {
+    const { shop, client } = await openShop(0);
+    const phone = '+4930123456';
+    const consents = { 'sms-marketing': { given: true, at: month(3) } };
+    const agree = (customerId: string, email: string) =>
+      client.report({ source: 'app', customerId, profile: { email, phone, consents } });
+    const optOut = (customerId: string) =>
+      shop.import(
+        JSON.stringify({ customerId, type: 'consent-withdrawn', data: { purpose: 'sms-marketing' } }),
+      );
+    await agree(CLEO, CLEO);
+    await agree('u-2', 'dan@example.com');
+    expect((await optOut(CLEO)).output).toMatch(/1 opt-out did not reach another customer.*u-2/);
+    const byEmail = { source: 'app', email: CLEO, profile: { consents: { 'sms-marketing': false } } };
+    expect(codesOf(await client.report(byEmail))).toEqual(['address-stays-listed']);
+    expect((await optOut('+49 30 123456')).output).toContain('stored for other customers');
+    expect(codesOf(await client.report(byEmail))).toEqual([]);
+    expect(codesOf(await agree('u-3', 'eve@example.com'))).toContain('withdrawal-stands');
+  });
+
   it('of an export does not bring back a yes from before an opt-out', async () => {
     const elsewhere = await openShop(0);
     await elsewhere.agree('u-9', month(3));

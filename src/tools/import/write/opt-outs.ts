@@ -1,8 +1,8 @@
 /**
  * Takes a file's opt-outs beyond the customers that its records were stored for.
  *
- * - A record whose id is an email address opts out *by address*. The node keeps that with the address, and passes it to all
- *   customers who have it, even if the record itself was dropped.
+ * - A record whose id is an email address opts out *by address*, and so does a phone number from text messages. The node
+ *   keeps that with the address, and passes it to all customers who have it, even if the record itself was dropped.
  * - Any other opt-out is *by id*, and the import warns if others keep the address on a list.
  * - The lines of an export may bring back a yes that is older than an opt-out, so the node weighs those customers.
  *
@@ -47,7 +47,7 @@ import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
 import type { Identities } from '../resolve/identity-calls.js';
 import { IndexLookup } from '../resolve/index-lookup.js';
-import { personOf } from '../resolve/person-record.js';
+import { PHONE_ID, personOf } from '../resolve/person-record.js';
 
 const CALLS_AT_ONCE_MAX = 32;
 /** Opt-outs that wait for one search of the index. */
@@ -89,8 +89,13 @@ const ENDED: Remark = {
 
 type Place = Pick<NumberedAppend, 'lineNumber' | 'customerId'>;
 
+interface Address {
+  readonly kind: Channel;
+  readonly value: string;
+}
+
 interface OptOut extends Place {
-  readonly address: { readonly kind: Channel; readonly value: string };
+  readonly address: Address;
   readonly purpose: string;
   /** Undefined for an opt-out by id. */
   readonly atMs?: number | undefined;
@@ -109,8 +114,8 @@ interface Parts {
 
 export class OptOuts {
   readonly #parts: Parts;
-  /** The records with a negative answer that the file names by an email address. */
-  readonly #addresses = new WeakMap<SourceRecord, string>();
+  /** The records with a negative answer that the file names by an address. */
+  readonly #addresses = new WeakMap<SourceRecord, Address>();
   /** The customers of an export that have a yes, with the first such line. */
   readonly #restored = new Map<string, number>();
   readonly #unsearched: OptOut[] = [];
@@ -123,8 +128,8 @@ export class OptOuts {
   /** Call it for each append while that has the file's customer id. */
   see(append: NumberedAppend): void {
     if (append.aggregate !== 'customer' || append.stored !== undefined || !saysNo(append)) return;
-    const address = normalEmail(append.customerId);
-    if (isEmail(address) && !isJunkEmail(address)) this.#addresses.set(append.record, address);
+    const address = addressOfId(append.customerId);
+    if (address !== undefined) this.#addresses.set(append.record, address);
   }
 
   /** Takes the appends of a record that a removal keeps out. */
@@ -180,9 +185,11 @@ export class OptOuts {
 
   /** The stream has the time of an undated opt-out by address, and the address of an opt-out by id. */
   #needsStream(append: NumberedAppend): boolean {
-    return this.#addresses.has(append.record)
-      ? this.#answersOf(append).some(({ atMs }) => atMs === undefined)
-      : personOf([append], '').email === '';
+    const isNamed = this.#addresses.has(append.record);
+    const person = personOf([append], '');
+    return this.#answersOf(append).some(
+      ({ purpose, atMs }) => (isNamed && atMs === undefined) || person[channelOf(purpose)] === '',
+    );
   }
 
   #answersOf(append: NumberedAppend) {
@@ -204,28 +211,28 @@ export class OptOuts {
    */
   #sort(append: NumberedAppend, written: readonly string[], stream: StoredStream | undefined): OptOut[] {
     const { lineNumber, customerId, record, row } = append;
-    const { email, phone, vendor } = personOf([append], '');
+    const person = personOf([append], '');
     const own = { state: Object(stream?.state) };
     const named = this.#addresses.get(record);
     const due: OptOut[] = [];
     for (const { purpose, isPlainNo, ...answer } of this.#answersOf(append)) {
-      // As in its webhooks, a vendor's opt-out from text messages belongs to the phone number.
-      const kind = named !== undefined && vendor === undefined ? 'email' : channelOf(purpose);
-      const value = (kind === 'email' ? (named ?? email) : phone) || addressIn(own, kind);
-      const optOut = { lineNumber, customerId, purpose, address: { kind, value } };
+      const kind = channelOf(purpose);
+      const optOut = { lineNumber, customerId, purpose };
       const isWritten = written.includes(purpose);
-      if (value === '') continue;
-      if (named === undefined || (isPlainNo && vendor !== undefined)) {
-        if (isWritten) this.#unsearched.push(optOut);
-        continue;
-      }
+      const isByAddress =
+        (named?.kind === 'email' || named?.kind === kind) && !(isPlainNo && person.vendor !== undefined);
+      // An opt-out from text messages by email address leaves out those who share only the phone number.
+      const listed = person[kind] || addressIn(own, kind);
+      if (isWritten && listed !== '' && !(isByAddress && named.kind === kind))
+        this.#unsearched.push({ ...optOut, address: { kind, value: listed } });
+      if (!isByAddress) continue;
       // The comparison has found that an undated answer is older than the customer's yes.
       if (answer.atMs === undefined && endsWithYes(purpose, stream?.events ?? [])) continue;
       const atMs = answer.atMs ?? firstStatedAtMs(append, purpose, stream?.events ?? []) ?? Date.now();
       const list = row && { ...row.list, asOfMs: this.#parts.asOfMs };
       const metadata = row ? { ...row.metadata, [LIST_FIELD]: list } : append.events[0]?.metadata;
       const isKnownOptOut = !isPlainNo || isWritten || answer.atMs !== undefined;
-      (isKnownOptOut ? due : this.#unsearched).push({ ...optOut, atMs, metadata });
+      (isKnownOptOut ? due : this.#unsearched).push({ ...optOut, address: named, atMs, metadata });
     }
     return due;
   }
@@ -279,6 +286,14 @@ export class OptOuts {
     if (answer === undefined) remarks.add(NOT_SEARCHED, place);
     for (const { type } of answer?.events ?? []) if (type === WITHDRAWN) remarks.add(ENDED, place);
   }
+}
+
+/** A customer number can begin with 0 too, so a phone number needs its country code. */
+function addressOfId(customerId: string): Address | undefined {
+  if (customerId.startsWith('+') && PHONE_ID.test(customerId))
+    return { kind: 'phone', value: normalPhone(customerId) };
+  const value = normalEmail(customerId);
+  return isEmail(value) && !isJunkEmail(value) ? { kind: 'email', value } : undefined;
 }
 
 function saysNo({ events, row }: NumberedAppend): boolean {
