@@ -8,6 +8,7 @@ const ADVICE = {
   unavailable: `the cluster was unavailable or overloaded, or a node stopped. Import ${IMPORT}`,
   rate: `the key was over its rate. Create it again with a higher --rate, and import ${IMPORT}`,
   unverified: `a node lacked the key or its signing secret. Import ${IMPORT}`,
+  revoked: `the key was revoked while they waited. If you still need the shop's data, import ${IMPORT}`,
   model: `the model's code failed. Mend the model, and import ${IMPORT}`,
   rejected: `the payload was unreadable, or its payment was unknown. Check the webhook's API version, and import ${IMPORT}`,
   'other-site': `their site is not the key's. If it is a copy of the shop, delete its webhooks there. If it is the shop, run \`ringfold write-key accept NAME ADDRESS\` (with --moved if it has a new address), make up for its deletions, and import ${IMPORT}`,

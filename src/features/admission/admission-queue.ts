@@ -19,7 +19,7 @@
  * - If every call at the head of a queue stalls, the queue advances by only 128 calls or about 1,000 messages a second,
  *   and by less on a busy node.
  * - Calls that have given up their places are bounded only by the ports' memory budget and by their deadlines.
- * - Rights and keys are checked before the queue, so a call that waits still runs after a revocation.
+ * - An account's rights are checked only before the queue, so a report that waits still runs after their revocation.
  */
 import type { AdmissionPlace } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -56,6 +56,8 @@ export interface AdmissionRequest {
   /** Is called only if the call has to wait. */
   sizeBytes(): number;
   isCancelled(): boolean;
+  /** Is called when a call that had to wait gets its turn. It refuses the call by throwing. */
+  checkAfterWait?(): Promise<void>;
 }
 
 type Refusal = 'deadline' | 'full' | 'cancelled' | 'stopping';
@@ -136,15 +138,17 @@ export class AdmissionQueue {
 
   /**
    * Runs `work` when its turn comes. It must put the place into the context of its steps.
-   * @throws RESOURCE_EXHAUSTED, CANCELLED or UNAVAILABLE without calling `work`; or as `work`
+   * @throws RESOURCE_EXHAUSTED, CANCELLED or UNAVAILABLE, or as `checkAfterWait`, without calling `work`; or as `work`
    */
   async run<Result>(
     request: AdmissionRequest,
     work: (place: AdmissionPlace) => Promise<Result>,
   ): Promise<Result> {
-    const call = this.#startsAtOnce(request) ? this.#start(request) : await this.#wait(request);
+    const mustWait = !this.#startsAtOnce(request);
+    const call = mustWait ? await this.#wait(request) : this.#start(request);
     let hasSucceeded = false;
     try {
+      if (mustWait && request.checkAfterWait !== undefined) await request.checkAfterWait();
       const result = await work({
         recordStep: () => this.#recordStep(call),
         waitForCustomer: () => this.#waitForCustomer(call),

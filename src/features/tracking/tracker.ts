@@ -79,7 +79,8 @@ export class Tracker {
    *
    * @param type undefined for a batch
    * @returns the rejections, by the index of their message
-   * @throws INVALID_ARGUMENT and REQUEST_TOO_LARGE for a bad batch, RESOURCE_EXHAUSTED, and the store's failures
+   * @throws INVALID_ARGUMENT and REQUEST_TOO_LARGE for a bad batch, RESOURCE_EXHAUSTED, UNAUTHENTICATED if the
+   *   key is revoked while the request waits, and the store's failures
    */
   async track(
     key: StoredKey,
@@ -103,7 +104,14 @@ export class Tracker {
     const envelope = { type, shared, isBrowser: key.isBrowser, receivedAtMs, skewMs };
     const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const rounds = Math.ceil(items / MESSAGES_AT_ONCE_MAX);
-    const request = { deadlineMs, items, rounds, sizeBytes, isCancelled };
+    const request = {
+      deadlineMs,
+      items,
+      rounds,
+      sizeBytes,
+      isCancelled,
+      checkAfterWait: () => keys.checkNotRevoked(key),
+    };
     const result = await admission.tracking.run(request, async (place) => {
       const context = {
         principal: `write-key:${key.name}`,

@@ -88,6 +88,16 @@ export class WriteKeys implements WriteKeyAdmin {
     return this.#lookUp(() => this.#byDigest.get(digest));
   }
 
+  /**
+   * Checks a key again after its call has waited. A webhook key that was created anew has the same digest, but its
+   * secret may have changed, so it counts as another key.
+   * @throws UNAUTHENTICATED, or UNAVAILABLE if the keys cannot be read
+   */
+  async checkNotRevoked(key: StoredKey): Promise<void> {
+    if ((await this.findAgain(key))?.createdAtMs !== key.createdAtMs)
+      throw new RingfoldError('UNAUTHENTICATED', 'the write key was revoked while the request waited');
+  }
+
   /** Returns undefined unless a webhook key has that name. @throws if the keys cannot be read */
   async findWebhook(name: string): Promise<StoredKey | undefined> {
     if (!NAME.test(name)) return undefined;

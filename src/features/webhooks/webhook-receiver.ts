@@ -124,7 +124,8 @@ export class WebhookReceiver {
 
   /**
    * Resolves when an admitted delivery is durable, or can never be stored and is listed.
-   * @throws a failure after which the vendor should send it again
+   * @throws UNAUTHENTICATED if the key is revoked while the delivery waits, or a failure after which the vendor should
+   *   send it again
    */
   async store(
     key: StoredKey,
@@ -143,6 +144,7 @@ export class WebhookReceiver {
       isRefusedLast: !isRepeated,
       sizeBytes: () => delivery.body.length,
       isCancelled: () => isRepeated && connection.destroyed,
+      checkAfterWait: () => keys.checkNotRevoked(key),
     };
     let hasStarted = false;
     try {
@@ -158,9 +160,10 @@ export class WebhookReceiver {
         return this.#write(received, connection, context);
       });
     } catch (thrown) {
-      if (!isRepeated) this.#recordLoss(received, 'unavailable');
+      const isRevoked = !hasStarted && RingfoldError.from(thrown).code === 'UNAUTHENTICATED';
+      if (!isRepeated) this.#recordLoss(received, isRevoked ? 'revoked' : 'unavailable');
       // A refused webhook is read only if it is lost, so that the operator can see which record is missing.
-      if (!hasStarted && !isRepeated) {
+      if (!hasStarted && !isRepeated && !isRevoked) {
         const reading = this.#readingOf(received);
         listNotices(
           keys,
