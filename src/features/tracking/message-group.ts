@@ -158,11 +158,12 @@ export class MessageGroup {
 
   async #read(messages: readonly unknown[], firstIndex: number): Promise<Item[]> {
     const canKeep = canKeepMessages(this.#parts);
+    const { shared, agent } = this.#envelope;
     const items: Item[] = [];
     for (const [at, sent] of messages.entries()) {
       const index = firstIndex + at;
       if (index > 0 && this.#slice.isOver) await this.#slice.next();
-      if (this.#key.dropsCrawlers && isFromCrawler(sent, this.#envelope.shared?.fields)) {
+      if (this.#key.dropsCrawlers && isFromCrawler(sent, shared?.fields, agent)) {
         this.#outcomes[index] = 'crawler';
         continue;
       }

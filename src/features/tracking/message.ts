@@ -1,5 +1,6 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
 import { EVENT_NAME } from '../../core/model/known-events.js';
+import type { AgentKind } from './crawlers.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
 import { Rejection } from './rejections.js';
 import { type Repaired, repairMessage } from './repair-message.js';
@@ -33,6 +34,8 @@ export interface Envelope {
   readonly type: MessageType | undefined;
   /** Holds the batch's `context`. */
   readonly shared: Repaired | undefined;
+  /** What the header `User-Agent` names. It is read only for a key that drops crawlers. */
+  readonly agent: AgentKind;
   readonly isBrowser: boolean;
   readonly receivedAtMs: number;
   /** The skew of the sender's clock. Undefined if the batch has no `sentAt`; each message's own is then used. */

@@ -22,7 +22,8 @@ import { Deadlines } from '../../ports/deadlines.js';
 import type { Metrics } from '../../ports/metrics.js';
 import type { AdmissionRequest } from '../admission/admission-queue.js';
 import type { AdmissionQueues } from '../admission/admission-queues.js';
-import { isCrawler } from './crawlers.js';
+import { agentKindOf, userAgentOf } from './crawlers.js';
+import { DroppedShares } from './dropped-shares.js';
 import { KeyRates } from './key-rate-limits.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { mentionedNames } from './mentioned-identifiers.js';
@@ -35,6 +36,7 @@ import { Rejection } from './rejections.js';
 import { type Repaired, repairFields } from './repair-message.js';
 import { SenderCache } from './sender-cache.js';
 import { TrackingMeters } from './tracking-meters.js';
+import { MOSTLY_DROPPED } from './warnings.js';
 import type { WriteKeys } from './write-keys.js';
 import type { StoredKey } from './write-keys-aggregate.js';
 
@@ -60,12 +62,14 @@ export class Tracker {
   readonly meters: TrackingMeters;
   readonly #parts: TrackerParts & GroupParts;
   readonly #rates: KeyRates;
+  readonly #droppedShares: DroppedShares;
   readonly #deadlines: Deadlines;
 
   constructor(parts: TrackerParts, deadlines = new Deadlines(parts.clock)) {
     this.#deadlines = deadlines;
     this.#parts = { ...parts, senders: new SenderCache() };
     this.#rates = new KeyRates(parts.clock);
+    this.#droppedShares = new DroppedShares(parts.clock);
     this.meters = new TrackingMeters(parts.metrics);
   }
 
@@ -91,9 +95,12 @@ export class Tracker {
   ): Promise<Map<number, Rejection>> {
     const { clock, keys, admission } = this.#parts;
     const messages = type === undefined ? messagesOf(body, key) : [body];
+    const agent = key.dropsCrawlers ? agentKindOf(userAgent) : 'visitor';
+    const hasUserAgent = (message: unknown) => userAgentOf(message, body) !== undefined;
     // This comes before the rate, so that a crawl does not use up the share of real visitors.
-    if (key.dropsCrawlers && isCrawler(userAgent)) {
+    if (agent === 'crawler' || (agent === 'program' && !messages.some(hasUserAgent))) {
       for (const _ of messages) this.meters.countMessage('crawler');
+      this.#recordDrops(key, messages.length, messages, body, userAgent);
       return new Map();
     }
     const items = Math.max(1, messages.length);
@@ -101,7 +108,7 @@ export class Tracker {
     const receivedAtMs = clock.nowMs();
     const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
     const shared = type === undefined ? sharedContextOf(body, messages.length) : undefined;
-    const envelope = { type, shared, isBrowser: key.isBrowser, receivedAtMs, skewMs };
+    const envelope = { type, shared, agent, isBrowser: key.isBrowser, receivedAtMs, skewMs };
     const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const rounds = Math.ceil(items / MESSAGES_AT_ONCE_MAX);
     const request = {
@@ -134,12 +141,29 @@ export class Tracker {
       this.meters.countMessage(outcome);
       if (outcome instanceof Rejection) rejections.set(index, outcome);
     }
+    if (key.dropsCrawlers) {
+      const dropped = messages.filter((_, index) => result.outcomes[index] === 'crawler');
+      this.#recordDrops(key, messages.length, dropped, body, userAgent);
+    }
     for (const [index, rejection] of [...rejections].slice(-TRACKING_LIMITS.noticesMax))
       keys.rejected.add(key.digest, rejection, messages[index]);
     for (const [, warning] of result.warnings) this.meters.countWarning(warning);
     for (const [index, warning] of result.warnings.slice(-TRACKING_LIMITS.noticesMax))
       keys.warnings.add(key.digest, warning, messages[index], withoutTraits(messages[index]));
     return rejections;
+  }
+
+  #recordDrops(
+    key: StoredKey,
+    messageCount: number,
+    dropped: readonly unknown[],
+    body: Fields,
+    header: string | undefined,
+  ): void {
+    if (!this.#droppedShares.record(key, messageCount, dropped.length)) return;
+    this.meters.countWarning(MOSTLY_DROPPED);
+    const shown = { 'User-Agent': header, context: { userAgent: userAgentOf(dropped[0], body) } };
+    this.#parts.keys.warnings.addOnce(key.digest, MOSTLY_DROPPED, shown);
   }
 
   #recordFaults(key: StoredKey, messages: readonly unknown[], { outcomes, faults }: GroupResult): void {

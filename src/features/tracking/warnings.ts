@@ -11,7 +11,8 @@ export interface Warning {
     | 'bad-field'
     | 'wrong-clock'
     | 'old-fact'
-    | 'maybe-repeated';
+    | 'maybe-repeated'
+    | 'mostly-dropped';
   readonly detail: string;
 }
 
@@ -26,6 +27,7 @@ export const USUAL_WARNINGS: readonly Warning['reason'][] = [
   'bad-products',
   'bad-field',
   'wrong-clock',
+  'mostly-dropped',
 ];
 
 export const CLOCK_CORRECTED: Warning = {
@@ -43,6 +45,12 @@ export const MAYBE_REPEATED: Warning = {
   reason: 'maybe-repeated',
   detail:
     'The device has sent too many anonymous messages since this one to search them all. If it was also sent before the login, it is stored twice.',
+};
+
+export const MOSTLY_DROPPED: Warning = {
+  reason: 'mostly-dropped',
+  detail:
+    "The key has dropped nearly all of its recent messages as those of crawlers. If a proxy sends them, let it pass the visitor's user agent in context.userAgent, or use a key without --drop-crawlers.",
 };
 
 export const OLD_MESSAGE: Warning = { reason: OLD_FACT.code, detail: OLD_FACT.message };
