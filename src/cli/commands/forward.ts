@@ -13,6 +13,8 @@ import { setAction } from '../session.js';
 
 interface ForwardOptions extends SelectionOptions {
   url: string;
+  destination?: string;
+  category?: string[];
   imported?: boolean;
   fromBeginning?: boolean;
   concurrency?: number;
@@ -32,10 +34,18 @@ export function addForwardCommand(program: Command, parts: ProgramParts): void {
       new Option('--segment <name>', 'send the persons who enter this segment').conflicts([
         'aggregate',
         'imported',
+        'destination',
+        'category',
       ]),
     )
     .option('--type <eventType>', 'only events of this type; may be repeated', collect)
     .option('--aggregate <type>', 'events of this aggregate; may be repeated (default: customer)', collect)
+    .option('--destination <name>', 'skip tracked messages whose integrations exclude this name')
+    .option(
+      '--category <name>',
+      'skip tracked messages that refuse this consent category; may be repeated',
+      collect,
+    )
     .option('--imported', 'also send imported events')
     .option('--from-beginning', 'start with the stored events, if the name is new')
     .option('--concurrency <count>', 'events that are sent at a time (default: 16)', parseCount)
@@ -74,6 +84,12 @@ async function run(
   checkConsumerName(name);
   refuseOptionsIn(options.url);
   const selection = selectionOf(options);
+  const { destination, category: categories = [] } = options;
+  if ([destination, ...categories].some((one) => one?.trim() === ''))
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      '--destination and --category need a name, as tracked messages spell it',
+    );
   // Loaded lazily, because other commands do not need the libraries for proxies.
   const { Receiver } = await import('../../tools/forward/receiver.js');
   const receiver = new Receiver(options.url, session.terminal.environment);
@@ -83,7 +99,16 @@ async function run(
     const { imported = false, retries = RETRIES, concurrency } = options;
     const from = options.fromBeginning ? 'beginning' : 'now';
     const client = await connectToNodes(session, connect);
-    const settings = { ...selection, name, from, imported, concurrency, retries } as const;
+    const settings = {
+      ...selection,
+      name,
+      destination,
+      categories,
+      from,
+      imported,
+      concurrency,
+      retries,
+    } as const;
     return await forward(session, client, receiver, settings).finally(() => client.close());
   } finally {
     receiver.close();

@@ -4,6 +4,16 @@ export const TRACKING_LIMITS = {
    * that is not enough, it is rejected as `too-large`.
    */
   messageBytesMax: 32 * 1024,
+  /**
+   * @limit tracking Size of the `integrations` and consent categories of a message or a batch, as they are stored. The
+   * message allows no destination, and the write key lists a warning.
+   */
+  choicesBytesMax: 8 * 1024,
+  /**
+   * @limit tracking Size of a batch's `integrations` and consent categories, times its messages. They allow no
+   * destination, and the write key lists a warning.
+   */
+  sharedChoicesBytesMax: 5 * 1024 * 1024,
   /** @limit tracking Size of a request's body, before and after decompression. Status 413. */
   bodyBytesMax: 500 * 1024,
   /**

@@ -18,6 +18,7 @@ import { anonymousAppendIds } from './anonymous-retries.js';
 import { isFromCrawler } from './crawlers.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
+import { optOutWarnings } from './opt-out-traits.js';
 import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
 import { Rejection } from './rejections.js';
@@ -359,7 +360,11 @@ export class MessageGroup {
       this.#outcomes[index] = receipt.written;
       if (tracked.order?.action === 'completed' && !item.isAddressRefused)
         await this.#parts.people.completeProfile(sender, recipient, context);
-      for (const warning of [...tracked.message.warnings, ...receipt.warnings])
+      for (const warning of [
+        ...tracked.message.warnings,
+        ...optOutWarnings(tracked.message),
+        ...receipt.warnings,
+      ])
         this.#warnings.push([index, warning]);
       if (receipt.written === 'stored') this.#warnIfOld(item);
     } catch (thrown) {

@@ -114,7 +114,7 @@ export class MessageWriter {
       ...recipient,
       statement: statementOf(traits, { ...message, occurredAtMs: asOfMs }),
       isAccount: message.userId !== undefined,
-      metadata: { source: TRACKING_SOURCE, messageId: message.messageId },
+      metadata: { source: TRACKING_SOURCE, messageId: message.messageId, ...message.choices },
       message: {
         appendId: this.appendIdOf(message),
         activity: { aggregateType: ACTIVITY, expected: ANY, events },
@@ -171,12 +171,14 @@ export class MessageWriter {
     }
   }
 
-  #eventOf({ messageId, context, occurredAtMs, name: type, data }: Message): ProposedEvent {
+  #eventOf({ messageId, context, choices, occurredAtMs, name: type, data }: Message): ProposedEvent {
     const browser = this.#isBrowser || undefined;
     return {
       type,
       data: utf8Bytes(JSON.stringify(data)),
-      metadata: utf8Bytes(JSON.stringify({ source: TRACKING_SOURCE, browser, messageId, context })),
+      metadata: utf8Bytes(
+        JSON.stringify({ source: TRACKING_SOURCE, browser, messageId, context, ...choices }),
+      ),
       occurredAtMs,
     };
   }

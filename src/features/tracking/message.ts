@@ -1,6 +1,8 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
 import { EVENT_NAME } from '../../core/model/known-events.js';
+import { type DestinationChoices, withSharedChoices } from '../../core/shop/destination-choices.js';
 import type { AgentKind } from './crawlers.js';
+import { choicesOfMessage, type SentChoices } from './message-choices.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
 import { Rejection } from './rejections.js';
 import { type Repaired, repairMessage } from './repair-message.js';
@@ -24,6 +26,7 @@ export interface Message extends MessageTime {
   /** The properties or traits. */
   readonly data: Fields;
   readonly context: Fields | undefined;
+  readonly choices: DestinationChoices;
   /** What was repaired or left out. */
   readonly warnings: readonly Warning[];
 }
@@ -34,6 +37,8 @@ export interface Envelope {
   readonly type: MessageType | undefined;
   /** Holds the batch's `context`. */
   readonly shared: Repaired | undefined;
+  /** The batch's `integrations` and consent categories. */
+  readonly sharedChoices: SentChoices | undefined;
   /** What the header `User-Agent` names. It is read only for a key that drops crawlers. */
   readonly agent: AgentKind;
   readonly isBrowser: boolean;
@@ -61,6 +66,7 @@ export function readMessage(given: unknown, envelope: Envelope): Message {
   const name = type === 'track' ? eventNameIn(sent, faults) : type;
   const data = dataOf(type, sent, context, faults);
   const warnings = warning === undefined ? [] : [warning];
+  const choices = choicesIn(given, envelope.sharedChoices, faults);
   if (faults.length > 0) warnings.push(badFields(faults));
   return {
     type,
@@ -71,11 +77,18 @@ export function readMessage(given: unknown, envelope: Envelope): Message {
     name,
     data,
     context: type === 'identify' && context !== undefined ? { ...context, traits: undefined } : context,
+    choices,
     occurredAtMs,
     statedAtMs,
     isAhead,
     warnings,
   };
+}
+
+function choicesIn(given: Fields, shared: SentChoices | undefined, faults: string[]): DestinationChoices {
+  const own = choicesOfMessage(given);
+  faults.push(...own.faults, ...(shared?.faults ?? []));
+  return shared === undefined ? own.choices : withSharedChoices(own.choices, shared.choices);
 }
 
 /**

@@ -40,11 +40,17 @@ export async function writeOrder(
   { message, order, appendId = parts.people.services.random.uuid(), ...recipient }: OrderRequest,
   context: CallContext,
 ): Promise<Pick<SaleOutcome, 'appended' | 'warnings'>> {
-  const { messageId, occurredAtMs } = message;
+  const { messageId, choices, occurredAtMs } = message;
   const orderLine = orderLineOf(order, message.data, canKeepMessages(parts));
   if (orderLine === undefined) return { appended: undefined, warnings: [] };
   const metadata = JSON.parse(
-    JSON.stringify({ source: TRACKING_SOURCE, messageId, context: message.context, ...orderLine.metadata }),
+    JSON.stringify({
+      source: TRACKING_SOURCE,
+      messageId,
+      context: message.context,
+      ...choices,
+      ...orderLine.metadata,
+    }),
   );
   const line = { ...orderLine, id: uuidText(appendId), metadata, occurredAtMs };
   const report: Report = {

@@ -28,6 +28,7 @@ import { KeyRates } from './key-rate-limits.js';
 import { TRACKING_LIMITS } from './limits.js';
 import { mentionedNames } from './mentioned-identifiers.js';
 import type { Envelope, Fields, MessageType } from './message.js';
+import { choicesOfBatch } from './message-choices.js';
 import { type GroupParts, type GroupResult, MessageGroup } from './message-group.js';
 import { skewOf } from './message-time.js';
 import type { WriterParts } from './message-writer.js';
@@ -108,7 +109,8 @@ export class Tracker {
     const receivedAtMs = clock.nowMs();
     const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
     const shared = type === undefined ? sharedContextOf(body, messages.length) : undefined;
-    const envelope = { type, shared, agent, isBrowser: key.isBrowser, receivedAtMs, skewMs };
+    const sharedChoices = type === undefined ? choicesOfBatch(body, items) : undefined;
+    const envelope = { type, shared, sharedChoices, agent, isBrowser: key.isBrowser, receivedAtMs, skewMs };
     const deadlineMs = clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
     const rounds = Math.ceil(items / MESSAGES_AT_ONCE_MAX);
     const request = {

@@ -12,6 +12,7 @@ export interface Warning {
     | 'wrong-clock'
     | 'old-fact'
     | 'maybe-repeated'
+    | 'opt-out-ignored'
     | 'mostly-dropped';
   readonly detail: string;
 }
@@ -27,6 +28,7 @@ export const USUAL_WARNINGS: readonly Warning['reason'][] = [
   'bad-products',
   'bad-field',
   'wrong-clock',
+  'opt-out-ignored',
   'mostly-dropped',
 ];
 
@@ -58,6 +60,13 @@ export const OLD_MESSAGE: Warning = { reason: OLD_FACT.code, detail: OLD_FACT.me
 /** @param faults each names a field, and says what has become of it */
 export function badFields(faults: readonly string[]): Warning {
   return { reason: 'bad-field', detail: `The message counts, but ${faults.join('; ')}` };
+}
+
+export function optOutIgnored(trait: string): Warning {
+  return {
+    reason: 'opt-out-ignored',
+    detail: `The trait ${trait} looks like an opt-out, but a trait changes no consent, so the person stays on mailing lists. Withdraw the consent with a profile report.`,
+  };
 }
 
 export function ledgerWarning(reason: SaleWarning): Warning {

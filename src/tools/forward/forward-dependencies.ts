@@ -5,6 +5,10 @@ import type { Sender } from './sender.js';
 
 export interface ForwardSettings extends Selection {
   readonly name: string;
+  /** The receiver's name in the `integrations` of tracked messages. */
+  readonly destination: string | undefined;
+  /** The consent categories that a tracked message must allow. */
+  readonly categories: readonly string[];
   readonly from: 'now' | 'beginning';
   readonly imported: boolean;
   readonly concurrency: number | undefined;

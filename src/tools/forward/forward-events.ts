@@ -1,6 +1,7 @@
 import { HandBackEvent, ParkEvent } from '../../client/consume/handler-errors.js';
 import type { Consumer, EventHandler } from '../../client/consume-types.js';
 import { currentMessage } from './current-message.js';
+import type { DestinationFilter } from './destination-filter.js';
 import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 import { RefusalCounts } from './refusal-counts.js';
 
@@ -11,21 +12,24 @@ const HANDLER_TIMEOUT_MS = 2 ** 31 - 1;
 export function forwardEvents(
   { client, sender, log, callOptions }: ForwardParts,
   settings: ForwardSettings,
+  filter: DestinationFilter,
 ): Consumer {
   const { name, segment, aggregates, eventTypes, from, imported, concurrency, retries } = settings;
   const { signal } = callOptions;
   const refusals = new RefusalCounts();
+  const handBackIfStopped = (thrown: unknown): never => {
+    throw signal.aborted ? new HandBackEvent() : thrown;
+  };
 
   const handle: EventHandler = async (event, attempt) => {
     if (segment !== undefined && segmentIn(event.data) !== segment) return;
+    if (!(await filter.allows(event).catch(handBackIfStopped))) return;
     const key = attempt.id;
     const compose = () => {
       attempt.signal.throwIfAborted();
       return currentMessage(client, { key, event, segment }, callOptions);
     };
-    const answer = await sender.send(compose).catch((thrown) => {
-      throw signal.aborted ? new HandBackEvent() : thrown;
-    });
+    const answer = await sender.send(compose).catch(handBackIfStopped);
     if (answer === undefined || answer.kind === 'accepted') return refusals.delete(key);
     if (refusals.add(key, answer.kind, sender.acceptedCount) <= retries) throw new Error(answer.text);
     refusals.delete(key);

@@ -3,7 +3,16 @@ import type { NoteWriter } from '../terminal/note-writer.js';
 
 const WARNING_INTERVAL_MS = 10_000;
 
-type Topic = 'event' | 'parking' | 'removal' | 'checkpoint' | 'throttle' | 'pause';
+type Topic =
+  | 'event'
+  | 'parking'
+  | 'removal'
+  | 'checkpoint'
+  | 'throttle'
+  | 'pause'
+  | 'skip'
+  | 'destination'
+  | 'category';
 
 /** A forwarder's remarks on stderr. */
 export class ForwardLog {
@@ -20,9 +29,9 @@ export class ForwardLog {
   }
 
   /** Drops the warning if its topic had one recently. */
-  warn(topic: Topic, text: string): void {
+  warn(topic: Topic, text: string, intervalMs = WARNING_INTERVAL_MS): void {
     const nowMs = performance.now();
-    if (nowMs - (this.#warnedAtMs.get(topic) ?? Number.NEGATIVE_INFINITY) < WARNING_INTERVAL_MS) return;
+    if (nowMs - (this.#warnedAtMs.get(topic) ?? Number.NEGATIVE_INFINITY) < intervalMs) return;
     this.#warnedAtMs.set(topic, nowMs);
     this.say(`warning: ${text}`);
   }

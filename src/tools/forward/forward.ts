@@ -13,6 +13,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { SEGMENT_VALUE } from '../../core/forwarder-state.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import type { Session } from '../terminal/session.js';
+import { DestinationFilter } from './destination-filter.js';
 import type { ForwardSettings } from './forward-dependencies.js';
 import { forwardEvents } from './forward-events.js';
 import { ForwardLog } from './forward-log.js';
@@ -45,11 +46,12 @@ export async function forward(
 
   // Look up any member to check that the segment exists. A misspelt one would look like one that nobody enters.
   if (segment !== undefined) await client.segments.member(segment, shared.customerId, callOptions);
+  const filter = await DestinationFilter.open(parts, settings);
   const removals = new RemovalFeed(parts, settings, shared);
   await removals.open();
   if (segment !== undefined && !(await shared.saveSegment(segment)))
     log.say(`The console cannot show the segment: the account lacks --write-value ${SEGMENT_VALUE}.`);
-  const consumer = forwardEvents(parts, settings);
+  const consumer = forwardEvents(parts, settings, filter);
   log.say(`Forwarding to ${receiver.name} as the consumer '${name}'.`);
   await Promise.all(
     [consumer.closed, removals.run()].map((work) => work.then(interrupt, (thrown) => stop.abort(thrown))),

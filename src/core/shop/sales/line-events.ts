@@ -1,4 +1,5 @@
 /** Adds metadata and times to a line's events, so that the ledger can later read the line back from them. */
+import { storedChoices } from '../destination-choices.js';
 import { amountOf, type Balance } from './balances.js';
 import { moneyEvent, orderIdOf } from './balancing-events.js';
 import type { Target } from './decision.js';
@@ -167,7 +168,7 @@ function ownMetadata(drafted: DraftLine, isQuoted: boolean): Metadata {
   const matches = isFinal ? decision.matches.slice(0, MATCHES_MAX).map(({ id }) => id) : [];
   const sameAs = [...new Set([...entry.sameAs, ...matches])].filter((id) => !stored?.sameAs.includes(id));
   return {
-    ...(isFirst ? line.metadata : evidenceIn(line.metadata)),
+    ...(isFirst ? line.metadata : { ...evidenceIn(line.metadata), ...storedChoices(line.metadata) }),
     ...(mentions.length > 0 && { description: mentions.map((number) => `order ${number}`).join(', ') }),
     ...(entry.source !== '' && { source: entry.source }),
     ...(sameAs.length > 0 && { [SAME_AS]: sameAs }),

@@ -13,11 +13,13 @@
  * - `site`: a hash of the site that has sent the order, for a WooCommerce key without `--shop`.
  * - `sumWithDispute` and `sumWithoutDispute`: the refunded sum in minor units, with and without a lost dispute that an
  *   import has added to it.
+ * - `integrations` and `consent`: the destinations that a tracked message allows.
  * - `sameAs` and `separateFrom`: the payments that this one is the same as, or separate from. An undated import or
  *   `--on-overlap` has decided that.
  */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
+import { storedChoices } from '../destination-choices.js';
 import { isKnownSource, sourceOf } from '../vendors.js';
 import { TRACKING_SOURCE } from '../write-keys.js';
 import { isDerivedId } from './derived-ids.js';
@@ -200,8 +202,12 @@ export function reportMetadataOf(
 }
 
 /** Returns the metadata of an event that repairs an entry's sums. */
-export function repairMetadataOf({ id, source }: LedgerEntry): Metadata {
-  return { ...(source !== '' && { source }), [REPORTED_FIELD]: { id, by: 'ledger' } };
+export function repairMetadataOf({ id, source, line }: LedgerEntry): Metadata {
+  return {
+    ...(source !== '' && { source }),
+    ...storedChoices(line.metadata),
+    [REPORTED_FIELD]: { id, by: 'ledger' },
+  };
 }
 
 /**

@@ -1,0 +1,151 @@
+/**
+ * A tracked message can say which destinations may get it, by their names and by consent categories. Its events keep
+ * these choices in their metadata, where a forwarder reads them. docs/reference/forward.md has the rules.
+ *
+ * The choices are stored beside the context and not in it, because a mask, a stage or a size limit often takes the
+ * context away. They hold only names and booleans, so a mask need not hide them. An unreadable choice counts as a
+ * refusal.
+ */
+import { TRACKING_SOURCE } from './write-keys.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+type Flags = Readonly<Record<string, boolean>>;
+
+export interface DestinationChoices {
+  /** By destination. `All` stands for those that are not named, and is true by default. */
+  readonly integrations?: Flags;
+  readonly consent?: ConsentChoices;
+}
+
+interface ConsentChoices {
+  /** Segment's form: a category that is missing is refused. */
+  readonly categoryPreferences?: Flags;
+  /** RudderStack's form: a category that is missing is allowed. */
+  readonly deniedConsentIds?: readonly string[];
+}
+
+export const NO_CHOICES: DestinationChoices = {};
+export const NO_DESTINATION: DestinationChoices = {
+  integrations: { All: false },
+  consent: { categoryPreferences: {} },
+};
+
+/**
+ * Reads the choices of a message or a batch, as it was sent.
+ * @param faults gets a text for each field that is unreadable
+ */
+export function readChoices({ integrations, context }: Fields, faults: string[]): DestinationChoices {
+  const { consent, consentManagement } = isFields(context) ? context : ({} as Fields);
+  if (integrations == null && consent == null && consentManagement == null) return NO_CHOICES;
+  const given = {
+    categoryPreferences: isFields(consent) ? consent.categoryPreferences : undefined,
+    deniedConsentIds: isFields(consentManagement) ? consentManagement.deniedConsentIds : undefined,
+  };
+  return choicesOf(readIntegrations(integrations, faults), readConsent(given, faults));
+}
+
+/** Adds a batch's choices to those of one of its messages, which take precedence. */
+export function withSharedChoices(own: DestinationChoices, shared: DestinationChoices): DestinationChoices {
+  if (shared === NO_CHOICES) return own;
+  return choicesOf({ ...shared.integrations, ...own.integrations }, { ...shared.consent, ...own.consent });
+}
+
+/** Returns the choices in an event's metadata. It returns none unless the event comes from a tracked message. */
+export function storedChoices(metadata: Fields = {}): DestinationChoices {
+  if (metadata.source !== TRACKING_SOURCE) return NO_CHOICES;
+  const { consent } = metadata;
+  // Earlier releases kept the categories only in the context.
+  const read = readChoices(metadata, []);
+  if (consent === undefined) return read;
+  // A redaction or a stage may have replaced the field.
+  return choicesOf(read.integrations, isFields(consent) ? readConsent(consent, []) : NO_DESTINATION.consent);
+}
+
+/** A name must be exact to allow a destination, as in Segment. It excludes one in any case of its letters. */
+export function excludesDestination({ integrations = {} }: DestinationChoices, name: string): boolean {
+  if (Object.hasOwn(integrations, name)) return !integrations[name];
+  return integrations.All === false || includesInAnyCase(refusedIn(integrations), name);
+}
+
+export function refusesCategory({ consent = {} }: DestinationChoices, category: string): boolean {
+  const { categoryPreferences: preferences, deniedConsentIds = [] } = consent;
+  if (preferences !== undefined && preferences[category] !== true) return true;
+  return includesInAnyCase(deniedConsentIds, category);
+}
+
+export function excludesSomeDestination({ integrations = {} }: DestinationChoices): boolean {
+  return refusedIn(integrations).length > 0;
+}
+
+export function refusesSomeCategory({ consent = {} }: DestinationChoices): boolean {
+  const { categoryPreferences: preferences, deniedConsentIds } = consent;
+  if (deniedConsentIds !== undefined) return true;
+  return preferences !== undefined && (refusedIn(preferences).length > 0 || isEmpty(preferences));
+}
+
+function readIntegrations(given: unknown, faults: string[]): Flags | undefined {
+  if (given == null) return undefined;
+  // An object holds a destination's settings, and allows it. It is not kept, because it may have personal data.
+  const flags = readFlags(given, 'integrations', (value) => value === true || isFields(value), faults);
+  if (flags === undefined) return NO_DESTINATION.integrations;
+  const { all, ...others } = flags;
+  return all === undefined ? flags : { ...others, All: all && others.All !== false };
+}
+
+function readConsent({ categoryPreferences, deniedConsentIds }: Fields, faults: string[]): ConsentChoices {
+  const denied = deniedConsentIds ?? [];
+  if (!Array.isArray(denied) || !denied.every((id) => typeof id === 'string' || typeof id === 'number')) {
+    faults.push(
+      'context.consentManagement.deniedConsentIds is not a list of names, and refuses all categories',
+    );
+    return { categoryPreferences: {} };
+  }
+  const ids = denied.filter((id) => id !== '').map((id) => String(id).toWellFormed());
+  const path = 'context.consent.categoryPreferences';
+  return {
+    ...(categoryPreferences != null && {
+      categoryPreferences: readFlags(categoryPreferences, path, (value) => value === true, faults) ?? {},
+    }),
+    ...(ids.length > 0 && { deniedConsentIds: ids }),
+  };
+}
+
+/** Returns undefined if `given` is no object. */
+function readFlags(
+  given: unknown,
+  path: string,
+  isYes: (value: unknown) => boolean,
+  faults: string[],
+): Flags | undefined {
+  // PHP writes an empty object as an empty list.
+  if (Array.isArray(given) && given.length === 0) return {};
+  if (!isFields(given)) {
+    faults.push(`${path} is not a JSON object, and allows nothing`);
+    return undefined;
+  }
+  const entries = Object.entries(given).filter(([name, value]) => value != null && name !== '__proto__');
+  if (entries.some(([, value]) => value !== false && !isYes(value)))
+    faults.push(`${path} has a value that is neither true nor false, and counts as false`);
+  return Object.fromEntries(entries.map(([name, value]) => [name.toWellFormed(), isYes(value)]));
+}
+
+function choicesOf(integrations: Flags = {}, consent: ConsentChoices = {}): DestinationChoices {
+  if (isEmpty(integrations) && isEmpty(consent)) return NO_CHOICES;
+  return { ...(!isEmpty(integrations) && { integrations }), ...(!isEmpty(consent) && { consent }) };
+}
+
+function refusedIn(flags: Flags): string[] {
+  return Object.keys(flags).filter((name) => !flags[name]);
+}
+
+function includesInAnyCase(names: readonly string[], name: string): boolean {
+  return names.some((one) => one.toLowerCase() === name.toLowerCase());
+}
+
+function isEmpty(fields: object): boolean {
+  return Object.keys(fields).length === 0;
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
