@@ -4,9 +4,9 @@ import { Columns } from '../../../../sources/columns.js';
 import { hasNeededColumns, isRecognised, type NamedMapping } from '../../../../sources/ready/index.js';
 import { missingColumnsHint } from '../../../../sources/ready/missing-columns-hint.js';
 import type { Line } from '../../../input/line-reader.js';
-import { type TableRecord, TableRecords } from './table-records.js';
+import { SEPARATORS, type TableRecord, TableRecords } from './table-records.js';
+import { hasWrappedHeader, wrappedRowsError } from './wrapped-rows.js';
 
-const SEPARATORS = [',', ';', '\t', '|'] as const;
 /** How many lines are searched for the header. Titles, dates and filters may come before it. */
 const LINES_ABOVE_MAX = 50;
 /** Columns of a table. Past this limit, the file is refused. */
@@ -63,6 +63,7 @@ export function layoutOf(
     const message = `${fileName}: it is HTML or XML. If it holds a table, open it in a spreadsheet program and save it as .xlsx or CSV`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
+  if (hasWrappedHeader(beginning)) throw wrappedRowsError(fileName);
   throw unknownTable(
     tables.map(({ records }) => records),
     mappings,

@@ -18,6 +18,7 @@ import type { Row } from '../rows/row-gatherer.js';
 import { TraitColumns } from '../rows/trait-columns.js';
 import { type Layout, layoutOf } from './detect-header.js';
 import { TableRecords } from './table-records.js';
+import { hasWrappedRows, wrappedRowsError } from './wrapped-rows.js';
 
 /**
  * @limit import Sample used to detect the formats of dates and numbers. The rest of the table is read with the same
@@ -50,12 +51,14 @@ export async function* readTable(
   if (sample.every(({ text }) => text.trim() === '')) return;
   const layout = layoutOf(sample, options.mappings, options.fileName);
   const { chosen, columns } = layout;
+  const body = sample.filter(({ number }) => number > layout.headerLine);
+  if (hasWrappedRows(body, layout.separator, columns, chosen.mapping))
+    throw wrappedRowsError(options.fileName);
   options.notes.header = headerOf(sample, layout);
   checkCustomerColumn(layout, options.fileName);
   const stated = options.spellingOf(chosen);
   const traitColumns =
     options.traits && new TraitColumns(options.traits, chosen, columns, stated, options.notes);
-  const body = sample.filter(({ number }) => number > layout.headerLine);
   const spelling = await spellingFor(layout, body, stated, traitColumns);
   const format: RowFormat = {
     isJson: false,

@@ -2,6 +2,8 @@ import Papa from 'papaparse';
 import type { Line } from '../../../input/line-reader.js';
 import { type QuoteScan, scanQuotes, withoutSpacesAroundQuotes } from './quotes.js';
 
+export const SEPARATORS = [',', ';', '\t', '|'] as const;
+
 /** A row of a table. Its cells may contain line breaks. */
 export interface TableRecord {
   /** The number of its first line, starting at 1. */
