@@ -4,19 +4,22 @@ import type { NamedMapping } from './ready/index.js';
 
 export const COLUMN_IN_KEY = /\{([^{}]+)\}/g;
 
+/** The columns in an event's type or key, such as `No` in `order-{No}`. */
+export function placeholdersIn(template: string): string[] {
+  return Array.from(template.matchAll(COLUMN_IN_KEY), ([, name]) => name!).filter((name) => name !== 'item');
+}
+
 /** All columns that a mapping names. */
 export function columnsOf(mapping: Mapping): Names[] {
-  const { customerId, rowsOf, events } = mapping;
+  const { customerId, rowsOf, revision, events } = mapping;
   const ofEvents = events.flatMap(({ type, key, time, timeOfDay, when = [], forEach }) => [
-    ...Array.from(`${type} ${key}`.matchAll(COLUMN_IN_KEY), ([, name]) => name!).filter(
-      (name) => name !== 'item',
-    ),
+    ...placeholdersIn(`${type} ${key}`),
     ...when.map(({ column }) => column),
     time,
     timeOfDay,
     forEach?.column,
   ]);
-  const named = [customerId, rowsOf, ...ofEvents, ...valuesOf(mapping).flatMap(columnsIn)];
+  const named = [customerId, rowsOf, revision, ...ofEvents, ...valuesOf(mapping).flatMap(columnsIn)];
   return named.filter((names) => names !== undefined);
 }
 
@@ -60,16 +63,16 @@ export function copiedColumnsOf(mapping: Mapping): string[] {
   });
 }
 
-function valuesOf({ metadata, events }: Mapping, withLists = true): Value[] {
+function valuesOf({ metadata, metadataColumn, events }: Mapping, withLists = true): Value[] {
   const withParts = (value: Value): Value[] => {
     if (typeof value === 'string') return [value];
     if ('firstOf' in value) return value.firstOf.flatMap(withParts);
     if ('list' in value) return withLists ? Object.values(value.list).flatMap(withParts) : [];
     return 'members' in value ? Object.values(value.members).flatMap(withParts) : [value];
   };
-  return [metadata, ...events.map(({ data }) => data)].flatMap((data) =>
-    Object.values(data).flatMap(withParts),
-  );
+  const listed = [metadata, ...events.map(({ data }) => data)].flatMap((data) => Object.values(data));
+  const whole = [metadataColumn, ...events.map(({ dataColumn }) => dataColumn)];
+  return [...listed.flatMap(withParts), ...whole.filter((column) => column !== undefined)];
 }
 
 function isAmount(value: Value): value is AmountValue {

@@ -23,10 +23,11 @@ export const SHORT_ROW: Remark = {
 
 /** Whether a mapping describes the current state of customers rather than a series of events. */
 export function isList({ aggregate, events }: Mapping): boolean {
-  const fits = ({ type, data }: MappedEvent) =>
-    type === 'registered'
+  const fits = ({ type, data, dataColumn }: MappedEvent) =>
+    dataColumn === undefined &&
+    (type === 'registered'
       ? Object.keys(data).every((field) => REGISTRATION_FIELDS.includes(field))
-      : LIST_TYPES.includes(type);
+      : LIST_TYPES.includes(type));
   const occursOnce = ({ type, key }: MappedEvent) =>
     type === 'registered' || (type === 'consent-given' && !key.includes('{'));
   return aggregate === 'customer' && events.every(fits) && events.some(occursOnce);

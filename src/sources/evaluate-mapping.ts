@@ -9,9 +9,10 @@ import { BadLine } from './bad-line.js';
 import { CellError, codeOf, EMAIL } from './cells.js';
 import type { Names } from './columns.js';
 import { parseDate } from './dates.js';
+import { metadataIn, withTextParsed } from './json-cells.js';
 import { labelOf, plainWord, yesOrNo } from './labels-and-booleans.js';
 import { type MappedRecord, parsed, sumOf } from './mapped-record.js';
-import type { AmountValue, CellKind, Condition, Per, Value } from './mapping.js';
+import type { AmountValue, CellKind, Condition, Mapping, Per, Value } from './mapping.js';
 import { checkAmount } from './mapping-warnings.js';
 import { moneyOf, priceOf, roundedMoneyOf } from './minor-units.js';
 import { fieldLeftOut, sideField } from './optional-fields.js';
@@ -37,6 +38,8 @@ export interface Scope {
   readonly sideField?: string;
   /** Reads as earlier versions did: they took an amount from the first row and dropped objects. */
   readonly isFormer?: boolean;
+  /** `"as": "json"` also parses a text in a JSON record. Webhooks keep the text, because the models of their keys expect it. */
+  readonly parsesJsonTexts?: boolean;
 }
 
 const PER_REMEDY =
@@ -102,6 +105,15 @@ export function evaluateAll(
   return fields;
 }
 
+/** Returns the metadata that a mapping gives to all events of a record. @throws BadLine */
+export function evaluateMetadata(
+  { metadata, metadataColumn }: Mapping,
+  scope: Scope,
+): Record<string, unknown> {
+  if (metadataColumn === undefined) return evaluateAll(metadata, scope);
+  return { ...metadataIn(scope.record, metadataColumn) };
+}
+
 /** Whether the record meets a condition. @throws BadLine if only some of its rows do */
 export function holds(condition: Condition, { record, perOf }: Scope): boolean {
   const cells = record.cells(condition.column);
@@ -123,8 +135,11 @@ export function holds(condition: Condition, { record, perOf }: Scope): boolean {
 
 const CONDITION_REMEDY = 'a condition of the mapping must hold for all rows of a record or for none';
 
-function cellValue({ record, isFormer }: Scope, names: Names, kind?: CellKind): unknown {
-  if (kind === 'json') return record.json(names) ?? record.first(names, (text) => cast(record, text, kind));
+function cellValue({ record, isFormer, parsesJsonTexts }: Scope, names: Names, kind?: CellKind): unknown {
+  if (kind === 'json') {
+    const json = parsesJsonTexts ? withTextParsed(record.json(names)) : record.json(names);
+    return json ?? record.first(names, (text) => cast(record, text, kind));
+  }
   if (kind === 'integer' || kind === 'number' || kind === 'boolean') {
     const remedy = kind === 'boolean' ? undefined : 'in the mapping, add them up with "sum"';
     return record.agreed(names, (text) => cast(record, text, kind), remedy);

@@ -1,8 +1,10 @@
 import { UNDATED_AT_MS } from '../core/undated-time.js';
+import { isSame } from '../lib/json/json-equality.js';
 import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
 import { COLUMN_IN_KEY } from './column-roles.js';
 import { evaluateAll, type Scope } from './evaluate-mapping.js';
+import { dataIn } from './json-cells.js';
 import { type KeyedEvent, keyPart } from './keyed-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
@@ -41,10 +43,13 @@ export function mappedEvent(event: MappedEvent, scope: Scope, aggregate: string)
   const readOtherTime =
     scope.optsOut && type === 'consent-withdrawn' ? () => optOutTime(event, record) : readTime;
   const occurredAt = isRegistration ? registrationTime(event, record) : readOtherTime();
+  if (key !== undefined && event.dataColumn !== undefined)
+    return { key, type, data: dataIn(record, event.dataColumn), ...(occurredAt && { occurredAt }) };
   const data = evaluateAll(event.data, scope, sideFields);
   if (key === undefined || (isChange && Object.keys(data).length === 0 && hasLeftOut(record)))
     return undefined;
-  return { key, type, data, formerData: () => formerDataOf(event, scope), ...(occurredAt && { occurredAt }) };
+  const formerData = () => formerDataOf(event, scope, sideFields, data);
+  return { key, type, data, formerData, ...(occurredAt && { occurredAt }) };
 }
 
 /** Replaces lone surrogates with U+FFFD. JSON can express them, but the store refuses them. */
@@ -89,9 +94,17 @@ function optOutTime(event: MappedEvent, record: MappedRecord): Date | undefined 
   return undefined;
 }
 
-function formerDataOf(event: MappedEvent, scope: Scope): unknown {
+function formerDataOf(
+  event: MappedEvent,
+  scope: Scope,
+  sideFields: readonly string[] | undefined,
+  data: object,
+): unknown {
+  const keepingTexts = { ...scope, parsesJsonTexts: false };
   try {
-    return evaluateAll(event.data, { ...scope, isFormer: true });
+    // Up to feature level 10, `"as": "json"` kept the text of a JSON record.
+    const withTexts = evaluateAll(event.data, keepingTexts, sideFields);
+    return isSame(withTexts, data) ? evaluateAll(event.data, { ...keepingTexts, isFormer: true }) : withTexts;
   } catch (thrown) {
     if (thrown instanceof BadLine) return undefined;
     throw thrown;

@@ -156,6 +156,16 @@ export class MappedRecord {
     return undefined;
   }
 
+  /** The first value of a column as the file has it. Unlike `text`, this changes no character. */
+  original(name: string): unknown {
+    const { rows, values } = this.#table;
+    if (values !== undefined) return this.json(name);
+    return this.columns
+      .placesOf(name)
+      .flatMap((place) => rows.map((row) => row[place]))
+      .find(Boolean);
+  }
+
   /** Reads an id, a zip or a phone number, whose digits must stay text. */
   code(names: Names): string {
     return this.first(names, codeOf) ?? '';

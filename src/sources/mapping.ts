@@ -85,6 +85,14 @@ const value: z.ZodType<Value> = z.lazy(() =>
   ),
 );
 
+const fields = z.record(z.string(), value);
+/** Values for each field, or the column that has them all. A union would hide which field is wrong. */
+const fieldsOrColumn = z.custom<string | Record<string, Value>>().transform((given, context) => {
+  const result = (typeof given === 'string' ? name : fields).safeParse(given);
+  for (const issue of result.error?.issues ?? []) context.addIssue({ ...issue });
+  return result.data ?? z.NEVER;
+});
+
 const event = z
   .strictObject({
     /** The event's type. A placeholder like `{event}` is replaced by the value in that column. */
@@ -99,14 +107,20 @@ const event = z
     when: z.array(condition).optional(),
     /** One event for each item of a list in a cell. */
     forEach: z.strictObject({ column: columns, separator: name.default(',') }).optional(),
-    data: z.record(z.string(), value),
+    data: fieldsOrColumn,
   })
   .refine(
     ({ time, timeOfDay }) => timeOfDay === undefined || time !== undefined,
     '"timeOfDay" needs "time", the column with the day',
-  );
+  )
+  .transform(({ data, ...others }) => ({
+    ...others,
+    data: typeof data === 'string' ? {} : data,
+    /** The column with the whole data. `data` is then empty. */
+    ...(typeof data === 'string' && { dataColumn: data }),
+  }));
 
-export const MAPPING = z.strictObject({
+const mapping = z.strictObject({
   /** Names for columns, each with the headers that it has in different files. */
   columns: z.record(z.string(), columns).default({}),
   /** The customer that the events belong to. */
@@ -114,6 +128,8 @@ export const MAPPING = z.strictObject({
   aggregate: name.default('customer'),
   /** Rows with the same value here form one record, wherever they are. A row without one continues the row above. */
   rowsOf: columns.optional(),
+  /** The column that numbers the events of each stream, in a dump of an event store. */
+  revision: columns.optional(),
   dates: z.enum(DATE_ORDERS).optional(),
   /** The decimal sign: `1,049.00` has a point, `1.049,00` a comma. */
   decimal: z.enum(DECIMAL_SIGNS).optional(),
@@ -121,9 +137,39 @@ export const MAPPING = z.strictObject({
   timeZone: name.optional(),
   /** The currency for amounts that do not name one. */
   currency: name.optional(),
-  metadata: z.record(z.string(), value).default({}),
-  events: z.array(event).min(1, 'there are none'),
+  metadata: fieldsOrColumn.default({}),
+  events: z.array(event),
 });
+
+/** Unlike a user's mapping, a ready one may list no events, because its `sales` hook can produce them all. */
+export const READY_MAPPING = mapping
+  .refine(
+    ({ revision, rowsOf }) => revision === undefined || rowsOf === undefined,
+    'with "revision", each row is a record: remove "rowsOf"',
+  )
+  .transform(({ metadata, ...others }) => ({
+    ...others,
+    metadata: typeof metadata === 'string' ? {} : metadata,
+    /** The column with the whole metadata. `metadata` is then empty. */
+    ...(typeof metadata === 'string' && { metadataColumn: metadata }),
+  }));
+
+export const MAPPING = READY_MAPPING.refine(({ events }) => events.length > 0, {
+  error: 'there are none',
+  path: ['events'],
+});
+
+export function takesWholeData({ events }: Mapping): boolean {
+  return events.some(({ dataColumn }) => dataColumn !== undefined);
+}
+
+/** Returns why a write key cannot have this mapping, if it cannot. */
+export function webhookProblemOf(mapping: Mapping): string | undefined {
+  if (mapping.revision !== undefined) return 'webhooks are stored as they arrive: remove "revision"';
+  if (takesWholeData(mapping) || mapping.metadataColumn !== undefined)
+    return 'only an import takes a column as the whole "data" or "metadata": list their fields';
+  return undefined;
+}
 
 export type Mapping = z.output<typeof MAPPING>;
 export type MappedEvent = Mapping['events'][number];

@@ -19,7 +19,7 @@ import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
 import { isList } from './customer-list-cells.js';
-import { evaluateAll, holds, type Item, type Scope } from './evaluate-mapping.js';
+import { evaluateMetadata, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
 import { plainWord, yesOrNo } from './labels-and-booleans.js';
@@ -59,7 +59,7 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
 }
 
 /** Returns an empty string for a record without a customer. @throws BadLine */
-function customerIdOf(record: MappedRecord, { mapping, sales }: NamedMapping): string {
+export function customerIdOf(record: MappedRecord, { mapping, sales }: NamedMapping): string {
   const remedy = 'a record belongs to one customer';
   const customerId = record.agreed(mapping.customerId, (text) => addressOrCode(codeOf(text)), remedy) ?? '';
   return customerId === sales?.guestId ? '' : customerId;
@@ -83,7 +83,7 @@ function eventsOf(scope: Scope, { mapping, sales }: NamedMapping): KeyedEvent[] 
   );
   const events = [...described, ...(sales?.eventsOf(record) ?? [])];
   if (events.length === 0) return events;
-  const common = evaluateAll(mapping.metadata, scope);
+  const common = evaluateMetadata(mapping, scope);
   if (common.customerNumber === sales?.guestId) delete common.customerNumber;
   return events.map((event) => {
     const metadata = { ...common, ...event.metadata };

@@ -10,7 +10,7 @@ import {
 } from '../../core/shop/write-keys.js';
 import { utf8Bytes } from '../../lib/binary/bytes.js';
 import { jsonPath } from '../../lib/json/json-path.js';
-import { MAPPING, type Mapping } from '../../sources/mapping.js';
+import { MAPPING, type Mapping, webhookProblemOf } from '../../sources/mapping.js';
 import { reportSchema } from '../reports/report-schema.js';
 import { WEBHOOK_LIMITS } from './limits.js';
 import type { DeliverySource } from './vendors/delivery.js';
@@ -71,6 +71,8 @@ function mappingOf(text: string): Mapping {
     throw invalidArgument('the mapping is not JSON');
   }
   const { data, error } = MAPPING.safeParse(json);
+  const problem = data && webhookProblemOf(data);
+  if (problem !== undefined) throw invalidArgument(`the mapping is wrong: ${problem}`);
   if (data !== undefined) return data;
   const { path, message } = error.issues[0]!;
   throw invalidArgument(`${jsonPath(['mapping', ...path])} is wrong: ${message}`);

@@ -7,7 +7,7 @@
  * must not change after a release. docs/internals/add-a-vendor.md shows how to add one.
  */
 import type { Columns, Names } from '../columns.js';
-import { MAPPING, type Mapping } from '../mapping.js';
+import { type Mapping, READY_MAPPING } from '../mapping.js';
 import { HUBSPOT_CONTACTS } from './hubspot-contacts.js';
 import { HUBSPOT_DEALS } from './hubspot-deals.js';
 import type { ReadyMapping, VendorHooks } from './ready-mapping.js';
@@ -46,9 +46,6 @@ const READY: Readonly<Record<string, ReadyMapping>> = {
 let parsed: readonly NamedMapping[] | undefined;
 
 export const READY_MAPPING_NAMES: readonly string[] = Object.keys(READY);
-
-/** Unlike a user's mapping, a ready one may list no events, because its `sales` hook can produce them all. */
-const READY_MAPPING = MAPPING.extend({ events: MAPPING.shape.events.element.array() });
 
 /**
  * A table with one of these columns has a row for each sale or ticket, even if it has all columns of a customer list.

@@ -1,6 +1,6 @@
 import type { RingfoldError } from '../../core/errors.js';
 import { shorten } from '../../lib/text/shorten.js';
-import type { SourceRecord } from './imported-append.js';
+import { placeOf, type SourceRecord } from './imported-append.js';
 
 /** A line that could not be imported. */
 export interface BadLineReport {
@@ -37,7 +37,7 @@ export class BadLines {
       this.#onRefused?.(report);
     }
     const shown = { ...report, text: shorten(report.text, TEXT_SHOWN_MAX) };
-    if (report.lineNumber < (this.#first?.lineNumber ?? Number.POSITIVE_INFINITY)) this.#first = shown;
+    if (this.#first === undefined || placeOf(report) < placeOf(this.#first)) this.#first = shown;
     if (!this.keepsGoing) return;
     // Sort the reports by line, because batches are answered in any order.
     this.#reports.push(shown);

@@ -6,7 +6,7 @@
  * Invariants:
  * - Importing a file again changes nothing, because each append id is derived from its line (append-ids.ts). These ids are a
  *   stored format.
- * - A customer's appends are written in the order of the file. Only corrections, the statements of list rows, and
+ * - A customer's appends are written in the order of the file, or of a dump's revisions. Only corrections, the statements of list rows, and
  *   repeated names and email addresses may be written later.
  * - A removed customer comes back only with a new record, or with `--on-removed restore`. If the whole person was
  *   removed, its older records stay out even with that option.
@@ -22,6 +22,7 @@ import type { InputSource } from '../input/input-source.js';
 import { askBuilds, watchingBuilds } from '../terminal/builds.js';
 import { BadLines } from './bad-lines.js';
 import type { WritePolicy } from './compare/comparison.js';
+import { DumpContinuity } from './compare/dump-continuity.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
 import { BATCH_DEADLINE_MS, type Connection, importStoreOf } from './import-store.js';
 import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './option-values.js';
@@ -201,6 +202,7 @@ export class FileImport {
     return {
       read,
       badLines,
+      continuity: new DumpContinuity(store, callOptions, compared.remarks),
       target: new ResolveStage(
         sender,
         { client, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },

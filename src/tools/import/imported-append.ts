@@ -50,10 +50,22 @@ export interface ImportedAppend extends Pick<AppendItem, 'customerId' | 'expecte
 /** The line, or the rows of a table, that produced one or more appends. Those appends share this object. */
 export interface SourceRecord {
   readonly rowCount: number;
+  /** Set in a dump that is sorted by revision, where line numbers do not show the order. */
+  sorted?: SortedPosition;
   /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
   movements?: (Movement & { readonly customerId: string })[];
   /** What the record has added to the summary's counts of customers. It is subtracted if the record is refused. */
   countedCustomers?: CountedCustomer[];
+}
+
+export interface SortedPosition {
+  /** The record's number in the order of the import. */
+  readonly place: number;
+  /** Its stream and revision in the store that it comes from. */
+  readonly streamNumber: number;
+  readonly revision: number;
+  /** False if several such streams may go to one customer. */
+  readonly isWholeStream: boolean;
 }
 
 /** A counter in the import's summary, and the digest under which a customer was counted in it. */
@@ -85,6 +97,11 @@ export interface NumberedAppend extends ImportedAppend {
   filteredEvents?: number;
   /** The warnings in the node's answer. */
   warnings?: readonly ReportWarning[];
+}
+
+/** Returns a number that ascends in the order in which the records of a file are imported. */
+export function placeOf({ lineNumber, record }: Pick<NumberedAppend, 'lineNumber' | 'record'>): number {
+  return record.sorted?.place ?? lineNumber;
 }
 
 export function recordOf(append: NumberedAppend): SourceRecord {

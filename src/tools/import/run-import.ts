@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { BadLines } from './bad-lines.js';
+import type { DumpContinuity } from './compare/dump-continuity.js';
 import type { LeftOutOrders } from './compare/sales/left-out-orders.js';
 import type { ImportTarget } from './import-target.js';
 import { AppendGrouper } from './read/append-grouper.js';
@@ -10,6 +11,7 @@ import type { ReadResult } from './read/read-result.js';
 export interface ImportParts {
   target: ImportTarget;
   leftOutOrders: LeftOutOrders;
+  continuity: DumpContinuity;
   read: ReadResult;
   badLines: BadLines;
 }
@@ -33,14 +35,16 @@ export async function runImport(options: FileOptions, parts: ImportParts): Promi
   }
 }
 
-/** Adds the appends to the target in file order. Stops at the first bad line, unless the import keeps going. */
+/** Adds the appends to the target in the order of the read stage. Stops at the first bad line, unless the import keeps going. */
 async function addAppends(options: FileOptions, parts: ImportParts): Promise<void> {
   const { target, read, badLines } = parts;
   const { tally, notes, times } = read;
   const grouper = new AppendGrouper();
   for await (const { items, lineCount } of readFile(options, notes)) {
+    if (notes.sortedBy !== undefined) await parts.continuity.check(items);
     for (const item of items) {
-      read.lines = item.lineNumber;
+      // The lines of a sorted dump come in any order, and would move the progress back and forth.
+      read.lines = notes.sortedBy === undefined ? item.lineNumber : lineCount;
       if (item instanceof LeftOut) {
         tally.leaveOut(item);
         await parts.leftOutOrders.add(item);

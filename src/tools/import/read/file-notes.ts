@@ -8,6 +8,8 @@ export class FileNotes {
   /** The workbook sheet that is read. `otherSheets` lists the remaining sheets that have cells. */
   sheet: string | undefined;
   otherSheets: readonly string[] = [];
+  /** The column with the revisions by which a dump is sorted. */
+  sortedBy: string | undefined;
   readonly columns = new ColumnUse();
   /** The lines taken from the input, including lines that were read ahead and are not imported yet. */
   linesRead = 0;

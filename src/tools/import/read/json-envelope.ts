@@ -11,10 +11,12 @@ export interface Envelope {
   readonly similarLists?: readonly string[];
 }
 
-/** The outermost fields that the user's own mapping reads. Both are empty without such a mapping. */
+/** The outermost fields that the user's own mapping reads. All are empty without such a mapping. */
 export interface MappedFields {
   /** The fields that name the customer. An object with one of them is a record. */
   readonly customer: readonly string[];
+  /** The fields in the types and keys of events, each with its alternative names. A record needs them. */
+  readonly identifying: readonly (readonly string[])[];
   readonly all: readonly string[];
 }
 
@@ -62,13 +64,13 @@ const TOKEN = /"([^"\\]*(?:\\.[^"\\]*)*)"?(\s*:)?|[{}[\]]/gs;
 
 /** Finds the array of records, if the text begins like an API response. The one with most of the mapping's fields wins. */
 export function envelopeOf(beginning: string, fields: MappedFields): Envelope | undefined {
-  if (!beginning.startsWith('{')) return undefined;
+  if (!beginning.startsWith('{')) return listOfPage(beginning, fields);
   const named = listWithKnownName(beginning, fields.customer);
   const lists = fields.customer.length === 0 ? [] : listsWithCustomers(beginning, fields);
   const most = Math.max(...lists.map(({ words }) => words.size));
   const best = lists.filter(({ words }) => words.size === most);
   const chosen = lists.find(({ field }) => field === named?.field) ?? best[0];
-  if (chosen === undefined) return named;
+  if (chosen === undefined) return named ?? listOfPage(beginning, fields);
   const similarLists = best.filter((list) => list !== chosen).map(({ field }) => field);
   return { field: chosen.field, depth: chosen.depth, similarLists };
 }
@@ -119,6 +121,45 @@ function listsWithCustomers(beginning: string, fields: MappedFields): MappedList
       return [];
   }
   return lists.filter(({ words }) => customer.some((word) => words.has(word)));
+}
+
+/**
+ * Finds the events in a page of a feed, or in the first of an array of pages. A page has an id and may name its stream, so it
+ * looks like a record. But only the items of its list have the fields for an event's type and key.
+ */
+function listOfPage(beginning: string, { customer, identifying }: MappedFields): Envelope | undefined {
+  const opening = /^(\[\s*)?\{/.exec(beginning);
+  if (opening === null || identifying.length === 0) return undefined;
+  const pageDepth = opening[1] === undefined ? 1 : 2;
+  const ofPage = new Set<string>();
+  const ofItems = new Map<string, Set<string>>();
+  let items: Set<string> | undefined;
+  let depth = 0;
+  let field = '';
+  for (const { 0: token, 1: name, 2: colon } of beginning.matchAll(TOKEN)) {
+    if (token === '{' || token === '[') {
+      if (depth++ !== pageDepth) continue;
+      items = token === '[' ? new Set() : undefined;
+      if (items !== undefined) ofItems.set(field, items);
+    } else if (name === undefined) {
+      if (--depth < pageDepth) break;
+    } else if (colon !== undefined && depth === pageDepth) {
+      field = name;
+      ofPage.add(plainWord(name));
+    } else if (colon !== undefined) {
+      // A mapping's `order_id` also reads `order.id`.
+      ofPage.add(plainWord(field + name));
+      if (depth === pageDepth + 2) items?.add(plainWord(name));
+    }
+  }
+  const hasAll = (words: ReadonlySet<string>, needed: readonly (readonly string[])[]) =>
+    needed.every((names) => names.some((name) => words.has(plainWord(name))));
+  if (hasAll(ofPage, identifying)) return undefined;
+  // The newest page of an Atom feed may be empty.
+  const list = [...ofItems].find(
+    ([name, words]) => hasAll(words, [customer, ...identifying]) || (name === 'entries' && words.size === 0),
+  );
+  return list && { field: list[0], depth: pageDepth };
 }
 
 function isInSingleRecord(path: readonly string[]): boolean {

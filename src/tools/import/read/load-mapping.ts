@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { similarName } from '../../../lib/text/similar-name.js';
 import { timeZone } from '../../../lib/time/time-zone.js';
 import { columnsOf } from '../../../sources/column-roles.js';
-import { MAPPING, type Mapping } from '../../../sources/mapping.js';
+import { MAPPING, type Mapping, webhookProblemOf } from '../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
 import { firstIssue } from '../../input/event-input.js';
 import { jsonFaultOf } from '../../input/json-syntax-error.js';
@@ -43,6 +43,8 @@ export async function loadWebhookMapping(path: string): Promise<Mapping> {
     throw invalid('webhooks use the ready mappings by themselves. --mapping takes a file for other topics');
   const { mapping } = await loadMapping(path);
   if (mapping.rowsOf !== undefined) throw invalid('each webhook is one record: remove "rowsOf"');
+  const problem = webhookProblemOf(mapping);
+  if (problem !== undefined) throw invalid(problem);
   if (mapping.timeZone !== undefined && timeZone(mapping.timeZone) === undefined)
     throw invalid(`there is no time zone ${mapping.timeZone}`);
   return mapping;

@@ -7,12 +7,14 @@
  * - The stage never calls a node. The same file and options give the same append ids, so a second import stores nothing
  *   twice.
  * - Every record yields appends, a `LeftOut` or a `RefusedLine`. The appends of one record are adjacent.
- * - Memory is bounded. Text is streamed, and rows that wait for their record spill to a temporary file. Only a workbook
- *   is loaded whole, up to a limit.
+ * - Records keep the order of the file, except in a dump of an event store, which is sorted by revision.
+ * - Memory is bounded. Text is streamed, and rows that wait for their record or for their turn in a dump spill
+ *   to a temporary file. Only a workbook is loaded whole, up to a limit.
  */
 import { RingfoldError } from '../../../core/errors.js';
 import { utf8Text } from '../../../lib/binary/bytes.js';
 import { BadLine } from '../../../sources/bad-line.js';
+import { placeholdersIn } from '../../../sources/column-roles.js';
 import { parseRecord } from '../../../sources/json-record.js';
 import { decompressed, isZip, peek } from '../../input/decompressed.js';
 import { LineDecoder } from '../../input/line-decoder.js';
@@ -132,13 +134,18 @@ function isRecord({ text }: Line): boolean {
 }
 
 function mappedFieldsOf({ named, customerId }: FileOptions): MappedFields {
-  if (named === undefined || named.vendor !== undefined) return { customer: [], all: [] };
+  if (named === undefined || named.vendor !== undefined) return { customer: [], identifying: [], all: [] };
   const { mapping, needs } = named;
   const outermost = (names: readonly string[]) =>
     names
       .flatMap((name) => (Object.hasOwn(mapping.columns, name) ? mapping.columns[name]! : name))
       .map((path) => path.split('.')[0]!);
-  return { customer: outermost([customerId ?? mapping.customerId].flat()), all: outermost(needs.flat()) };
+  const placeholders = mapping.events.flatMap(({ type, key }) => placeholdersIn(`${type} ${key}`));
+  return {
+    customer: outermost([customerId ?? mapping.customerId].flat()),
+    identifying: placeholders.map((name) => outermost([name])),
+    all: outermost(needs.flat()),
+  };
 }
 
 /** Refuses a file as a whole if none of its first records was meant as an event. */

@@ -1,4 +1,4 @@
-import type { NumberedAppend } from '../imported-append.js';
+import { type NumberedAppend, placeOf } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 const EVENTS_SHOWN_MAX = 10;
@@ -17,23 +17,25 @@ export interface PreviewedEvent {
 /** Counts the events that a dry run would have written, and keeps the first of them. */
 export class ImportPreview {
   customers = 0;
-  /** The first events, in file order. */
-  readonly #first: { lineNumber: number; event: PreviewedEvent }[] = [];
+  /** The first events, in the order of the import. */
+  readonly #first: { place: number; event: PreviewedEvent }[] = [];
   readonly #counts = new Map<string, number>();
   /** The sums by event type and currency, in minor units. */
   readonly #sums = new Map<string, number>();
   readonly #seen = new OccurrenceCounter();
 
-  add({ customerId, aggregate, events, lineNumber }: NumberedAppend): void {
+  add(append: NumberedAppend): void {
+    const { customerId, aggregate, events } = append;
+    const place = placeOf(append);
     if (this.#seen.next(digestOf(customerId)) === 1) this.customers++;
     for (const { type, data, occurredAt, metadata } of events) {
       if (this.#counts.size < TYPES_MAX || this.#counts.has(type)) {
         this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1);
       }
       this.#addSum(type, data);
-      // Insert by line number, because batches are answered in any order.
-      const place = this.#first.findLastIndex((other) => other.lineNumber <= lineNumber) + 1;
-      if (place === EVENTS_SHOWN_MAX) continue;
+      // Insert by place, because batches are answered in any order.
+      const at = this.#first.findLastIndex((other) => other.place <= place) + 1;
+      if (at === EVENTS_SHOWN_MAX) continue;
       const event = {
         customerId,
         ...(aggregate !== 'customer' && { aggregate }),
@@ -42,7 +44,7 @@ export class ImportPreview {
         data,
         ...(metadata !== undefined && { metadata }),
       };
-      this.#first.splice(place, 0, { lineNumber, event });
+      this.#first.splice(at, 0, { place, event });
       this.#first.splice(EVENTS_SHOWN_MAX);
     }
   }

@@ -13,10 +13,11 @@ export function stopError(stoppedAt: BadLineReport, fileName: string, totals: Im
   return new RingfoldError(error.code, message, { details, cause: error });
 }
 
-function outcomeBefore({ lineNumber, error }: BadLineReport, totals: ImportTotals): string {
+function outcomeBefore({ lineNumber, error, record }: BadLineReport, totals: ImportTotals): string {
   if (totals.doneEvents + totals.correctedEvents === 0) return 'Nothing was imported.';
   const after = totals.lines > lineNumber ? `, and perhaps some after it (up to ${totals.lines})` : '';
   const remedy = error.code === 'APPEND_ID_REUSED' ? 'Settle the conflict' : 'Correct the line';
+  if (record.sorted !== undefined) return `A part of the dump was imported. ${remedy} and ${AGAIN}`;
   return `The lines before it were imported${after}. ${remedy} and ${AGAIN}`;
 }
 

@@ -51,7 +51,10 @@ export function warningsOf({
       `${counted(mendedEvents, 'event')} had values that were converted to fit the model, first in line ${mended.lineNumber}: ${mended.repair}.`,
     backwards &&
       `${counted(backwardsCount, 'event')} happened earlier than a line above for the same customer, first in line ${backwards.lineNumber} (${backwards.customerId}). ` +
-        'The built-in model uses the time, not the order. For your own model, see docs/reference/models.md.',
+        'The built-in model uses the time, not the order. For your own model, see docs/reference/models.md.' +
+        (notes.mapping !== undefined && notes.sortedBy === undefined
+          ? ' If a column numbers the events, name it as "revision" in the mapping.'
+          : ''),
     future &&
       `${counted(futureCount, 'event')} have a time in the future, first in line ${future.lineNumber} (${future.customerId}).`,
     removedEvents > 0 &&

@@ -36,8 +36,9 @@ export interface Reconciliation {
 }
 
 export function reconciliationLines({ notes, tally }: Reconciliation): string[] {
-  const { mapping, sheet } = notes;
+  const { mapping, sheet, sortedBy } = notes;
   const chosen = [mapping ?? 'none', ...(sheet === undefined ? [] : [`sheet "${sheet}"`])];
+  if (sortedBy !== undefined) chosen.push(`sorted by "${sortedBy}"`);
   if (tally === undefined) return mapping === undefined ? [] : section('Mapping', [chosen]);
   const leftOut = [...tally.leftOut].map(([reason, { rowCount, firstLine, sums }]) => {
     const rows = `${numberText(rowCount)} ${rowCount === 1 ? 'row' : 'rows'} ${reason} (first in line ${firstLine})`;
@@ -66,6 +67,7 @@ export function reconciliationJson({ notes, tally, remarks }: Reconciliation): o
   return {
     mapping: notes.mapping ?? null,
     sheet: notes.sheet,
+    sortedBy: notes.sortedBy,
     ...(tally && {
       rows: {
         read: tally.rowsRead,

@@ -6,7 +6,7 @@ import { isEmail } from '../../../core/shop/email-address.js';
 import { plainNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
 import type { Person } from '../../../sources/person.js';
 import { type Occurrence, occurrenceIn } from '../../../sources/record-time.js';
-import type { NumberedAppend } from '../imported-append.js';
+import { type NumberedAppend, placeOf } from '../imported-append.js';
 
 /** The appends of one record of the file. */
 export interface PersonRecord {
@@ -114,10 +114,10 @@ export function isGuestId(customerId: string, { number, isIdChosen }: Person): b
   );
 }
 
-/** Whether a record begins after the given line of the file. False if there is no such line. */
+/** Whether a record comes after the given line, in the order of the import. False if there is no such line. */
 export function isAfter(
   [first]: readonly NumberedAppend[],
-  line: { lineNumber: number } | undefined,
+  line: Pick<NumberedAppend, 'lineNumber' | 'record'> | undefined,
 ): boolean {
-  return line !== undefined && first!.lineNumber > line.lineNumber;
+  return line !== undefined && placeOf(first!) > placeOf(line);
 }

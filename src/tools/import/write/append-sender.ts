@@ -97,7 +97,9 @@ export class AppendSender implements ImportTarget {
 
   #fail({ lineNumber, text, record }: NumberedAppend, error: RingfoldError): void {
     this.#badLines.add({ lineNumber, text, error, record });
-    if (!this.#badLines.keepsGoing) for (const lane of this.#lanes) lane.endBefore(lineNumber);
+    // In a sorted dump, earlier lines may be later revisions, so nothing more is sent.
+    if (!this.#badLines.keepsGoing)
+      for (const lane of this.#lanes) lane.endBefore(record.sorted ? 0 : lineNumber);
   }
 }
 

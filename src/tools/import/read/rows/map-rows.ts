@@ -6,7 +6,9 @@ import type { Names } from '../../../../sources/columns.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { ReadItem, ReadLines } from '../read-lines.js';
 import { AmountEvidence } from './detect-repeated-totals.js';
+import { DumpReader } from './dump-reader.js';
 import { type MapperOptions, RecordMapper, type RowFormat } from './record-mapper.js';
+import { mayReadDump, revisionColumnsOf } from './revision-columns.js';
 import { type GatheredRecord, type Row, RowGatherer } from './row-gatherer.js';
 import { runSplitter } from './split-repeated-records.js';
 
@@ -19,7 +21,7 @@ export interface TableChunk {
   readonly lineCount: number;
 }
 
-/** Maps the rows of a file. With `rowsOf`, no record is known to be complete before the file has ended. */
+/** Maps the rows of a file. With `rowsOf`, or in a dump of an event store, none is mapped before the file has ended. */
 export async function* mapRows(
   chunks: AsyncIterable<TableChunk>,
   format: RowFormat,
@@ -32,8 +34,38 @@ export async function* mapRows(
     yield* mapGathered(chunks, mapping.rowsOf, mapper, options);
     return;
   }
-  for await (const { rows, lineCount } of chunks)
-    yield { items: rows.flatMap((row) => mapper.itemsOf({ rows: [row], rowCount: 1 })), lineCount };
+  yield* mapSingleRows(chunks, mapper, options);
+}
+
+/** Maps a file in which each row is a record. The first row with a customer shows whether it is a dump. */
+async function* mapSingleRows(
+  chunks: AsyncIterable<TableChunk>,
+  mapper: RecordMapper,
+  options: MapperOptions,
+): AsyncGenerator<ReadLines> {
+  const { mapping } = options.chosen;
+  let mayBeDump = mayReadDump(options.chosen);
+  let dump: DumpReader | undefined;
+  const itemsOf = (row: Row) => {
+    const record = mayBeDump ? mapper.usableRecordOf(row) : undefined;
+    if (record?.cells(mapping.customerId) !== undefined) {
+      const columns = revisionColumnsOf(record, mapping);
+      dump = columns && new DumpReader(columns, mapper, options);
+      mayBeDump = false;
+    }
+    return dump?.add(row) ?? mapper.itemsOf({ rows: [row], rowCount: 1 });
+  };
+  let lineCount = 0;
+  try {
+    for await (const chunk of chunks) {
+      lineCount = chunk.lineCount;
+      const items = chunk.rows.flatMap(itemsOf);
+      yield { items, lineCount: dump === undefined ? lineCount : 0 };
+    }
+    if (dump !== undefined) yield* dump.end(lineCount);
+  } finally {
+    dump?.close();
+  }
 }
 
 async function* mapGathered(

@@ -3,7 +3,7 @@ import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history
 import type { ListRow } from '../../../../core/shop/profile/lists/list-row.js';
 import { COLUMN_IN_KEY } from '../../../../sources/column-roles.js';
 import { listCellsOf } from '../../../../sources/customer-list-cells.js';
-import { evaluateAll } from '../../../../sources/evaluate-mapping.js';
+import { evaluateMetadata } from '../../../../sources/evaluate-mapping.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { MappedEvent } from '../../../../sources/mapping.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
@@ -22,7 +22,7 @@ export function listAppend(
   const { aggregate } = mapping;
   const events = appends.flatMap((append) => append.events);
   const appendIds = appends.map(({ appendId }) => appendId);
-  const metadata = evaluateAll(mapping.metadata, { record });
+  const metadata = evaluateMetadata(mapping, { record, parsesJsonTexts: true });
   const appendId = ids.ofKey(aggregate, 'list');
   const row: ListRow = {
     list: {

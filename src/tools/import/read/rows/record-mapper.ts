@@ -66,6 +66,16 @@ export class RecordMapper {
     return new MappedRecord(this.#format.tableOf(rows), this.#options.spelling);
   }
 
+  /** Returns undefined for a row that `itemsOf` refuses without reading its cells. */
+  usableRecordOf(row: Row): MappedRecord | undefined {
+    try {
+      return this.#format.problemOf(row) === undefined ? this.recordOf([row]) : undefined;
+    } catch (thrown) {
+      if (!(thrown instanceof BadLine)) throw thrown;
+      return undefined;
+    }
+  }
+
   /**
    * Maps one record.
    * @param perOf says whether a column has an amount per row or per record, if the mapping does not
@@ -122,7 +132,10 @@ export class RecordMapper {
     if (chosen.hasLocalNumbers && !chosen.isIdChosen) given.remark(LOCAL_NUMBERS);
     const record = withUsableIds(given, chosen);
     const traits = this.#options.traitColumns?.read(table, record);
-    return { mapped: mapRecord({ record, perOf }, chosen, appendIds, traits), remarks: record.remarks };
+    return {
+      mapped: mapRecord({ record, perOf, parsesJsonTexts: true }, chosen, appendIds, traits),
+      remarks: record.remarks,
+    };
   }
 
   #recordColumnUse({ columns, rows, values }: RecordTable): void {

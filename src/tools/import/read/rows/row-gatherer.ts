@@ -95,14 +95,7 @@ export class RowGatherer {
   }
 
   #run(number: number): Run {
-    const spooled = JSON.parse(this.#spool.read(number)) as SpooledRow[];
-    return spooled.map(([lineNumber, text, cells, problem, isPartial]) => ({
-      lineNumber,
-      text,
-      cells,
-      problem,
-      isPartial,
-    }));
+    return (JSON.parse(this.#spool.read(number)) as SpooledRow[]).map(rowOf);
   }
 
   /** The records in the order of their first rows. */
@@ -148,7 +141,11 @@ export class RowGatherer {
   }
 }
 
-function spooledRow({ lineNumber, text, cells, problem, isPartial }: Row): SpooledRow {
+export function rowOf([lineNumber, text, cells, problem, isPartial]: SpooledRow): Row {
+  return { lineNumber, text, cells, problem, isPartial };
+}
+
+export function spooledRow({ lineNumber, text, cells, problem, isPartial }: Row): SpooledRow {
   return problem === undefined
     ? [lineNumber, text, cells]
     : [lineNumber, text, cells, problem, isPartial ?? false];

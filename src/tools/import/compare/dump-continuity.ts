@@ -1,0 +1,83 @@
+import type { AppendCheck, CallOptions, StreamHead } from '../../../client/types.js';
+import { counted } from '../../../lib/text/printable.js';
+import type { Remark } from '../../../sources/remark.js';
+import { type ImportStore, unlessRefused } from '../import-store.js';
+import type { NumberedAppend, SortedPosition } from '../imported-append.js';
+import { LeftOut, type ReadItem, RefusedLine } from '../read/read-lines.js';
+import type { Remarks } from '../report/remarks.js';
+
+const BEGINS_LATE: Remark = {
+  code: 'stream-begins-late',
+  text: (count) =>
+    `The earlier revisions of ${counted(count, 'stream')} are neither in the file nor stored. If they are in another file, import the oldest file first, or all as one: a later import appends its events at the end.`,
+};
+
+const OUT_OF_ORDER: Remark = {
+  code: 'stream-out-of-order',
+  text: (count) =>
+    `In ${counted(count, 'stream')}, new events follow stored events that do not precede them in the dump. If those are later revisions, the order is wrong: remove these customers, and import the whole dump as one file with a new --source.`,
+};
+
+/** What the checks have shown about a stream of the dump. */
+interface Progress {
+  readonly lastRevision: number;
+  /** Whether one of its events was not stored yet. */
+  readonly hasNew: boolean;
+}
+
+/**
+ * Warns if the streams of a dump do not continue the stored ones. Sorting orders only one file, and events can only be
+ * appended, so files that come in the wrong order cannot be put right.
+ */
+export class DumpContinuity {
+  readonly #store: ImportStore;
+  readonly #callOptions: CallOptions;
+  readonly #remarks: Remarks;
+  /** By stream number; `settled` if there is nothing more to find. The limit of a sorted dump bounds it. */
+  readonly #progress = new Map<number, Progress | 'settled'>();
+
+  constructor(store: ImportStore, callOptions: CallOptions, remarks: Remarks) {
+    this.#store = store;
+    this.#callOptions = callOptions;
+    this.#remarks = remarks;
+  }
+
+  /** Call it before the items are sent. */
+  async check(items: readonly ReadItem[]): Promise<void> {
+    const appends = items.filter((item) => this.#needsCheck(item));
+    if (appends.length === 0) return;
+    const checks = await this.#store.checkAppends(appends, this.#callOptions).catch(unlessRefused);
+    for (const [at, check] of checks?.entries() ?? []) this.#judge(appends[at]!, check);
+  }
+
+  #needsCheck(item: ReadItem): item is NumberedAppend {
+    if (item instanceof LeftOut || item instanceof RefusedLine || item.record.sorted === undefined)
+      return false;
+    // The built-in customer orders its events by time, and may be stored under another id.
+    return item.aggregate !== 'customer' && this.#progress.get(item.record.sorted.streamNumber) !== 'settled';
+  }
+
+  #judge(append: NumberedAppend, check: AppendCheck): void {
+    const sorted = append.record.sorted!;
+    const { streamNumber, revision } = sorted;
+    const progress = this.#progress.get(streamNumber);
+    // A repeat within the file may have been stored by this very import.
+    if (progress === 'settled' || progress?.lastRevision === revision || check.status === 'refused') return;
+    const isNew = check.status === 'new';
+    let remark: Remark | undefined;
+    if (progress === undefined && isNew) remark = remarkOnStart(sorted, check.head);
+    else if (progress?.hasNew && check.status === 'stored') remark = OUT_OF_ORDER;
+    if (remark !== undefined) this.#remarks.add(remark, append);
+    const isSettled = remark !== undefined || (isNew && check.head.status !== 'found');
+    const hasNew = isNew || progress?.hasNew === true;
+    this.#progress.set(streamNumber, isSettled ? 'settled' : { lastRevision: revision, hasNew });
+  }
+}
+
+/** Compares the first revision that the file has of a stream with the number of stored events. */
+function remarkOnStart({ revision, isWholeStream }: SortedPosition, head: StreamHead): Remark | undefined {
+  const storedCount = Number(head.revision ?? -1n) + 1;
+  // Some stores count from 0 and others from 1, so the revision may equal the count or exceed it by one.
+  if (revision > storedCount + 1) return BEGINS_LATE;
+  return isWholeStream && head.status === 'found' && revision < storedCount ? OUT_OF_ORDER : undefined;
+}

@@ -1,0 +1,124 @@
+import { RingfoldError } from '../../../../core/errors.js';
+import { type Row, rowOf, spooledRow } from './row-gatherer.js';
+import { Spool } from './spool.js';
+
+/**
+ * Each record takes about 50 bytes of memory, and each stream about 100 more.
+ * @limit import Records in a dump that is sorted by revision. The file is refused before anything is stored. Split it by
+ * stream, or into parts with ascending revisions.
+ */
+const SORTED_RECORDS_MAX = 5_000_000;
+const NO_STREAM = -1;
+
+/** Where an event was in the store that it comes from. */
+export interface SourcePosition {
+  readonly stream: string;
+  readonly revision: number;
+}
+
+export interface SortedRow {
+  readonly row: Row;
+  /** Undefined for a row of no stream. */
+  readonly position: { readonly streamNumber: number; readonly revision: number } | undefined;
+  /** The revision of the row before it in its stream. */
+  readonly previousRevision: number | undefined;
+}
+
+/**
+ * Sorts the rows of each stream by revision. They only swap places among themselves, so a file that is in order stays as
+ * it is, and so do rows with equal revisions. The rows wait in a spool.
+ */
+export class RevisionSorter {
+  readonly #recordsMax: number;
+  readonly #spool = new Spool();
+  readonly #streamNumbers = new Map<string, number>();
+  /** The stream number and the revision of each row. */
+  readonly #streams: number[] = [];
+  readonly #revisions: number[] = [];
+  /** The indexes of the rows, by stream and then by revision. */
+  #sorted: Uint32Array | undefined;
+
+  constructor(recordsMax = SORTED_RECORDS_MAX) {
+    this.#recordsMax = recordsMax;
+  }
+
+  get size(): number {
+    return this.#streams.length;
+  }
+
+  /** @throws INVALID_ARGUMENT past the limit */
+  add(row: Row, position: SourcePosition | undefined): void {
+    if (this.#streams.length === this.#recordsMax) {
+      const message = `the file has more than ${this.#recordsMax.toLocaleString('en-US')} records, too many to sort by revision. Split it by stream, or into parts with ascending revisions`;
+      throw new RingfoldError('INVALID_ARGUMENT', message);
+    }
+    this.#spool.add(JSON.stringify(spooledRow(row)));
+    this.#streams.push(position === undefined ? NO_STREAM : this.#numberOf(position.stream));
+    this.#revisions.push(position?.revision ?? 0);
+  }
+
+  /** Yields the pairs of rows that have the same stream and revision. */
+  *ties(): Generator<[Row, Row]> {
+    const sorted = this.#sort();
+    for (let at = 1; at < sorted.length; at++) {
+      const [before, index] = [sorted[at - 1]!, sorted[at]!];
+      if (this.#isSameStream(before, index) && this.#revisions[before] === this.#revisions[index])
+        yield [this.#rowAt(before), this.#rowAt(index)];
+    }
+  }
+
+  *inRevisionOrder(): Generator<SortedRow> {
+    const sorted = this.#sort();
+    /** For each stream, the place in `sorted` of its next row. */
+    const next = new Uint32Array(this.#streamNumbers.size);
+    for (let at = sorted.length - 1; at >= 0; at--) {
+      const stream = this.#streams[sorted[at]!]!;
+      if (stream !== NO_STREAM) next[stream] = at;
+    }
+    for (const [slot, streamNumber] of this.#streams.entries()) {
+      if (streamNumber === NO_STREAM) {
+        yield { row: this.#rowAt(slot), position: undefined, previousRevision: undefined };
+        continue;
+      }
+      const at = next[streamNumber]!++;
+      const [before, index] = [sorted[at - 1], sorted[at]!];
+      const hasPrevious = before !== undefined && this.#isSameStream(before, index);
+      yield {
+        row: this.#rowAt(index),
+        position: { streamNumber, revision: this.#revisions[index]! },
+        previousRevision: hasPrevious ? this.#revisions[before] : undefined,
+      };
+    }
+  }
+
+  *inFileOrder(): Generator<SortedRow> {
+    for (const index of this.#streams.keys())
+      yield { row: this.#rowAt(index), position: undefined, previousRevision: undefined };
+  }
+
+  close(): void {
+    this.#spool.close();
+  }
+
+  #sort(): Uint32Array {
+    const [streams, revisions] = [this.#streams, this.#revisions];
+    this.#sorted ??= Uint32Array.from(streams.keys()).sort(
+      (a, b) => streams[a]! - streams[b]! || revisions[a]! - revisions[b]! || a - b,
+    );
+    return this.#sorted;
+  }
+
+  #isSameStream(one: number, other: number): boolean {
+    return this.#streams[one] !== NO_STREAM && this.#streams[one] === this.#streams[other];
+  }
+
+  #numberOf(stream: string): number {
+    const number = this.#streamNumbers.get(stream) ?? this.#streamNumbers.size;
+    if (number === this.#streamNumbers.size) this.#streamNumbers.set(stream, number);
+    return number;
+  }
+
+  #rowAt(index: number): Row {
+    return rowOf(JSON.parse(this.#spool.read(index)));
+  }
+}
