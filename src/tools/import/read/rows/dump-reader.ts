@@ -23,6 +23,12 @@ const revisionsUnusable = (column: string): Remark => ({
     `Column "${column}" does not number the events of each stream, so they keep the order of the file. If another column does, name it as "revision" in the mapping.`,
 });
 
+const TOO_MANY_TO_SORT: Remark = {
+  code: 'too-many-to-sort',
+  text: () =>
+    'The file has too many records to sort by revision, so its events keep the order of the file. If that is not the order of their revisions, split the file by stream.',
+};
+
 const REVISION_SHARED: Remark = {
   code: 'revision-shared',
   text: (count) =>
@@ -68,9 +74,24 @@ export class DumpReader {
     }
   }
 
+  /** Whether more rows would be too many, for a mapping that earlier releases read in files of any size. */
+  mustGiveUpBefore(rowCount: number): boolean {
+    const isReleasedForm = this.#columns.isGuessed && !takesWholeData(this.#options.chosen.mapping);
+    return isReleasedForm && !this.#sorter.hasRoomFor(rowCount);
+  }
+
+  /** Maps the rows that were kept, in the order of the file. The caller maps the rest of the file. */
+  giveUp(lineCount: number): Generator<ReadLines> {
+    this.#options.notes.remarks.add(TOO_MANY_TO_SORT, { lineNumber: lineCount, customerId: '' });
+    return this.#mapKept(lineCount, false);
+  }
+
   /** Maps the rows that were kept. @param lineCount the lines of the whole file */
-  *end(lineCount: number): Generator<ReadLines> {
-    const isSorted = this.#checkRevisions();
+  end(lineCount: number): Generator<ReadLines> {
+    return this.#mapKept(lineCount, this.#checkRevisions());
+  }
+
+  *#mapKept(lineCount: number, isSorted: boolean): Generator<ReadLines> {
     let items: ReadItem[] = [];
     let place = 0;
     let length = 0;
