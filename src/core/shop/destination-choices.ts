@@ -61,16 +61,16 @@ export function storedChoices(metadata: Fields = {}): DestinationChoices {
   return choicesOf(read.integrations, isFields(consent) ? readConsent(consent, []) : NO_DESTINATION.consent);
 }
 
-/** A name must be exact to allow a destination, as in Segment. It excludes one in any case of its letters. */
+/** A name must be exact to allow a destination, as in Segment. It excludes one whatever its case, spaces and punctuation. */
 export function excludesDestination({ integrations = {} }: DestinationChoices, name: string): boolean {
   if (Object.hasOwn(integrations, name)) return !integrations[name];
-  return integrations.All === false || includesInAnyCase(refusedIn(integrations), name);
+  return integrations.All === false || includesInAnySpelling(refusedIn(integrations), name);
 }
 
 export function refusesCategory({ consent = {} }: DestinationChoices, category: string): boolean {
   const { categoryPreferences: preferences, deniedConsentIds = [] } = consent;
   if (preferences !== undefined && preferences[category] !== true) return true;
-  return includesInAnyCase(deniedConsentIds, category);
+  return includesInAnySpelling(deniedConsentIds, category);
 }
 
 export function excludesSomeDestination({ integrations = {} }: DestinationChoices): boolean {
@@ -138,8 +138,9 @@ function refusedIn(flags: Flags): string[] {
   return Object.keys(flags).filter((name) => !flags[name]);
 }
 
-function includesInAnyCase(names: readonly string[], name: string): boolean {
-  return names.some((one) => one.toLowerCase() === name.toLowerCase());
+function includesInAnySpelling(names: readonly string[], name: string): boolean {
+  const plain = (text: string) => text.toLowerCase().replace(/[\s\p{P}]/gu, '');
+  return names.some((one) => plain(one) === plain(name));
 }
 
 function isEmpty(fields: object): boolean {

@@ -50,9 +50,9 @@ export async function openShop(shared = 2) {
       await writeFile(path, JSON.stringify(MAPPINGS[mapping]));
       return await shop.import(text, '--mapping', path, ...words);
     },
-    /** Returns the customers on the mailing list. */
+    /** Returns the persons on the mailing list. */
     async subscribed(): Promise<string[]> {
-      return (await membersOf(shop, 'news')).flatMap(({ customerIds }) => customerIds).sort();
+      return (await membersOf(shop, 'news')).map(({ personId }) => personId).sort();
     },
   };
 }

@@ -34,7 +34,7 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
   it.for(Object.keys(files))('%s reaches all with the address, and those who come later', async (name) => {
     const opened = await openShop();
     const dryRun = await files[name]!(opened, ...options, '--dry-run');
-    expect(dryRun.output).toMatch(/withdrawals? stored for other customers/);
+    expect(dryRun.output).toMatch(/withdrawals? for other customers/);
     expect(await opened.subscribed()).toEqual(['u-1', 'u-2']);
     expect(await files[name]!(opened, ...options)).toMatchObject({ exitCode: 0 });
     await opened.agree('u-3', month(4));
@@ -49,6 +49,28 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
     expect(before).toContain('u-2');
     expect(await files[name]!(opened, ...options)).toMatchObject({ exitCode: 0 });
     expect(await opened.subscribed()).toEqual(before);
+  });
+
+  it.for(['optOuts', 'optOutsById'] as const)(
+    'applies a second opt-out with the key of the first: %s',
+    async (mapping) => {
+      const { importWith, agree, subscribed } = await openShop(1);
+      const file = (day: string) => `Id,Email,At\nu-1,${CLEO},${day}T09:00:00Z\n`;
+      await importWith(mapping, file('2024-06-01'), ...options);
+      await agree('u-1', month(9));
+      await importWith(mapping, file('2024-06-01'), ...options);
+      expect(await subscribed()).toEqual(['u-1']);
+      expect((await importWith(mapping, file('2024-10-01'), ...options)).output).toContain('withdraw');
+      expect(await subscribed()).toEqual([]);
+    },
+  );
+
+  it('warns of an undated opt-out that it has stored before a later consent', async () => {
+    const { importWith, client } = await openShop(0);
+    await importWith('undatedOptOuts', `Email,List\n${CLEO},news\n`, ...options);
+    await client.report({ source: 'app', email: CLEO, profile: { consents: { [NEWS]: true } } });
+    const { output } = await importWith('undatedOptOuts', `Email,List\n${CLEO},news\n`, ...options);
+    expect(output).toContain('1 consent not withdrawn');
   });
 
   it("reaches the others although the address's holder was removed", async () => {
@@ -130,7 +152,7 @@ describe('an import', () => {
     expect((await optOut(CLEO)).output).toMatch(/1 opt-out did not reach another customer.*u-2/);
     const byEmail = { source: 'app', email: CLEO, profile: { consents: { 'sms-marketing': false } } };
     expect(codesOf(await client.report(byEmail))).toEqual(['address-stays-listed']);
-    expect((await optOut('+49 30 123456')).output).toContain('stored for other customers');
+    expect((await optOut('+49 30 123456')).output).toContain('for other customers');
     expect(codesOf(await client.report(byEmail))).toEqual([]);
     expect(codesOf(await agree('u-3', 'eve@example.com'))).toContain('withdrawal-stands');
   });

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { consentIn } from '../../../core/shop/profile/lists/dated-row.js';
-import { GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
+import { fieldOf, GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { isDerivedId } from '../../../core/shop/sales/derived-ids.js';
 import { UNDATED_AT_MS } from '../../../core/undated-time.js';
@@ -30,4 +30,17 @@ export function hasStatedYesAfter(stored: readonly RecordedEvent[], atMs: number
       !isDerivedId(appendId) &&
       ('source' in metadata || 'restated' in metadata),
   );
+}
+
+/** A fixed key makes a customer's second opt-out a repeat of the first, although its time is later. */
+export function isLaterThanStored(
+  stored: readonly RecordedEvent[],
+  { consents: [consent], asOfMs }: RowStatement['statement'],
+): boolean {
+  const timesMs = stored.flatMap((event) =>
+    event.type === WITHDRAWN && fieldOf(event, 'purpose') === consent!.purpose
+      ? event.occurredAt.getTime()
+      : [],
+  );
+  return timesMs.length > 0 && timesMs.every((atMs) => atMs < asOfMs);
 }

@@ -50,7 +50,7 @@ export function warningsOf({
     mended &&
       `${counted(mendedEvents, 'event')} had values that were converted to fit the model, first in line ${mended.lineNumber}: ${mended.repair}.`,
     backwards &&
-      `${counted(backwardsCount, 'event')} happened earlier than a line above for the same customer, first in line ${backwards.lineNumber} (${backwards.customerId}). ` +
+      `${counted(backwardsCount, 'event')} happened earlier than the previous one of the same customer, first in line ${backwards.lineNumber} (${backwards.customerId}). ` +
         'The built-in model uses the time, not the order. For your own model, see docs/reference/models.md.' +
         (notes.mapping !== undefined && notes.sortedBy === undefined
           ? ' If a column numbers the events, name it as "revision" in the mapping.'

@@ -40,6 +40,7 @@ import { labelOf } from '../../../sources/labels-and-booleans.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { Fates } from '../append-fate.js';
 import { rowEventsOf, storedEventOf } from '../compare/lists/list-events.js';
+import { listRemark } from '../compare/lists/list-remarks.js';
 import { reportOf } from '../compare/lists/row-statement.js';
 import type { StoredStream, StoredStreams } from '../compare/stored-streams.js';
 import type { ImportStore } from '../import-store.js';
@@ -61,8 +62,8 @@ const RESTORED_CUSTOMERS_MAX = 2_000_000;
 const REACHED: Remark = {
   code: 'shared-address',
   text: (count) =>
-    `${counted(count, 'withdrawal')} stored for other customers, because they have the same address as an opt-out in ` +
-    'the file. If they are one person, join them with `ringfold link`.',
+    `${counted(count, 'withdrawal')} for other customers, because they have the same address as an opt-out in ` +
+    'the file. `ringfold find email ADDRESS` names them.',
 };
 
 const STAYS_LISTED: Remark = {
@@ -226,8 +227,11 @@ export class OptOuts {
       if (isWritten && listed !== '' && !(isByAddress && named.kind === kind))
         this.#unsearched.push({ ...optOut, address: { kind, value: listed } });
       if (!isByAddress) continue;
-      // The comparison has found that an undated answer is older than the customer's yes.
-      if (answer.atMs === undefined && endsWithYes(purpose, stream?.events ?? [])) continue;
+      if (answer.atMs === undefined && endsWithYes(purpose, stream?.events ?? [])) {
+        // An undated answer was first imported before the customer's yes. A list's comparison has warned of that.
+        if (row === undefined && !isWritten) this.#parts.remarks.add(listRemark('consent-stands'), append);
+        continue;
+      }
       const atMs = answer.atMs ?? firstStatedAtMs(append, purpose, stream?.events ?? []) ?? Date.now();
       const list = row && { ...row.list, asOfMs: this.#parts.asOfMs };
       const metadata = row ? { ...row.metadata, [LIST_FIELD]: list } : append.events[0]?.metadata;

@@ -4,6 +4,7 @@ import { EMPTY_STATEMENT } from '../../../core/shop/profile/address-opt-outs.js'
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { withdrawalsOf } from '../../../core/shop/profile/decide.js';
 import { pathOf } from '../../../core/shop/profile/facts.js';
+import { WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import {
   type FactOutcome,
   outcomesOf,
@@ -17,7 +18,7 @@ import { isSame } from '../../../lib/json/json-equality.js';
 import { counted } from '../../../lib/text/printable.js';
 import type { Fates } from '../append-fate.js';
 import type { CompareResult } from '../compare/compare-result.js';
-import { datedWithdrawals, hasStatedYesAfter } from '../compare/late-withdrawals.js';
+import { datedWithdrawals, hasStatedYesAfter, isLaterThanStored } from '../compare/late-withdrawals.js';
 import { storedEventOf } from '../compare/lists/list-events.js';
 import { listRemark } from '../compare/lists/list-remarks.js';
 import type { RowStatement } from '../compare/lists/row-statement.js';
@@ -102,7 +103,7 @@ export class StatementWriter {
 
   /**
    * A fold ignores a withdrawal that is older than a yes, although that yes may only be a repeat. Only the node can tell,
-   * so such withdrawals are also sent as statements.
+   * so such withdrawals are also sent as statements. So is a later withdrawal that has the key of a stored one.
    */
   async stateWithdrawals(fates: Fates, identities: Identities | undefined): Promise<void> {
     const rows = [...fates].flatMap(([append, fate]) =>
@@ -114,13 +115,20 @@ export class StatementWriter {
       ({ append, statement }) =>
         // The yes may also be in the stream of a linked customer.
         (identities !== undefined && fates.get(append) === 'written') ||
-        hasStatedYesAfter(streams?.get(append)?.events ?? [], statement.asOfMs),
+        hasStatedYesAfter(streams?.get(append)?.events ?? [], statement.asOfMs) ||
+        (fates.get(append) === 'repeated' &&
+          isLaterThanStored(streams?.get(append)?.events ?? [], statement)),
     );
     await mapInBatches(doubtful, CUSTOMERS_AT_ONCE_MAX, async (row) => {
       const answer = await this.#writes.report(row);
-      if (!(answer instanceof RingfoldError)) this.#remarkOn(row.append, answer.warnings);
-      // Any other failure means that the cluster or the account cannot store statements.
-      else if (answer.retryable) fates.set(row.append, answer);
+      if (answer instanceof RingfoldError) {
+        // Any other failure means that the cluster or the account cannot store statements.
+        if (answer.retryable) fates.set(row.append, answer);
+        return;
+      }
+      this.#remarkOn(row.append, answer.warnings);
+      if (fates.get(row.append) === 'repeated' && answer.events.some(({ type }) => type === WITHDRAWN))
+        this.#result.remarks.add(listRemark('consent-withdrawn'), row.append);
     });
   }
 

@@ -7,19 +7,19 @@ import type { Remark } from '../../../../sources/remark.js';
 const TEXTS: Record<RowRemark, Remark['text']> = {
   'withdrawal-stands': (count) =>
     `${counted(count, 'consent')} not given: the customer has withdrawn it, and the file has no later date for the consent. ` +
-    'If the customer has agreed again, append consent-given, or import a file with the date.',
+    'If the customer has agreed again, report the consent with `at`, or import a file with the date.',
   'refusal-stands': (count) =>
     `${counted(count, 'consent')} not given: another list or row says no, and the file has no date for the consent. ` +
-    'If the customer has agreed since, append consent-given, or import a file with the date.',
+    'If the customer has agreed since, report the consent with `at`, or import a file with the date.',
   'given-after-no': (count) =>
     `${counted(count, 'consent')} given, although this list said no when it was last imported. If this file is older ` +
     'than that one, import the newer file again to withdraw it.',
   'given-again': (count) =>
     `${counted(count, 'withdrawn consent')} given again, because the list has a later date for the consent. ` +
-    "If the list's source did not know of the withdrawal, append consent-withdrawn.",
+    "If the list's source did not know of the withdrawal, report that again.",
   'consent-stands': (count) =>
     `${counted(count, 'consent')} not withdrawn: it was given elsewhere after this list first said no. ` +
-    'If the list is right, append consent-withdrawn.',
+    'If the list is right, report the withdrawal.',
   'consent-withdrawn': (count) => `${counted(count, 'consent')} withdrawn, because the list says no.`,
   'withdrawal-restored': (count) =>
     `${counted(count, 'consent')} withdrawn again: an earlier import of a row without a date had overridden the withdrawal.`,
@@ -59,7 +59,8 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `${counted(count, 'change')} of a name, email address, phone number, address or trait not applied: the stored ` +
     'value is at least as recent as --as-of.',
   'later-answer-stands': (count) =>
-    `${counted(count, 'consent')} left as stored, although the list says otherwise: the stored answer is at least as recent.`,
+    `${counted(count, 'consent')} left as stored, although the list says otherwise: the customer or its address has an answer that is at least as recent. ` +
+    '`ringfold why ID consents` shows it.',
   'list-date-not-kept': (count) =>
     `The cluster cannot keep the date of --as-of, so it has compared ${counted(count, 'row')} as undated. ` +
     'A dated list needs `ringfold upgrade` and the built-in customer.',

@@ -38,7 +38,7 @@ const REVISION_SHARED: Remark = {
 const REVISIONS_MISSING: Remark = {
   code: 'revisions-missing',
   text: (count) =>
-    `The file lacks the revision before ${counted(count, 'record')}. If a page is missing, put all pages into one file, because a later import appends its events at the end.`,
+    `The file lacks the revision before ${counted(count, 'record')}. If a page is missing, put all pages into one file, because a later import appends its events at the end. Ignore this if the column numbers the whole table.`,
 };
 
 /** Reads a dump of another event store. The rows wait until the file has ended, and are mapped in the order of revisions. */
