@@ -3,6 +3,7 @@ import { listOrdersCodec, reportCodec } from '../codec/shop/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { Model } from '../core/model/model.js';
 import type { NodeReportResult, OrdersPage, OrdersRequest, ReportRequest } from '../core/shop/reports.js';
+import { OTHER_CUSTOMERS_TEXT } from '../core/shop/reports.js';
 import { SALE_EVENTS } from '../core/shop/sales/report.js';
 import { call, type Filter } from './call.js';
 import { withoutFoldDetails } from './masks.js';
@@ -28,7 +29,9 @@ const filterReport: Filter<ReportRequest, Promise<NodeReportResult>> =
       customerId: namedId,
       events: events.map(({ type }) => ({ type, data: {} })),
       // Drop `outdated`, because it would let the caller test a guess about a stored value without leaving a trace.
-      warnings: warnings.filter(({ code }) => code !== 'outdated'),
+      warnings: warnings
+        .filter(({ code }) => code !== 'outdated')
+        .map(({ code, message }) => ({ code, message: message.split(OTHER_CUSTOMERS_TEXT)[0]! })),
     };
   };
 

@@ -21,8 +21,8 @@ export function needToStore(caller: Caller, report: Unchecked, model: Model): vo
     CUSTOMER,
     types.filter((type) => refusalOfType(customer, type) === undefined).map((type) => ({ type })),
   );
-  // An import names its customer. Every other report identifies one, which can link it.
-  if (!report.import) caller.needToChange('links');
+  // An import names its customer. Every other report identifies one, which can link it. An address reaches further too.
+  if (!report.import || Object(report.import).address !== undefined) caller.needToChange('links');
 }
 
 /**

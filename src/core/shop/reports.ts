@@ -84,3 +84,6 @@ export const SUPPRESSED: NodeReportResult = {
   events: [],
   warnings: [],
 };
+
+/** In a warning, this text begins the ids of customers whom the report has not named. They end the message. */
+export const OTHER_CUSTOMERS_TEXT = ' Other customers: ';

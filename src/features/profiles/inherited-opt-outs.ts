@@ -7,13 +7,19 @@ import { isRuleError } from '../../core/model/rule-errors.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { addressesToCheck, addressIn, EMPTY_STATEMENT } from '../../core/shop/profile/address-opt-outs.js';
 import { RESTATED } from '../../core/shop/profile/change.js';
-import { consentRecordOf, isWithdrawal } from '../../core/shop/profile/consent-answers.js';
+import {
+  type Answer,
+  consentRecordOf,
+  isWithdrawal,
+  isYes,
+  latestMs,
+} from '../../core/shop/profile/consent-answers.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import { consentCases } from '../../core/shop/profile/decide-consents.js';
 import { pathOf } from '../../core/shop/profile/facts.js';
 import { fieldOf, GIVEN } from '../../core/shop/profile/lists/list-history.js';
-import type { Withdrawal } from '../../core/shop/suppression.js';
+import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
 import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
@@ -60,14 +66,24 @@ export class InheritedOptOuts {
     const checked = own.keepsTimes ? addressesToCheck(own, statement) : [];
     const newAddresses = checked.filter(({ isNew }) => isNew);
     if (checked.length === 0 || !(await this.mayExist(context))) return { optOuts: [], newAddresses };
-    const addresses: Identifier[] = [];
+    const optOuts: Withdrawal[] = [];
     for (const { kind, value } of checked) {
       const idAddress = isAddressId(own.customerId) ? own.customerId : '';
       const known = value || (kind === 'email' ? (givenAddress ?? idAddress) : '');
-      const values = known ? [known] : (await readOthers()).map((one) => addressIn(one, kind));
-      addresses.push(...values.filter(Boolean).map((one) => ({ kind, value: one })));
+      const others = known ? [] : await readOthers();
+      const values = [known, ...others.map((one) => addressIn(one, kind))].filter(Boolean);
+      const found = await this.#kept.inForce(
+        values.map((one) => ({ kind, value: one })),
+        context,
+      );
+      // The opt-out of a linked customer's address binds this one only while they are linked.
+      optOuts.push(
+        ...found.filter(
+          ({ purpose, atMs }) => latestMs(answersOf(others, purpose).filter(isWithdrawal)) < atMs,
+        ),
+      );
     }
-    return { optOuts: await this.#kept.inForce(addresses, context), newAddresses };
+    return { optOuts: latestWithdrawals(optOuts), newAddresses };
   }
 
   /** Ends the customer's consents that the opt-outs of its addresses defeat. Returns a doubt for each. */
@@ -129,22 +145,24 @@ export class InheritedOptOuts {
     person: readonly ReadProfile[],
     context: CallContext,
   ): Promise<ConsentDoubt[]> {
-    const unseen = optOuts.filter(
-      ({ purpose }) => !person.some((one) => consentRecordOf(one, purpose).answers.some(isWithdrawal)),
-    );
+    const { customerId } = customer;
+    const unseen = optOuts.filter(({ purpose }) => !answersOf(person, purpose).some(isWithdrawal));
     if (unseen.length === 0) return [];
-    const given = await this.#profiles.streams.eventsOf(customer.customerId, [GIVEN], context);
-    const consents = unseen.flatMap(({ purpose, atMs }) => {
+    const given = await this.#profiles.streams.eventsOf(customerId, [GIVEN], context);
+    const linked = person.filter((one) => one.customerId !== customerId);
+    const doubts: ConsentDoubt[] = [];
+    for (const { purpose, atMs } of unseen) {
       const later = given.filter((one) => fieldOf(one, 'purpose') === purpose && one.occurredAtMs > atMs);
-      const isUndated = later.length > 0 && later.every((one) => one.isImported && !one.isTimeGiven);
-      return isUndated ? { purpose, isGiven: false, atMs: later.at(-1)!.occurredAtMs } : [];
-    });
-    if (consents.length === 0 || !(await this.#state(customer, { ...EMPTY_STATEMENT, consents }, context)))
-      return [];
-    return consents.map(({ purpose: name }) => ({
-      code: 'withdrawal-stands',
-      path: pathOf({ kind: 'consents', name }),
-    }));
+      if (later.length === 0 || later.some((one) => !one.isImported || one.isTimeGiven)) continue;
+      // A withdrawal at that time would also end a linked customer's consent.
+      const consents = [{ purpose, isGiven: false, atMs: later.at(-1)!.occurredAtMs }];
+      const isEnded =
+        latestMs(answersOf(linked, purpose).filter(isYes)) <= atMs &&
+        (await this.#state(customer, { ...EMPTY_STATEMENT, consents }, context)) !== undefined;
+      const path = pathOf({ kind: 'consents', name: purpose });
+      doubts.push({ code: isEnded ? 'withdrawal-stands' : 'withdrawal-overridden', path });
+    }
+    return doubts;
   }
 
   /** Returns undefined if the model refuses the withdrawal. */
@@ -158,4 +176,8 @@ export class InheritedOptOuts {
       .then(({ doubts = [] }) => doubts)
       .catch((thrown) => (isRuleError(thrown) ? undefined : unlessModelFailure(thrown)));
   }
+}
+
+function answersOf(profiles: readonly ReadProfile[], purpose: string): Answer[] {
+  return profiles.flatMap((one) => consentRecordOf(one, purpose).answers);
 }

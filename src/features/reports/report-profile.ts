@@ -162,8 +162,6 @@ async function reportAtAddress(
   const events: NodeReportResult['events'][number][] = [];
   let failure: RingfoldError | undefined;
   const write = async (customerId: string, reaching: ProfileStatement) => {
-    // Its linked customers are not skipped, because an undated row is compared only with its own customer.
-    if (customerId === holderId) return;
     const request = {
       statement: reaching,
       isAccount: false,
@@ -183,7 +181,7 @@ async function reportAtAddress(
       if (!failure?.retryable) failure = thrown;
     });
   };
-  const byAddress = { address: address!, statement: withdrawalsOf(statement)!, holderId: '', isDryRun };
+  const byAddress = { address: address!, statement: withdrawalsOf(statement)!, holderId, isDryRun };
   const warnings = await withdrawAtAddress(parts, byAddress, write, context);
   if (failure !== undefined) throw failure;
   const status = events.length > 0 ? 'stored' : 'unchanged';

@@ -10,6 +10,7 @@ import { addressIn, channelOf, givenPurposes } from '../../core/shop/profile/add
 import type { ProfileStatement, StatedConsent } from '../../core/shop/profile/decide.js';
 import { pathOf } from '../../core/shop/profile/facts.js';
 import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import { OTHER_CUSTOMERS_TEXT } from '../../core/shop/reports.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
@@ -34,7 +35,7 @@ export interface AddressWithdrawal {
   readonly address: Identifier;
   /** It has only opt-outs. */
   readonly statement: ProfileStatement;
-  /** The customer that has got the opt-out already, or an empty string. Its person is left alone. */
+  /** The customer that has got the opt-out already, or an empty string. */
   readonly holderId: string;
   readonly isDryRun?: boolean | undefined;
 }
@@ -62,23 +63,28 @@ export async function withdrawAtAddress(
       return [];
     });
   const isFormerOwners = (one: StatedConsent) => handoverAfter(handoversMs, timeOf(one)) !== undefined;
-  const { otherIds, isComplete, missing } = await othersAt(
+  const { linkedIds, otherIds, isComplete, missing } = await othersAt(
     parts,
     address,
     holderId,
     REACHED_CUSTOMERS_MAX,
     context,
   );
-  const reached = await mapInBatches(otherIds, CUSTOMERS_AT_ONCE_MAX, async (customerId) => {
-    // A former owner's opt-out reaches only a customer who shared the address at its time.
-    const sinceMs =
-      statement.consents.some(isFormerOwners) && (await ownedSinceMs(parts, customerId, address, context));
-    const consents = statement.consents.filter(
-      (one) => !isFormerOwners(one) || (sinceMs !== false && sinceMs <= timeOf(one)),
-    );
-    if (consents.length > 0) await write(customerId, { ...statement, consents });
-    return consents.length > 0;
-  });
+  // Linked customers get their own withdrawals, which outlast an unlink or the holder's removal.
+  const reached = await mapInBatches(
+    [...otherIds, ...linkedIds],
+    CUSTOMERS_AT_ONCE_MAX,
+    async (customerId) => {
+      // A former owner's opt-out reaches only a customer who shared the address at its time.
+      const sinceMs =
+        statement.consents.some(isFormerOwners) && (await ownedSinceMs(parts, customerId, address, context));
+      const consents = statement.consents.filter(
+        (one) => !isFormerOwners(one) || (sinceMs !== false && sinceMs <= timeOf(one)),
+      );
+      if (consents.length > 0) await write(customerId, { ...statement, consents });
+      return consents.length > 0 && !linkedIds.includes(customerId);
+    },
+  );
   if (unreached ?? missing) throw unreached ?? missing;
   if (!isComplete) return ['address-not-searched'];
   return reached.includes(true) ? ['shared-address'] : [];
@@ -94,7 +100,7 @@ async function ownedSinceMs(
   return takenAtMs(await addressHistories(services, [customer], context), value) ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Finds the customers with an address in their profiles who are not of the person of `ownId`. */
+/** Finds the other customers with an address in their profiles: those of the person of `ownId`, and the rest. */
 async function othersAt(
   parts: SalesParts,
   address: Identifier,
@@ -110,7 +116,12 @@ async function othersAt(
   );
   const ids = customerIds.filter((id) => id !== ownId);
   const ownIds = ownId === '' || ids.length === 0 ? [] : await parts.people.customersOf(ownId, context);
-  return { otherIds: ids.filter((id) => !ownIds.includes(id)), isComplete: !lacksIndex && !hasMore, missing };
+  return {
+    linkedIds: ids.filter((id) => ownIds.includes(id)),
+    otherIds: ids.filter((id) => !ownIds.includes(id)),
+    isComplete: !lacksIndex && !hasMore,
+    missing,
+  };
 }
 
 /**
@@ -146,7 +157,9 @@ export async function warnOfSharedAddress(
   const paths = new Set(kept.map(({ purpose: name }) => pathOf({ kind: 'consents', name })));
   const ids = [...new Set(kept.map(({ id }) => JSON.stringify(id)))].sort();
   const rest = ids.length > NAMED_CUSTOMERS_MAX ? ` and ${ids.length - NAMED_CUSTOMERS_MAX} more` : '';
-  const names = namesThem ? ` Other customers: ${ids.slice(0, NAMED_CUSTOMERS_MAX).join(', ')}${rest}.` : '';
+  const names = namesThem
+    ? `${OTHER_CUSTOMERS_TEXT}${ids.slice(0, NAMED_CUSTOMERS_MAX).join(', ')}${rest}.`
+    : '';
   return fieldWarning('address-stays-listed', [...paths].sort()).map((one) => ({
     ...one,
     message: one.message + names,

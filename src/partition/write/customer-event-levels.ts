@@ -71,6 +71,10 @@ export function checkRestoredEventLevels(
     events.some(({ aggregateType, type }) => aggregateType === RESTRICTION_AGGREGATE && type === 'order-gone')
   )
     checkFeatureLevel(level, FEATURE_LEVELS.orderTombstones, 'keep the tombstones of trashed orders');
+  if (
+    events.some(({ aggregateType, type }) => aggregateType === RESTRICTION_AGGREGATE && type === 'opted-out')
+  )
+    checkFeatureLevel(level, FEATURE_LEVELS.addressOptOuts, 'keep the opt-outs of addresses');
   if (events.some(isHandover))
     checkFeatureLevel(level, FEATURE_LEVELS.addressHandovers, 'keep the former owners of addresses');
   if (

@@ -73,6 +73,14 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
     expect(output).toContain('1 consent not withdrawn');
   });
 
+  it('reaches accounts of which none holds the address', async () => {
+    const { importWith, subscribed } = await openShop(0);
+    await importWith('users', `Id,Email,News\nu-1,${CLEO},yes\nu-2,${CLEO},yes\n`);
+    expect(await importWith('optOuts', OPT_OUT, ...options)).toMatchObject({ exitCode: 0 });
+    expect(await subscribed()).toEqual([]);
+    expect(await importWith('optOuts', OPT_OUT, ...options)).toMatchObject({ exitCode: 0, events: 0 });
+  });
+
   it("reaches the others although the address's holder was removed", async () => {
     const { importWith, run, subscribed } = await openShop();
     expect(await run('remove', '--person', 'u-1', '--yes')).toMatchObject({ exitCode: 0 });
@@ -157,6 +165,27 @@ describe('an import', () => {
     expect(codesOf(await agree('u-3', 'eve@example.com'))).toContain('withdrawal-stands');
   });
 
+  it('of an opt-out by id warns if too many have the address to check them all', async () => {
+    const { client, importWith } = await openShop(0);
+    await client.appendMany(
+      Array.from({ length: 30 }, (_, at) => ({ customerId: `u-${at}`, events: registered() })),
+    );
+    const { output } = await importWith('optOutsById', 'Id,At\nu-1,2024-06-01T09:00:00Z\n');
+    expect(output).toContain('address-not-searched');
+  });
+
+  it('of an export with opt-outs warns if there were customers, and waits for the upgrade', async () => {
+    const elsewhere = await openShop(0);
+    await elsewhere.optOut({ email: CLEO });
+    const { stdout } = await elsewhere.run('export');
+    expect((await (await openShop(0)).shop.import(stdout)).output).not.toContain('opt-outs-restored');
+    expect((await (await openShop(1)).shop.import(stdout)).output).toContain('opt-outs-restored');
+    stayAtFeatureLevel(10);
+    expect((await (await openShop(0)).shop.import(stdout)).output).toContain(
+      'keep the opt-outs of addresses',
+    );
+  });
+
   it('of an export does not bring back a yes from before an opt-out', async () => {
     const elsewhere = await openShop(0);
     await elsewhere.agree('u-9', month(3));
@@ -221,6 +250,16 @@ describe('an opt-out by address', () => {
     await client.report({ source: 'shop', email: CLEO, profile: { email: CLEO } });
     await client.append('u-3', yes(month(2)));
     await client.identify({ customerId: 'u-3', email: CLEO });
+    expect(await subscribed()).toEqual([]);
+  });
+
+  it.for(['before', 'after'])('outlasts the removal of a guest who is linked %s it', async (moment) => {
+    const { client, agree, optOut, subscribed } = await openShop(0);
+    const { customerId } = await client.report({ source: 'shop', email: CLEO, profile: { name: 'Cleo' } });
+    if (moment === 'before') await agree('u-1', month(3));
+    await optOut({ email: CLEO });
+    if (moment === 'after') await agree('u-1', month(3));
+    await client.remove(customerId);
     expect(await subscribed()).toEqual([]);
   });
 

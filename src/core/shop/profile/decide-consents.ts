@@ -32,7 +32,7 @@ export interface ConsentCase {
   readonly own: ConsentRecord;
   /** The answers of all of the person's customers. */
   readonly earlier: readonly Answer[];
-  /** The opt-out of the customer's address, if the person lacked it. It is then `answer`, or one of `own`. */
+  /** The opt-out of the customer's address, if the customer lacked it. It is then `answer`, or one of `own`. */
   readonly inherited?: Answer | undefined;
 }
 
@@ -46,7 +46,7 @@ export function consentCases(
     const own = consentRecordOf(stored, purpose);
     const earlier = [...own.answers, ...linked.flatMap((one) => consentRecordOf(one, purpose).answers)];
     const optOut = optOuts.find((one) => one.purpose === purpose);
-    const isLacking = optOut !== undefined && optOut.atMs > latestMs(earlier.filter(isWithdrawal));
+    const isLacking = optOut !== undefined && optOut.atMs > latestMs(own.answers.filter(isWithdrawal));
     const inherited = isLacking
       ? ({ ...originOf(undefined), kind: 'no', atMs: optOut.atMs } as const)
       : undefined;

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { fieldOf } from '../../../core/shop/profile/lists/list-history.js';
+import { fieldOf, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/match-imported-order.js';
 import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';
 import type { Person } from '../../../sources/person.js';
@@ -51,6 +51,8 @@ interface Conflict {
   readonly reason: string;
   /** If these customers are linked, there is no conflict, and the record belongs to the first. */
   readonly conflictingIds?: readonly string[];
+  /** Otherwise the record gets this new customer, if it needs none of them. */
+  readonly separateId?: string | undefined;
 }
 
 type Decision = Resolution | Conflict;
@@ -103,9 +105,10 @@ export class PersonResolver {
     return Promise.all(decisions.map((one) => ('reason' in one! ? this.#unlessLinked(one) : one!)));
   }
 
-  async #unlessLinked({ reason, conflictingIds }: Conflict): Promise<Resolution | RingfoldError> {
+  async #unlessLinked({ reason, conflictingIds, separateId }: Conflict): Promise<Resolution | RingfoldError> {
     if (conflictingIds !== undefined && (await this.#identities?.areLinked(conflictingIds)))
       return { customerId: conflictingIds[0]! };
+    if (separateId !== undefined) return { customerId: separateId, isNew: true };
     return new RingfoldError('APPEND_ID_REUSED', reason);
   }
 
@@ -403,7 +406,11 @@ export class PersonResolver {
     const reason =
       `its email address is that of several customers: ${ids.join(', ')}. If they are one person, join them with ` +
       '`ringfold link`; otherwise name the column with the customer id with --customer-id';
-    return { reason, conflictingIds: ids.sort() };
+    // An opt-out by address reaches them all, wherever its record is stored.
+    const events = record.appends.flatMap((append) => append.events);
+    const isOptOut =
+      idOf(record).includes('@') && events.length > 0 && events.every(({ type }) => type === WITHDRAWN);
+    return { reason, conflictingIds: ids.sort(), separateId: isOptOut ? idOf(record) : undefined };
   }
 }
 

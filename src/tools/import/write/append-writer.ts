@@ -93,6 +93,7 @@ export class AppendWriter {
   }
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
+    await this.optOuts?.beforeWrite(batch);
     const fates = await this.#restorer.restore(batch);
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);

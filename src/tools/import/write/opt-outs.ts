@@ -13,6 +13,7 @@ import type { CallOptions, RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
+import { RESTRICTION_AGGREGATE } from '../../../core/reserved-names.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
 import { isEmail, isJunkEmail } from '../../../core/shop/email-address.js';
 import {
@@ -47,7 +48,7 @@ import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import type { Remarks } from '../report/remarks.js';
 import type { Identities } from '../resolve/identity-calls.js';
-import { IndexLookup } from '../resolve/index-lookup.js';
+import { IndexLookup, isCommon } from '../resolve/index-lookup.js';
 import { PHONE_ID, personOf } from '../resolve/person-record.js';
 
 const CALLS_AT_ONCE_MAX = 32;
@@ -78,14 +79,21 @@ const NOT_SEARCHED: Remark = {
   code: 'address-not-searched',
   text: (count) =>
     `${counted(count, 'opt-out or consent')} not compared with all customers and opt-outs of the same address, so it may ` +
-    'stay on mailing lists. That needs the built-in index `email`, and an account with --append customer and --read ' +
-    'customer that is not masked.',
+    'stay on mailing lists. Import opt-outs with the address as the customer id. That needs the built-in index `email`, ' +
+    'and an account with --append customer and --read customer that is not masked.',
 };
 
 const ENDED: Remark = {
   code: 'withdrawal-stands',
   text: (count) =>
     `${counted(count, 'consent')} of the export withdrawn, because the email address or phone number has opted out since.`,
+};
+
+const OPT_OUTS_RESTORED: Remark = {
+  code: 'opt-outs-restored',
+  text: (count) =>
+    `The export has ${counted(count, 'opt-out')} by address, which do not reach the customers that were here before. ` +
+    'If they may have those addresses, import the opt-outs from your mail tool too.',
 };
 
 type Place = Pick<NumberedAppend, 'lineNumber' | 'customerId'>;
@@ -121,6 +129,7 @@ export class OptOuts {
   readonly #restored = new Map<string, number>();
   readonly #unsearched: OptOut[] = [];
   readonly #dropped: NumberedAppend[] = [];
+  #hadAddresses: Promise<boolean> | undefined;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -133,6 +142,21 @@ export class OptOuts {
     if (address !== undefined) this.#addresses.set(append.record, address);
   }
 
+  /** Call it before a batch is written. Only the first line of an export can tell whether the cluster was empty. */
+  async beforeWrite(batch: readonly NumberedAppend[]): Promise<void> {
+    if (!batch.some(({ stored }) => stored !== undefined)) return;
+    const { store, callOptions } = this.#parts;
+    // An index that cannot be read now must not stop the import.
+    this.#hadAddresses ??= store
+      .find('email', {}, { ...callOptions, limit: 1 })
+      .toArray()
+      .then(
+        (found) => found.length > 0,
+        () => true,
+      );
+    await this.#hadAddresses;
+  }
+
   /** Takes the appends of a record that a removal keeps out. */
   async addDropped(appends: readonly NumberedAppend[]): Promise<void> {
     if (this.#addresses.has(appends[0]!.record)) this.#dropped.push(...appends);
@@ -143,6 +167,8 @@ export class OptOuts {
   async afterWrite(batch: readonly NumberedAppend[], fates: Fates): Promise<void> {
     const written = new Map<SourceRecord, string[]>();
     for (const [append, fate] of fates) {
+      if (fate === 'written' && isKeptOptOut(append) && (await this.#hadAddresses))
+        this.#parts.remarks.add(OPT_OUTS_RESTORED, { lineNumber: append.lineNumber, customerId: '' });
       if (append.aggregate !== 'customer' || fate instanceof RingfoldError) continue;
       if (append.stored !== undefined) await this.#addRestored(append);
       else if (fate === 'written' || fate === 'revived')
@@ -263,23 +289,25 @@ export class OptOuts {
         const index = new IndexLookup(store, callOptions, kind, kind === 'email' ? normalEmail : normalPhone);
         const found = await index.find(optOuts.map(({ address }) => address.value));
         await mapInBatches(optOuts, CALLS_AT_ONCE_MAX, async (optOut) => {
-          const otherIds = found.get(optOut.address.value)?.filter((id) => id !== optOut.customerId) ?? [];
+          const foundIds = found.get(optOut.address.value) ?? [];
           if (index.refusal?.code === 'PERMISSION_DENIED') remarks.add(NOT_SEARCHED, optOut);
-          else if (otherIds.length > 0)
-            await (optOut.atMs === undefined ? this.#warnOfOthers(optOut, otherIds) : this.#send(optOut));
+          else if (foundIds.some((id) => id !== optOut.customerId))
+            await (optOut.atMs === undefined ? this.#warnOfOthers(optOut, foundIds) : this.#send(optOut));
         });
       }
     }
   }
 
-  async #warnOfOthers(optOut: OptOut, otherIds: readonly string[]): Promise<void> {
+  /** @param foundIds what the search has found, which is only a part if the address is very common */
+  async #warnOfOthers(optOut: OptOut, foundIds: readonly string[]): Promise<void> {
     const { store, callOptions, remarks } = this.#parts;
-    for (const customerId of otherIds) {
+    for (const customerId of foundIds.filter((id) => id !== optOut.customerId)) {
       const other = await store.person(customerId, callOptions).catch(unlessRefused);
       const isOwn = other?.customers.some((one) => one.customerId === optOut.customerId);
       if (!isOwn && givenPurposes({ state: Object(other?.state) }).includes(optOut.purpose))
         return remarks.add(STAYS_LISTED, { lineNumber: optOut.lineNumber, customerId });
     }
+    if (isCommon(foundIds)) remarks.add(NOT_SEARCHED, optOut);
   }
 
   async #weigh(place: Place): Promise<void> {
@@ -298,6 +326,10 @@ function addressOfId(customerId: string): Address | undefined {
     return { kind: 'phone', value: normalPhone(customerId) };
   const value = normalEmail(customerId);
   return isEmail(value) && !isJunkEmail(value) ? { kind: 'email', value } : undefined;
+}
+
+function isKeptOptOut({ aggregate, events }: NumberedAppend): boolean {
+  return aggregate === RESTRICTION_AGGREGATE && events.some(({ type }) => type === 'opted-out');
 }
 
 function saysNo({ events, row }: NumberedAppend): boolean {
