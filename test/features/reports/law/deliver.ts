@@ -126,7 +126,7 @@ export async function call(
   trial: Trial,
   input: Exclude<Input, FilePart>,
 ): Promise<string> {
-  const answer = await send(shop, input).catch((error: unknown) => {
+  const answer = await send(shop, input, trial.warnings?.get(input)).catch((error: unknown) => {
     trial.faults.push(`${input.kind} failed: ${error}`);
     return error;
   });
@@ -142,7 +142,8 @@ async function warningsAbout({ admin }: TrackedShop, webhook: Webhook): Promise<
   return listed.filter(({ excerpt }) => excerpt.includes(String(id))).map(({ reason }) => reason);
 }
 
-async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise<string> {
+/** @param codes gets the warnings of a report or an append */
+async function send(shop: TrackedShop, input: Exclude<Input, FilePart>, codes?: string[]): Promise<string> {
   switch (input.kind) {
     case 'webhook':
       return await postWebhook(shop, input);
@@ -161,7 +162,13 @@ async function send(shop: TrackedShop, input: Exclude<Input, FilePart>): Promise
         .status;
     case 'report': {
       const { status, customerId, warnings } = await shop.client.report(input.report, PATIENTLY);
+      codes?.push(...warnings.map(({ code }) => code));
       return [status, customerId, ...warnings.map(({ code }) => code)].join(' ');
+    }
+    case 'append': {
+      const { warnings = [] } = await shop.client.append(input.customerId, [...input.events], PATIENTLY);
+      codes?.push(...warnings.map(({ code }) => code));
+      return ['appended', ...warnings.map(({ code }) => code)].join(' ');
     }
     case 'alias': {
       const { userId, previousId } = input;

@@ -1,5 +1,5 @@
 /** What the laws share: trials, their inputs, and the rounds in which these arrive. */
-import type { Client } from '../../../../src/client/index.js';
+import type { Client, NewEvent } from '../../../../src/client/index.js';
 import type { VendorName } from '../../../../src/core/shop/vendors.js';
 import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
@@ -43,6 +43,7 @@ export type Input =
   | Link
   /** Links the guest who has the address, and leaves the address with that guest. */
   | { readonly kind: 'link-guest'; readonly accountId: string; readonly email: string }
+  | { readonly kind: 'append'; readonly customerId: string; readonly events: readonly NewEvent[] }
   | { readonly kind: 'alias'; readonly userId: string; readonly previousId: string }
   | { readonly kind: 'report'; readonly report: Parameters<Client['report']>[0] }
   | {

@@ -7,15 +7,22 @@
  * 1. no person has two of these people, unless the review lists it;
  * 2. no address is on the mailing list without its owner's consent;
  * 3. a removal erases nobody else, and names the customers that keep some of the person's data;
- * 4. nothing from before a removal comes back.
+ * 4. nothing from before a removal comes back;
+ * 5. no address is on the mailing list if the last decision by that address was a withdrawal.
  *
- * It also checks the converses, where the records leave no doubt. Each exception is one function in oracle.ts.
+ * For the fifth clause, each trial also has a household, whose accounts share an address. An opt-out by address or by id
+ * arrives as a report, a webhook, a list or an append, before or after their consents. The address may be handed over or
+ * released, or a holder removed.
+ *
+ * It also checks the converses, where the records leave no doubt. Each exception is one function in an oracle.ts.
  */
 import { runAt } from '../../../../support/real-node.js';
 import { seededPrng } from '../../../../support/seeds.js';
 import type { TrackedShop } from '../../../../support/tracked-shop.js';
 import { waitUntil } from '../../../../support/wait-until.js';
 import type { Law, Trial } from '../trial.js';
+import { Course } from './household/course.js';
+import { HOUSEHOLD_FAULTS } from './household/oracle.js';
 import { defineSegments, observe } from './observe.js';
 import {
   FAULTS,
@@ -33,6 +40,9 @@ import { Story } from './stories.js';
 
 interface PeopleTrial extends Trial {
   readonly marks: string[];
+  readonly storyMarks: string[];
+  readonly householdMarks: readonly string[];
+  readonly course: Course;
   readonly facts: object[];
   readonly story: Story;
   readonly plan: Plan;
@@ -44,7 +54,11 @@ interface PeopleTrial extends Trial {
 }
 
 export const PEOPLE: Law<PeopleTrial> = {
-  faultKinds: [...Object.values(FAULTS), 'import failed', 'webhook failed', 'message failed'],
+  faultKinds: [
+    ...Object.values(FAULTS),
+    ...Object.values(HOUSEHOLD_FAULTS),
+    ...['import', 'webhook', 'message', 'report', 'append'].map((kind) => `${kind} failed`),
+  ],
   trialOf,
   defineSegments,
   check,
@@ -61,15 +75,33 @@ function trialOf(index: number): PeopleTrial {
   const otherNames = statements.flatMap(({ owner, account, address, contact }) =>
     [account, address, contact].filter((name) => name?.startsWith(owner)),
   );
+  const storyMarks = [...new Set([...statements.flatMap(marksOf), ...addresses.map(markIn)])];
+  const course = new Course(index, seededPrng(6, index));
+  const { household } = course;
+  const { episode, act, accounts, profiles, optOuts } = household;
+  const householdNames = [...household.addresses, ...accounts.map(({ id }) => id)];
   return {
     index,
-    marks: [...new Set([...statements.flatMap(marksOf), ...addresses.map(markIn)])],
-    facts: [{ episodes, erased: erased.tag }, ...humans, ...statements],
-    names: [...new Set([...addresses, ...otherNames.filter((name) => name !== undefined)])],
+    marks: [...storyMarks, ...household.marks],
+    storyMarks,
+    householdMarks: household.marks,
+    facts: [
+      { episodes, erased: erased.tag },
+      ...humans,
+      ...statements,
+      { household: episode, act },
+      ...profiles,
+      ...optOuts,
+    ],
+    names: [
+      ...new Set([...addresses, ...otherNames.filter((name) => name !== undefined), ...householdNames]),
+    ],
+    course,
+    warnings: course.warnings,
     story,
     plan,
     truth: { humans, statements, imported, importedPlainly, firstRounds },
-    deliveries: plan.beforeRemoval(),
+    deliveries: [...plan.beforeRemoval(), ...course.deliveries],
     log: [],
     faults: [],
   };
@@ -78,11 +110,16 @@ function trialOf(index: number): PeopleTrial {
 async function check(shop: TrackedShop, trials: readonly PeopleTrial[]): Promise<void> {
   const sights = await observe(shop, trials);
   for (const [at, trial] of trials.entries()) {
-    const { truth, before, aftermath } = trial;
+    const { truth, before, aftermath, course } = trial;
     const sight = sights[at]!;
     trial.before ??= sight;
-    if (before === undefined) addFaults(trial, 'before the removal', faultsBeforeRemoval(truth, sight));
-    else if (aftermath !== undefined)
+    if (before === undefined) {
+      addFaults(trial, 'before the removal', faultsBeforeRemoval(truth, sight));
+      addFaults(trial, 'before the removal', course.faultsBeforeAct(sight.household));
+      continue;
+    }
+    addFaults(trial, 'at the end', course.faultsAtEnd(sight.household));
+    if (aftermath !== undefined)
       addFaults(trial, 'at the end', faultsAfterRemoval(truth, aftermath.removal, aftermath.sequel, sight));
   }
 }
@@ -91,11 +128,13 @@ async function check(shop: TrackedShop, trials: readonly PeopleTrial[]): Promise
 async function intervene(shop: TrackedShop, trials: readonly PeopleTrial[]): Promise<void> {
   const leftOuts: (string[] | undefined)[] = [];
   for (const trial of trials) leftOuts.push(await erase(shop, trial));
+  for (const trial of trials) await trial.course.act(shop, trial);
   // Vendors date in whole seconds, so only the next second is after every removal.
   const nowMs = (Math.floor(Date.now() / 1000) + 1) * 1000;
   const sights = await observe(shop, trials);
   for (const [at, trial] of trials.entries()) {
     const { story, plan, truth, before } = trial;
+    addFaults(trial, 'right after the removal', trial.course.faultsOfAct(sights[at]!.household));
     const leftOut = leftOuts[at];
     if (leftOut === undefined) continue;
     const removal = { human: story.erased, leftOut, before: before!, after: sights[at]! };
@@ -103,7 +142,7 @@ async function intervene(shop: TrackedShop, trials: readonly PeopleTrial[]): Pro
     const sequel = story.sequel(nowMs);
     const news = [...story.restatements(nowMs), ...sequel.statements];
     trial.aftermath = { removal, sequel };
-    trial.marks.push(...news.flatMap(marksOf));
+    for (const marks of [trial.marks, trial.storyMarks]) marks.push(...news.flatMap(marksOf));
     trial.facts.push({ afterTheRemoval: sequel.humans }, ...news);
     trial.deliveries.push(...plan.afterRemoval(news));
   }

@@ -5,31 +5,45 @@ import { collect } from '../../../../support/collect.js';
 import { runAt } from '../../../../support/real-node.js';
 import type { TrackedShop } from '../../../../support/tracked-shop.js';
 import { membersOf } from '../readers.js';
-import type { Trial } from '../trial.js';
+import type { HouseholdSight } from './household/oracle.js';
 import { HIDDEN, type SeenEvent, type SeenPerson, type Sight } from './oracle.js';
 import { markIn, wordsIn } from './population.js';
 
 const MAILING_LIST = 'mailing-list';
 
+type TrialSight = Sight & { readonly household: HouseholdSight };
+
 export async function defineSegments({ client }: TrackedShop): Promise<void> {
   await client.segments.define(MAILING_LIST, { consent: 'email-marketing' });
 }
 
+interface Marked {
+  readonly storyMarks: readonly string[];
+  readonly householdMarks: readonly string[];
+}
+
 /** Returns one sight for each trial. */
-export async function observe(shop: TrackedShop, trials: readonly Trial[]): Promise<Sight[]> {
+export async function observe(shop: TrackedShop, trials: readonly Marked[]): Promise<TrialSight[]> {
   // The list goes first, so that it cannot profit from anything that `person` repairs.
-  const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ email }) => email?.toLowerCase() ?? []);
+  const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ email, name }) =>
+    email === undefined ? [] : { address: email.toLowerCase(), name },
+  );
   const review = await collect(shop.client.identifiers.review());
   const exported = await exportedEvents(shop);
-  const sights: Sight[] = [];
-  for (const { marks } of trials) {
-    const events = exported.filter(({ words }) => marks.some((mark) => words.has(mark)));
+  const markedBy = (marks: readonly string[]) => ({
+    events: exported.filter(({ words }) => marks.some((mark) => words.has(mark))),
+    members: listed.filter(({ address }) => marks.includes(markIn(address))),
+  });
+  const sights: TrialSight[] = [];
+  for (const { storyMarks, householdMarks } of trials) {
+    const { events, members } = markedBy(storyMarks);
     const persons = await personsOf(shop, new Set(events.map(({ customerId }) => customerId)));
     sights.push({
       events,
       persons,
       review,
-      mailingList: listed.filter((one) => marks.includes(markIn(one))),
+      mailingList: members.map(({ address }) => address),
+      household: markedBy(householdMarks),
     });
   }
   return sights;

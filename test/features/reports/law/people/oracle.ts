@@ -48,6 +48,12 @@ export interface SeenEvent {
   readonly words: ReadonlySet<string>;
 }
 
+/** A row of the mailing list. */
+export interface SeenMember {
+  readonly address: string;
+  readonly name: string | undefined;
+}
+
 export interface ReviewEntry {
   readonly reason: string;
   readonly customerId?: string | undefined;

@@ -44,7 +44,7 @@ export function renderLive(statement: Statement): Input {
   }
 }
 
-function iso(timeMs: number): string {
+export function iso(timeMs: number): string {
   return new Date(timeMs).toISOString().replace('.000', '');
 }
 
@@ -52,7 +52,7 @@ function major(amountMinor: number): string {
   return (amountMinor / 100).toFixed(2);
 }
 
-function nameOf(tag: string): string {
+export function nameOf(tag: string): string {
   return `Kim ${lastNameOf(tag)}`;
 }
 
