@@ -89,7 +89,7 @@ export interface NumberedAppend extends ImportedAppend {
   hasRemovedBuyer?: true;
   /** How it is counted once it is written; default `written`. */
   writtenAs?: 'corrected';
-  /** For a sale, the last revision that its comparison has read. Anything later comes from another writer. */
+  /** For a sale or a list's row, the last revision that its comparison has read. Anything later comes from another writer. */
   comparedAtRevision?: bigint;
   /** Set for a half of a sale's move. A move out depends on the earlier appends of its record. */
   move?: 'in' | 'out' | undefined;

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { connect } from '../../../src/client/index.js';
 import type { AppendItem, NewEvent } from '../../../src/client/types.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
+import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import type { FakeClient } from '../../support/fake-client.js';
 import { startGuardedNode } from '../../support/guarded-node.js';
@@ -121,6 +122,29 @@ describe('a newer export of a list', () => {
     expect((await files.state('e@lists.test')).tags).toEqual(['gold']);
     expect(await hasConsent('e@lists.test')).toBe(false);
   });
+
+  it.for(['fail', 'skip', 'correct'])(
+    'is compared again when another list has just registered the customer, with --on-change %s',
+    async (onChange) => {
+      const email = `${onChange}@lists.test`;
+      const other = ['Record ID,Create Date,Email,First Name', `,,${email},`];
+      const client = connect({ address });
+      const appendMany = client.appendMany.bind(client);
+      client.appendMany = async (items: readonly AppendItem[]) => {
+        client.appendMany = appendMany;
+        await importing(other, '--mapping', 'hubspot-contacts');
+        return await appendMany(items);
+      };
+      const words = ['import', '-', '--on-change', onChange];
+      const { exitCode } = await run(words, { stdin: list(email).join('\n'), connect: () => client });
+      expect(exitCode).toBe(0);
+      expect((await files.state(email)).profile).toMatchObject({ name: 'Nia Okafor', email });
+      const registrations = (await collect(files.client.read(email))).filter(
+        ({ type }) => type === 'registered',
+      );
+      expect(registrations.map(({ metadata }) => metadata?.source)).toEqual(['hubspot', 'shopify']);
+    },
+  );
 
   it('does not bring back a removed customer, even with a new tag', async () => {
     await importing(list('f@lists.test'));

@@ -123,6 +123,8 @@ export class ListComparison implements Comparison {
       if (stream === undefined) difference.remarks.push('not-compared');
       if (compared.isTruncated) difference.remarks.push('list-history-truncated');
       const sent = rowAppends(append, compared, difference, events);
+      // Lists share the keys of their events, so a concurrent import of another list may take an append id first.
+      if (stream !== undefined) for (const next of sent) next.comparedAtRevision = stream.revision ?? -1n;
       const { statement, tagChanges = [] } = difference;
       if (statement !== undefined)
         this.#statements.set(append, {
