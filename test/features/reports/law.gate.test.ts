@@ -37,7 +37,7 @@ it.for(batches(STORIES.length))(
 );
 
 // These histories have more rounds, so fewer of them fit into the gate.
-it.for(batches(11))(
+it.for(batches(14))(
   'the right people are mailed and erased in histories $first to $last',
   async ({ first, last }) => {
     await runTrials(PEOPLE, first, last);

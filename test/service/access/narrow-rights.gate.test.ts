@@ -64,6 +64,18 @@ describe('a right for event types', () => {
     expect(await typesOf('i')).toEqual(['note-added']);
   });
 
+  it('neither names nor reaches the other customers with the address of an opt-out', async () => {
+    const email = 'family@example.com';
+    for (const customerId of ['f1', 'f2'])
+      await shop.root.report({ source: 'app', customerId, profile: { email, consents: { news: true } } });
+    const optOut = { source: 'app', customerId: 'f1', profile: { consents: { news: false } } };
+    const { warnings } = await (await clientOf('blind', { append: ['customer'] })).report(optOut);
+    expect(warnings).toEqual([{ code: 'address-stays-listed', message: expect.not.stringContaining('f2') }]);
+    const narrow = await clientOf('mailer', { append: ['customer:consent-withdrawn'] });
+    const byAddress = { ...optOut, import: { metadata: {}, address: { kind: 'email', value: email } } };
+    await expect(narrow.report(byAddress)).rejects.toThrow('--link');
+  });
+
   it('does not allow a replacement in a stored event', async () => {
     await shop.root.append('r', POINTS);
     const client = await clientOf('officer', { ...NOTES_ONLY, remove: ['customer'] });

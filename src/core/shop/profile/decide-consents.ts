@@ -46,6 +46,7 @@ export function consentCases(
     const own = consentRecordOf(stored, purpose);
     const earlier = [...own.answers, ...linked.flatMap((one) => consentRecordOf(one, purpose).answers)];
     const optOut = optOuts.find((one) => one.purpose === purpose);
+    // A linked customer's withdrawal is not enough, because it leaves with that customer.
     const isLacking = optOut !== undefined && optOut.atMs > latestMs(own.answers.filter(isWithdrawal));
     const inherited = isLacking
       ? ({ ...originOf(undefined), kind: 'no', atMs: optOut.atMs } as const)
