@@ -3,7 +3,9 @@ import type { CallContext } from '../../core/customer-store.js';
 import { isTakenAfter, isUsedAfter } from '../../core/shop/address-periods.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';
 import type { ListedRefusal } from '../../core/shop/people.js';
+import { earlierAddressKey } from '../../core/shop/profile/earlier-addresses.js';
 import { hasUniqueNumbers, vendorOf, vendorOfKind } from '../../core/shop/vendors.js';
+import { statedTimes } from '../profiles/stated-times.js';
 import { addressHistories } from './address-history.js';
 import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.js';
 import { CUSTOMER_ID, EMAIL, isAccountKind } from './identifiers.js';
@@ -165,12 +167,17 @@ async function differentAddresses(
  * too, so only its profile shows which are its own.
  */
 async function addressesOf(
-  { ownAddresses }: IdentityServices,
+  { ownAddresses, streams }: IdentityServices,
   customer: CustomerIdentity,
   known: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<Set<string>> {
-  const stated = await ownAddresses.statedBy(customer.customerId, context);
+  // A former address that has arrived late is in no event, so only `$profile` shows that the customer had it.
+  const times = (await streams.get(customer.customerId, statedTimes, context))?.state ?? {};
+  const stated = [
+    ...(await ownAddresses.statedBy(customer.customerId, context)),
+    ...known.flatMap(claimedAddresses).filter((address) => earlierAddressKey(address) in times),
+  ];
   if (hasPayerId(customer)) return new Set(stated);
   const own = [...stated, ...claimedAddresses(customer)];
   if (own.length > 0) return new Set(own);

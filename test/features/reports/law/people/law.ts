@@ -29,6 +29,7 @@ import {
   faultsAfterRemoval,
   faultsBeforeRemoval,
   faultsOfRemoval,
+  mayKnowAddressOnlyFromSale,
   mayRemovalFail,
   type Removal,
   type Sight,
@@ -152,9 +153,19 @@ async function intervene(shop: TrackedShop, trials: readonly PeopleTrial[]): Pro
 /** Returns the customers that the command has left out, or undefined if it has removed nobody. */
 async function erase({ node }: TrackedShop, trial: PeopleTrial): Promise<string[] | undefined> {
   const { truth, story, before, log } = trial;
-  const words = ['remove', '--person', `email=${story.erased.addresses.at(-1)}`, '--yes', '--json'];
-  const { exitCode, stdout, stderr } = await runAt(node, words);
-  log.push(`${words.join(' ')} -> ${exitCode} ${stdout.trim()}`);
+  const remove = async (name: string) => {
+    const words = ['remove', '--person', name, '--yes', '--json'];
+    const result = await runAt(node, words);
+    log.push(`${words.join(' ')} -> ${result.exitCode} ${result.stdout.trim()}`);
+    return result;
+  };
+  const byAddress = await remove(`email=${story.erased.addresses.at(-1)}`);
+  // As the message advises, name the person by its id.
+  const [, personId] = /leads to \\"(\w+)\\", who has it only from a sale/.exec(byAddress.stderr) ?? [];
+  const { exitCode, stdout, stderr } =
+    personId !== undefined && mayKnowAddressOnlyFromSale(truth, story.erased)
+      ? await remove(personId)
+      : byAddress;
   if (exitCode === 0) return JSON.parse(stdout).leftOut ?? [];
   if (!mayRemovalFail(truth, before!, story.erased))
     trial.faults.push(`${FAULTS.notErased}: exit code ${exitCode} ${stderr.trim()}`);

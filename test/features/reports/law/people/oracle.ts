@@ -268,6 +268,16 @@ export function mayRemovalFail(truth: Truth, before: Sight, human: Human): boole
   return mayBeUnknown(truth, human) && personsWith(before, human.addresses).length === 0;
 }
 
+/** If a user's order with a new address arrives first, the earlier record of the move changes nothing and leaves no trace. */
+export function mayKnowAddressOnlyFromSale(truth: Truth, human: Human): boolean {
+  return (
+    human.addresses.length > 1 &&
+    statementsOf(truth, human).some(
+      ({ sale, account, address }) => sale && account && address === human.addresses.at(-1),
+    )
+  );
+}
+
 function mayBeUnknown(truth: Truth, human: Human): boolean {
   return statementsOf(truth, human).every(({ sale }) => mayStayOut(truth, sale));
 }
