@@ -187,6 +187,17 @@ describe('the order of a dump', () => {
     expect(await numbersOf(stream)).toEqual(range(0, 1500));
   });
 
+  it('decides which version of an event is the last one', async () => {
+    const stream = newStream();
+    const data = { orderId: 'no', itemCount: { value: 1 }, total: { amount: 'total' } };
+    const events = [{ type: 'order-placed', key: 'order-{no}', data }];
+    const rows = [2, 1, 0].map((revision) => `${stream},${revision},7,${10 * (revision + 1)}`);
+    const mapping = { customerId: 'stream', revision: 'seq', currency: 'EUR', events };
+    await importing(mapping, ['stream,seq,no,total', ...rows].join('\n'), '--on-change', 'correct');
+    const amounts = (await eventsOf(stream, 'customer')).map(({ data }) => Object(data).total.amountMinor);
+    expect(amounts.reduce((sum, amount) => sum + amount)).toBe(3000);
+  });
+
   it('is shown by a dry run', async () => {
     const { stdout } = await importing(FEED, feedOf(entriesOf(newStream(), 0, 2)), '--dry-run');
     expect(stdout).toMatch(/"n": ?0.*"n": ?1.*sorted by "eventNumber"/s);

@@ -6,7 +6,7 @@ import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
 import type { Fate, Fates } from '../append-fate.js';
 import type { ImportStore } from '../import-store.js';
-import type { NumberedAppend } from '../imported-append.js';
+import { type NumberedAppend, placeOf } from '../imported-append.js';
 import type { OnChange } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import type { GuardedWrites } from '../write/guarded-writes.js';
@@ -79,8 +79,8 @@ export class ChangedLines {
       const version = await this.#recorded.read(append, firstRevision);
       return { append, firstRevision, contents: version?.contents };
     });
-    // Keep the order of the file, because the last version wins.
-    for (const { append, firstRevision, contents } of recorded.sort(byLine)) {
+    // Keep the order of the import, because the last version wins.
+    for (const { append, firstRevision, contents } of recorded.sort(byPlace)) {
       fates.set(append, this.#judge(append, firstRevision, contents));
     }
     if (this.#waiting.size > WAITING_MAX) {
@@ -193,6 +193,6 @@ function nameOf({ customerId, appendId }: NumberedAppend): string {
   return JSON.stringify([customerId, appendId]);
 }
 
-function byLine(a: { append: NumberedAppend }, b: { append: NumberedAppend }): number {
-  return a.append.lineNumber - b.append.lineNumber;
+function byPlace(a: { append: NumberedAppend }, b: { append: NumberedAppend }): number {
+  return placeOf(a.append) - placeOf(b.append);
 }
