@@ -132,7 +132,8 @@ describe('the data of a dump', () => {
       entryOf(stream, 1),
       entryOf(stream, 0, { author }),
     ]);
-    expect(await importing(WITH_BODY, file)).toMatchObject({ exitCode: 0 });
+    for (const onChange of ['fail', 'correct'])
+      expect(await importing(WITH_BODY, file, '--on-change', onChange)).toMatchObject({ exitCode: 0 });
     expect(await dataOf(stream)).toEqual([{ body: '{"n":0}', author }, { body: { n: 1 } }, { body: '12' }]);
   });
 

@@ -106,12 +106,11 @@ export class ChangedLines {
       return 'repeated';
     }
     if (this.#onChange === 'skip') return 'changed';
-    if (this.#onChange === 'fail') {
-      if (!wasMisread(contents, append)) return changedError(difference);
-      if (correctionsOf(contents, append) === undefined) {
-        this.#remarks.add(MISREAD_STAYS, append);
-        return 'changed';
-      }
+    const isMisread = wasMisread(contents, append);
+    if (this.#onChange === 'fail' && !isMisread) return changedError(difference);
+    if (isMisread && correctionsOf(contents, append) === undefined) {
+      this.#remarks.add(MISREAD_STAYS, append);
+      return 'changed';
     }
     this.#waiting.set(nameOf(append), [append, firstRevision]);
     return 'waiting';
