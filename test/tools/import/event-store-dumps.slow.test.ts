@@ -146,6 +146,28 @@ describe('the data of a dump', () => {
   });
 });
 
+describe('a record that is no page of a feed', () => {
+  const signed = { type: 'Signed', key: 'signed-{id}', data: { id: 'id' } };
+  const won = { type: 'Won', key: 'won-{prize}', when: [{ column: 'prize', given: true }], data: {} };
+  const mappingOf = (...events: object[]) => ({ customerId: 'user', aggregate: 'activity', events });
+
+  it.each([[[]], [['a']], [[{ id: 'old', user: 'other', prize: 'cup' }]]])(
+    'is imported although it lacks the key of one event, and has the entries %j',
+    async (entries) => {
+      const user = newStream();
+      await importing(mappingOf(signed, won), linesOf([{ id: 'a', user, entries }]));
+      expect(await dataOf(user)).toEqual([{ id: 'a' }]);
+    },
+  );
+
+  it('does not hide the later records if it has no key at all', async () => {
+    const user = newStream();
+    const records = [{ user }, { user, prize: 'cup' }].map((record) => ({ ...record, entries: [] }));
+    await importing(mappingOf(won), linesOf(records));
+    expect(await dataOf(user)).toEqual([{}]);
+  });
+});
+
 describe('the order of a dump', () => {
   it('does not depend on the order of the file, its format, repeats or an earlier part', async () => {
     const formats = [

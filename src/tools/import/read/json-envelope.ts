@@ -11,12 +11,15 @@ export interface Envelope {
   readonly similarLists?: readonly string[];
 }
 
+/** The alternative names of one field. */
+type FieldNames = readonly string[];
+
 /** The outermost fields that the user's own mapping reads. All are empty without such a mapping. */
 export interface MappedFields {
   /** The fields that name the customer. An object with one of them is a record. */
   readonly customer: readonly string[];
-  /** The fields in the types and keys of events, each with its alternative names. A record needs them. */
-  readonly identifying: readonly (readonly string[])[];
+  /** For each event, the fields in its type and key. A record has those of at least one event. */
+  readonly identifying: readonly (readonly FieldNames[])[];
   readonly all: readonly string[];
 }
 
@@ -152,13 +155,14 @@ function listOfPage(beginning: string, { customer, identifying }: MappedFields):
       if (depth === pageDepth + 2) items?.add(plainWord(name));
     }
   }
-  const hasAll = (words: ReadonlySet<string>, needed: readonly (readonly string[])[]) =>
+  const hasAll = (words: ReadonlySet<string>, needed: readonly FieldNames[]) =>
     needed.every((names) => names.some((name) => words.has(plainWord(name))));
-  if (hasAll(ofPage, identifying)) return undefined;
+  if (identifying.some((needed) => hasAll(ofPage, needed))) return undefined;
+  const hasEvents = (words: ReadonlySet<string>) =>
+    identifying.some((needed) => hasAll(words, [customer, ...needed]));
   // The newest page of an Atom feed may be empty.
-  const list = [...ofItems].find(
-    ([name, words]) => hasAll(words, [customer, ...identifying]) || (name === 'entries' && words.size === 0),
-  );
+  const isEmptyPage = ofItems.has('links') && ofItems.get('entries')?.size === 0;
+  const list = [...ofItems].find(([name, words]) => hasEvents(words) || (isEmptyPage && name === 'entries'));
   return list && { field: list[0], depth: pageDepth };
 }
 

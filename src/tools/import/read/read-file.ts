@@ -140,10 +140,10 @@ function mappedFieldsOf({ named, customerId }: FileOptions): MappedFields {
     names
       .flatMap((name) => (Object.hasOwn(mapping.columns, name) ? mapping.columns[name]! : name))
       .map((path) => path.split('.')[0]!);
-  const placeholders = mapping.events.flatMap(({ type, key }) => placeholdersIn(`${type} ${key}`));
+  const placeholders = mapping.events.map(({ type, key }) => placeholdersIn(`${type} ${key}`));
   return {
     customer: outermost([customerId ?? mapping.customerId].flat()),
-    identifying: placeholders.map((name) => outermost([name])),
+    identifying: placeholders.map((names) => names.map((name) => outermost([name]))),
     all: outermost(needs.flat()),
   };
 }
