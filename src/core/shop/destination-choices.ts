@@ -47,7 +47,9 @@ export function readChoices({ integrations, context }: Fields, faults: string[])
 /** Adds a batch's choices to those of one of its messages, which take precedence. */
 export function withSharedChoices(own: DestinationChoices, shared: DestinationChoices): DestinationChoices {
   if (shared === NO_CHOICES) return own;
-  return choicesOf({ ...shared.integrations, ...own.integrations }, { ...shared.consent, ...own.consent });
+  // A message that allows only the destinations that it names gets no others from its batch.
+  const inherited = own.integrations?.All === false ? {} : shared.integrations;
+  return choicesOf({ ...inherited, ...own.integrations }, { ...shared.consent, ...own.consent });
 }
 
 /** Returns the choices in an event's metadata. It returns none unless the event comes from a tracked message. */

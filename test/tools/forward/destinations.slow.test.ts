@@ -82,6 +82,10 @@ it('sends only the messages that allow its destination and its categories, and a
     ...NOWHERE,
     batch: [track('by the batch'), track('despite the batch', { integrations: { Ads: true } })],
   });
+  await shop.post('batch', {
+    integrations: { Ads: true },
+    batch: [track('nowhere', NOWHERE), track('unreadable', { integrations: 'none' })],
+  });
   await shop.post('batch', { context: { huge, ...denied(['C4']).context }, batch: [track('batch context')] });
   await shop.post('track', track('last'));
 
