@@ -37,11 +37,19 @@ export const NO_DESTINATION: DestinationChoices = {
 export function readChoices({ integrations, context }: Fields, faults: string[]): DestinationChoices {
   const { consent, consentManagement } = isFields(context) ? context : ({} as Fields);
   if (integrations == null && consent == null && consentManagement == null) return NO_CHOICES;
+  const destinations = readIntegrations(integrations, faults);
+  const unreadable = Object.entries({ consent, consentManagement }).find(
+    ([, value]) => value != null && !isFields(value) && !isEmptyList(value),
+  );
+  if (unreadable !== undefined) {
+    faults.push(`context.${unreadable[0]} is not a JSON object, and refuses all categories`);
+    return choicesOf(destinations, NO_DESTINATION.consent);
+  }
   const given = {
     categoryPreferences: isFields(consent) ? consent.categoryPreferences : undefined,
     deniedConsentIds: isFields(consentManagement) ? consentManagement.deniedConsentIds : undefined,
   };
-  return choicesOf(readIntegrations(integrations, faults), readConsent(given, faults));
+  return choicesOf(destinations, readConsent(given, faults));
 }
 
 /** Adds a batch's choices to those of one of its messages, which take precedence. */
@@ -119,8 +127,7 @@ function readFlags(
   isYes: (value: unknown) => boolean,
   faults: string[],
 ): Flags | undefined {
-  // PHP writes an empty object as an empty list.
-  if (Array.isArray(given) && given.length === 0) return {};
+  if (isEmptyList(given)) return {};
   if (!isFields(given)) {
     faults.push(`${path} is not a JSON object, and allows nothing`);
     return undefined;
@@ -147,6 +154,11 @@ function includesInAnySpelling(names: readonly string[], name: string): boolean 
 
 function isEmpty(fields: object): boolean {
   return Object.keys(fields).length === 0;
+}
+
+/** PHP writes an empty object as an empty list. */
+function isEmptyList(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 0;
 }
 
 function isFields(value: unknown): value is Fields {

@@ -57,6 +57,7 @@ it('sends only the messages that allow its destination and its categories, and a
     'with settings': { integrations: { All: false, Ads: { clientId: '7' } } },
     'empty in PHP': { integrations: [] },
     'empty consent': { context: { consent: {} } },
+    'empty consent in PHP': { context: { consent: [] } },
     agreed: preferences({ C4: true, C2: true, C9: false }),
     'others denied': denied(['C9']),
   };
@@ -74,6 +75,8 @@ it('sends only the messages that allow its destination and its categories, and a
     'no category': preferences([]),
     denied: denied(['C2']),
     'denied as text': denied('C9'),
+    'consent as text': { context: { consent: '{"categoryPreferences":{"C4":false}}' } },
+    'consent management as text': { context: { consentManagement: 'C4' } },
     'context too large': { context: { huge, ...denied(['C4']).context } },
   };
   const batch = Object.entries({ ...excluding, ...allowing }).map(([event, more]) => track(event, more));
