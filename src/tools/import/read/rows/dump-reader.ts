@@ -46,7 +46,7 @@ export class DumpReader {
   readonly #columns: RevisionColumns;
   readonly #mapper: RecordMapper;
   readonly #options: MapperOptions;
-  readonly #sorter = new RevisionSorter();
+  readonly #sorter: RevisionSorter;
   readonly #typeColumns: readonly string[];
   /** The first row which shows that a guessed column holds no revisions. */
   #counterexample: Row | undefined;
@@ -56,6 +56,7 @@ export class DumpReader {
     this.#columns = columns;
     this.#mapper = mapper;
     this.#options = options;
+    this.#sorter = new RevisionSorter(options.sortedRecordsMax);
     this.#typeColumns = options.chosen.mapping.events.flatMap(({ type }) => placeholdersIn(type));
   }
 

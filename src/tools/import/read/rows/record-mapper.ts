@@ -34,6 +34,8 @@ export interface MapperOptions {
   readonly traitColumns?: TraitColumns;
   /** Whether the import continues after a bad line. */
   readonly keepGoing?: boolean;
+  /** Replaces the limit of a sorted dump, which is too high for a test to reach. */
+  readonly sortedRecordsMax?: number;
 }
 
 type PerOf = (column: string) => Per | undefined;
