@@ -81,6 +81,17 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
     expect(await importWith('optOuts', OPT_OUT, ...options)).toMatchObject({ exitCode: 0, events: 0 });
   });
 
+  it('gives a row to the user who has its number, although another user holds its address', async () => {
+    const { shop, client, subscribed } = await openShop();
+    await client.identify({ customerId: 'u-1', shopify: '7001' });
+    await client.identify({ customerId: 'u-2', shopify: '7002' });
+    await shop.import(
+      `Customer ID,First Name,Last Name,Email,Accepts Email Marketing\n7002,Bo,Lima,${CLEO},no\n`,
+      ...options,
+    );
+    expect(await subscribed()).toEqual(['u-1']);
+  });
+
   it("reaches the others although the address's holder was removed", async () => {
     const { importWith, run, subscribed } = await openShop();
     expect(await run('remove', '--person', 'u-1', '--yes')).toMatchObject({ exitCode: 0 });

@@ -26,6 +26,8 @@ export interface Evidence {
   /** The customer who has the email address as an identifier, if none has it as its id. */
   readonly addressHolder?: KnownCustomer;
   readonly byPhone: readonly KnownCustomer[];
+  /** The customer who has the row's number as an identifier, if its email address is another user's. */
+  readonly accountHolderId?: string;
 }
 
 /** A record together with its candidates and the customer that was chosen for it. */

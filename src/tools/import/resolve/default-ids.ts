@@ -32,7 +32,8 @@ export class DefaultIds implements IdScheme {
     const records = window.map((appends) => ({ person: appends[0]!.person!, appends }));
     if (this.#store === undefined) return { records, evidence: records.map(() => NO_EVIDENCE) };
     const { finder, addresses } = this.#store;
-    return { records, evidence: await addresses.withHolders(await finder.find(records), records) };
+    const evidence = await addresses.withHolders(await finder.find(records), records);
+    return { records, evidence: await addresses.withAccountHolders(evidence, records) };
   }
 
   async assign(accepted: readonly ResolvedRecord[]): Promise<AssignedRecord[]> {

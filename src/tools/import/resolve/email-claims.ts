@@ -64,6 +64,35 @@ export class AddressClaims {
     }));
   }
 
+  /** A webhook keeps a customer number only as an identifier, so the stored events do not show whose row this is. */
+  async withAccountHolders(
+    evidence: readonly Evidence[],
+    records: readonly PersonRecord[],
+  ): Promise<readonly Evidence[]> {
+    const withHolder = async (found: Evidence, record: PersonRecord): Promise<Evidence> => {
+      const [account, email] = [accountOf(record.person), addressOf(record)];
+      const candidates = [...customersIn(found), ...(found.addressHolder ? [found.addressHolder] : [])];
+      if (account === undefined || email === '' || !isListRow(record) || candidates.length === 0)
+        return found;
+      if (candidates.some((one) => vendorNumbersIn(one).includes(record.person.number))) return found;
+      if (!(await this.#identities.existed())) return found;
+      const accountHolderId = holderIdOf(await this.#identities.ask(account));
+      if (accountHolderId === '') return found;
+      for (const id of new Set(candidates.map(({ customerId }) => customerId))) {
+        const person = id === accountHolderId ? [] : await this.#identities.customersOf(id);
+        const isOtherUser =
+          person.every(({ customerId }) => customerId !== accountHolderId) &&
+          person.some(({ identifiers }) => identifiers.some(({ kind }) => kind in account));
+        if (isOtherUser) return { ...found, accountHolderId };
+      }
+      return found;
+    };
+    return (
+      (await unlessDenied(Promise.all(evidence.map((found, at) => withHolder(found, records[at]!))))) ??
+      evidence
+    );
+  }
+
   /**
    * Claims the identifiers of the records. Call it before they are written, so that a second import can complete an
    * interrupted one.

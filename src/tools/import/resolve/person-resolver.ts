@@ -305,7 +305,8 @@ export class PersonResolver {
   #choose(record: PersonRecord, evidence: Evidence): Decision {
     if (hasOnlyPhone(record.person)) return this.#chooseByPhone(record, evidence);
     const customerId = idOf(record);
-    const { own, byNumber } = evidence;
+    const { own, byNumber, accountHolderId } = evidence;
+    if (accountHolderId !== undefined) return { customerId: accountHolderId, isAddressOfOther: true };
     if (own !== undefined && own !== 'removed')
       return byNumber === undefined ? { customerId } : this.#ownOrOther(record, own, byNumber);
     const decided = this.#decided.get(customerId);

@@ -154,7 +154,8 @@ export class Household implements Records {
         this.#arrive(this.#account('finn'), later, { yes: 'undated' });
         return;
       case 'release':
-        this.#register(eva);
+        // An append claims no identifier, so there would be nothing to release.
+        this.#register(eva, { entrance: 'live' });
         this.#optOut(2);
         this.act = { kind: 'release' };
         this.#arrive(this.#newcomer(), AFTER_THE_ACT);
@@ -262,7 +263,9 @@ export class Household implements Records {
       ...details,
       address: this.address,
       entrance,
-      identifies: this.#identifies,
+      // Without `--identify`, a row that has only an address goes to the present holder, whatever its date.
+      identifies:
+        this.#identifies || (this.episode === 'handover before the opt-out arrives' && !details.account),
       fileAsOfMs: hasAsOf ? atMs : undefined,
       atMs: dating === 'dated' ? atMs : undefined,
     });
