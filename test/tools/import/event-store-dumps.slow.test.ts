@@ -279,6 +279,22 @@ describe('the order of a dump', () => {
       'does not number',
     ],
     [
+      'the file, if positions have gaps',
+      {},
+      'stream_id,position',
+      ['a,0', 'a,900', 'a,30'],
+      [0, 1, 2],
+      'does not number',
+    ],
+    [
+      'a clear name despite a gap',
+      {},
+      'stream_id,stream_position',
+      ['a,0', 'a,9', 'a,3'],
+      [0, 2, 1],
+      'lacks the revision',
+    ],
+    [
       'the file among equal revisions',
       { revision: 'seq' },
       'seq',
@@ -308,6 +324,13 @@ describe('the order of a dump', () => {
     const { notes } = await importing({ ...TABLE, ...more }, lines.join('\n'));
     expect(await numbersOf(owner)).toEqual(numbers);
     expect(notes).toEqual(note === '' ? '' : expect.stringContaining(note));
+  });
+
+  it('follows a vague name despite a gap if the mapping takes the whole data', async () => {
+    const stream = newStream();
+    const entries = [2, 0].map((version) => entryOf(stream, version, { eventNumber: undefined, version }));
+    expect((await importing(FEED, linesOf(entries))).notes).toContain('lacks the revision');
+    expect(await numbersOf(stream)).toEqual([0, 2]);
   });
 
   it('is refused one record past the limit', () => {

@@ -77,8 +77,12 @@ export class DumpReader {
 
   /** Whether more rows would be too many, for a mapping that earlier releases read in files of any size. */
   mustGiveUpBefore(rowCount: number): boolean {
-    const isReleasedForm = this.#columns.isGuessed && !takesWholeData(this.#options.chosen.mapping);
-    return isReleasedForm && !this.#sorter.hasRoomFor(rowCount);
+    return this.#isReleasedForm && !this.#sorter.hasRoomFor(rowCount);
+  }
+
+  /** Whether earlier releases read this mapping too. They kept the order of the file. */
+  get #isReleasedForm(): boolean {
+    return this.#columns.isGuessed && !takesWholeData(this.#options.chosen.mapping);
   }
 
   /** Maps the rows that were kept, in the order of the file. The caller maps the rest of the file. */
@@ -139,8 +143,9 @@ export class DumpReader {
 
   /** Remarks on different events with one revision. @returns whether the rows are to be sorted */
   #checkRevisions(): boolean {
-    const { revision, isGuessed } = this.#columns;
+    const { revision, isGuessed, isVague } = this.#columns;
     const column = [revision].flat().join('" or "');
+    if (isVague && this.#isReleasedForm) this.#counterexample ??= this.#sorter.rowAfterGap();
     for (const [one, other] of this.#sorter.ties()) {
       if (this.#counterexample !== undefined) break;
       // Pages may overlap, and a feed has an event once more for each link to it.

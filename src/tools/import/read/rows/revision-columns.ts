@@ -6,7 +6,9 @@ import { type NamedMapping, READY_MAPPING_NAMES } from '../../../../sources/read
 
 /** What event stores call a stream. Case and punctuation do not matter. */
 const STREAM_COLUMNS = ['stream_id', 'stream_name', 'stream', 'aggregate_id', 'aggregate_identifier'];
-/** What they call a revision. The vague names come last, because some stores use them for something else. */
+/** Other files use these names for something else, such as a position in a video. */
+const VAGUE_COLUMNS = ['revision', 'version', 'position'];
+/** What event stores call a revision. The first match counts. */
 const REVISION_COLUMNS = [
   'event_number',
   'stream_revision',
@@ -14,9 +16,7 @@ const REVISION_COLUMNS = [
   'stream_version',
   'aggregate_version',
   'sequence_number',
-  'revision',
-  'version',
-  'position',
+  ...VAGUE_COLUMNS,
 ];
 
 /** The columns that order a dump of an event store. */
@@ -26,6 +26,8 @@ export interface RevisionColumns {
   readonly stream: string | undefined;
   /** The mapping does not name the column, so it may turn out to hold something else. */
   readonly isGuessed: boolean;
+  /** It was guessed by a name that often means something else. */
+  readonly isVague: boolean;
 }
 
 /** Whether a mapping can read a dump: it is the user's own, and each record stands for events. */
@@ -40,8 +42,9 @@ export function revisionColumnsOf(record: MappedRecord, mapping: Mapping): Revis
   const firstOf = (names: readonly string[]) =>
     names.flatMap((name) => columns.placesOf(name)).map((place) => columns.names[place]!)[0];
   if (mapping.revision !== undefined)
-    return { revision: mapping.revision, stream: undefined, isGuessed: false };
+    return { revision: mapping.revision, stream: undefined, isGuessed: false, isVague: false };
   const [stream, revision] = [firstOf(STREAM_COLUMNS), firstOf(REVISION_COLUMNS)];
   const isDump = revision !== undefined && (stream !== undefined || takesWholeData(mapping));
-  return isDump ? { revision, stream, isGuessed: true } : undefined;
+  if (!isDump) return undefined;
+  return { revision, stream, isGuessed: true, isVague: revision === firstOf(VAGUE_COLUMNS) };
 }

@@ -72,6 +72,17 @@ export class RevisionSorter {
     }
   }
 
+  /** Returns a row whose revision follows a gap in its stream, if there is one. */
+  rowAfterGap(): Row | undefined {
+    const sorted = this.#sort();
+    for (let at = 1; at < sorted.length; at++) {
+      const [before, index] = [sorted[at - 1]!, sorted[at]!];
+      if (this.#isSameStream(before, index) && this.#revisions[index]! > this.#revisions[before]! + 1)
+        return this.#rowAt(index);
+    }
+    return undefined;
+  }
+
   *inRevisionOrder(): Generator<SortedRow> {
     const sorted = this.#sort();
     /** For each stream, the place in `sorted` of its next row. */
