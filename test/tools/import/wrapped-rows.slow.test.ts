@@ -42,6 +42,7 @@ it.each([
   ['with line breaks', resaved(csvOf(tableOf('Tea\ngreen', 'Cup\nblue')), ';')],
   ['whose only trace is the padding', resaved(csvOf(tableOf('Tea', 'Cup')), ';', { columnCount: 2 })],
   ['whose first quote comes late', resaved(csvOf(tableOf(...Array(300).fill('Cup'), 'Tea_ green')), ';')],
+  ['of an export with one row', `${HEADER}\n"${order(1, 'Tea')}"`],
 ])('refuses rows in one cell %s, with one message', async (_, file) => {
   const { exitCode, orders, printed } = await importing(file);
   expect({ exitCode, orders }).toEqual({ exitCode: 2, orders: 0 });
@@ -52,6 +53,7 @@ it.each([
 it.each([
   ['quotes every cell', csvOf(TEAS, ',', true)],
   ['has a quoted title', `"Orders, March"\n${csvOf(TEAS)}`],
+  ['ends with a quoted footer', `${csvOf(tableOf('Tea', 'Cup'))}\n"Total: 2,a,b,c,d,e,f,g,page 1"\n\n`],
   ['has semicolons in its cells', csvOf(tableOf('Tea;"a";b', 'Cup_;"c";'))],
   ['is padded in a column that is not read', csvOf(TEAS).replaceAll(/$/gm, ',Remark;')],
   ['has one wrapped row among regular ones', `${csvOf(TEAS)}\n${resaved(csvOf([order(3, 'a_ b')]), ';')}`],

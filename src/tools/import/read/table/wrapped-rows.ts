@@ -34,6 +34,10 @@ export function hasWrappedRows(
   if (start === -1) return false;
   const examined = body.slice(start, start + LINES_EXAMINED_MAX);
   const wholeRowsIn = (some: readonly Line[]) => countWholeRows(some, separator, columns.names.length);
+  // One quoted line below regular rows may be a footer. A real row among unquoted ones is wrapped for its own quotes.
+  const isLast = start === body.findLastIndex(({ text }) => text.trim() !== '');
+  const mayBeFooter = isLast && !body[start]!.text.includes('""');
+  if (mayBeFooter && wholeRowsIn(body.slice(0, start).slice(-LINES_EXAMINED_MAX)) > 0) return false;
   const quoted = examined.filter(({ text }) => text.includes('"'));
   return SEPARATORS.filter((other) => other !== separator).some((other) => {
     // A spreadsheet quotes every cell that has a quote, so a few such rows among regular ones have another cause.
