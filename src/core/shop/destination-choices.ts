@@ -22,6 +22,8 @@ interface ConsentChoices {
   readonly categoryPreferences?: Flags;
   /** RudderStack's form: a category that is missing is allowed. */
   readonly deniedConsentIds?: readonly string[];
+  /** RudderStack's other list: a category that is missing is refused. */
+  readonly allowedConsentIds?: readonly string[];
 }
 
 export const NO_CHOICES: DestinationChoices = {};
@@ -36,18 +38,22 @@ export const NO_DESTINATION: DestinationChoices = {
  */
 export function readChoices({ integrations, context }: Fields, faults: string[]): DestinationChoices {
   const { consent, consentManagement } = isFields(context) ? context : ({} as Fields);
-  if (integrations == null && consent == null && consentManagement == null) return NO_CHOICES;
+  const isReadable = context == null || isFields(context);
+  if (isReadable && integrations == null && consent == null && consentManagement == null) return NO_CHOICES;
   const destinations = readIntegrations(integrations, faults);
-  const unreadable = Object.entries({ consent, consentManagement }).find(
-    ([, value]) => value != null && !isFields(value) && !isEmptyList(value),
-  );
+  const unreadable = Object.entries({
+    context,
+    'context.consent': consent,
+    'context.consentManagement': consentManagement,
+  }).find(([, value]) => value != null && !isFields(value) && !isEmptyList(value));
   if (unreadable !== undefined) {
-    faults.push(`context.${unreadable[0]} is not a JSON object, and refuses all categories`);
+    faults.push(`${unreadable[0]} is not a JSON object, and refuses all categories`);
     return choicesOf(destinations, NO_DESTINATION.consent);
   }
   const given = {
     categoryPreferences: isFields(consent) ? consent.categoryPreferences : undefined,
     deniedConsentIds: isFields(consentManagement) ? consentManagement.deniedConsentIds : undefined,
+    allowedConsentIds: isFields(consentManagement) ? consentManagement.allowedConsentIds : undefined,
   };
   return choicesOf(destinations, readConsent(given, faults));
 }
@@ -63,9 +69,9 @@ export function withSharedChoices(own: DestinationChoices, shared: DestinationCh
 /** Returns the choices in an event's metadata. It returns none unless the event comes from a tracked message. */
 export function storedChoices(metadata: Fields = {}): DestinationChoices {
   if (metadata.source !== TRACKING_SOURCE) return NO_CHOICES;
-  const { consent } = metadata;
-  // Earlier releases kept the categories only in the context.
-  const read = readChoices(metadata, []);
+  const { integrations, context, consent } = metadata;
+  // Earlier releases kept the categories only in the context. A stored context that is no object has been redacted.
+  const read = readChoices({ integrations, context: isFields(context) ? context : undefined }, []);
   if (consent === undefined) return read;
   // A redaction or a stage may have replaced the field.
   return choicesOf(read.integrations, isFields(consent) ? readConsent(consent, []) : NO_DESTINATION.consent);
@@ -78,7 +84,8 @@ export function excludesDestination({ integrations = {} }: DestinationChoices, n
 }
 
 export function refusesCategory({ consent = {} }: DestinationChoices, category: string): boolean {
-  const { categoryPreferences: preferences, deniedConsentIds = [] } = consent;
+  const { categoryPreferences: preferences, deniedConsentIds = [], allowedConsentIds } = consent;
+  if (allowedConsentIds !== undefined && !allowedConsentIds.includes(category)) return true;
   if (preferences !== undefined && preferences[category] !== true) return true;
   return includesInAnySpelling(deniedConsentIds, category);
 }
@@ -88,8 +95,8 @@ export function excludesSomeDestination({ integrations = {} }: DestinationChoice
 }
 
 export function refusesSomeCategory({ consent = {} }: DestinationChoices): boolean {
-  const { categoryPreferences: preferences, deniedConsentIds } = consent;
-  if (deniedConsentIds !== undefined) return true;
+  const { categoryPreferences: preferences, deniedConsentIds, allowedConsentIds } = consent;
+  if (deniedConsentIds !== undefined || allowedConsentIds?.length === 0) return true;
   return preferences !== undefined && (refusedIn(preferences).length > 0 || isEmpty(preferences));
 }
 
@@ -102,22 +109,29 @@ function readIntegrations(given: unknown, faults: string[]): Flags | undefined {
   return all === undefined ? flags : { ...others, All: all && others.All !== false };
 }
 
-function readConsent({ categoryPreferences, deniedConsentIds }: Fields, faults: string[]): ConsentChoices {
-  const denied = deniedConsentIds ?? [];
-  if (!Array.isArray(denied) || !denied.every((id) => typeof id === 'string' || typeof id === 'number')) {
-    faults.push(
-      'context.consentManagement.deniedConsentIds is not a list of names, and refuses all categories',
-    );
-    return { categoryPreferences: {} };
-  }
-  const ids = denied.filter((id) => id !== '').map((id) => String(id).toWellFormed());
+function readConsent(
+  { categoryPreferences, deniedConsentIds, allowedConsentIds }: Fields,
+  faults: string[],
+): ConsentChoices {
+  const denied = readIds(deniedConsentIds ?? [], 'deniedConsentIds', faults);
+  const allowed = readIds(allowedConsentIds ?? [], 'allowedConsentIds', faults);
+  if (denied === undefined || allowed === undefined) return { categoryPreferences: {} };
   const path = 'context.consent.categoryPreferences';
   return {
     ...(categoryPreferences != null && {
       categoryPreferences: readFlags(categoryPreferences, path, (value) => value === true, faults) ?? {},
     }),
-    ...(ids.length > 0 && { deniedConsentIds: ids }),
+    ...(denied.length > 0 && { deniedConsentIds: denied }),
+    ...(allowedConsentIds != null && { allowedConsentIds: allowed }),
   };
+}
+
+/** Returns undefined if `given` is no list of names. */
+function readIds(given: unknown, field: string, faults: string[]): string[] | undefined {
+  if (Array.isArray(given) && given.every((id) => typeof id === 'string' || typeof id === 'number'))
+    return given.filter((id) => id !== '').map((id) => String(id).toWellFormed());
+  faults.push(`context.consentManagement.${field} is not a list of names, and refuses all categories`);
+  return undefined;
 }
 
 /** Returns undefined if `given` is no object. */

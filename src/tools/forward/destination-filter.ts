@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { RecordedEvent } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -15,6 +16,8 @@ import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 
 /** Earlier events that are searched for the cause of an event that Ringfold has added. Past this limit, it is sent. */
 const CAUSE_DISTANCE_MAX = 32;
+/** Earlier events that are searched for the original of a restated value. Past this limit, it is sent. */
+const ORIGINAL_DISTANCE_MAX = 1000;
 /** These warnings describe a lasting state, so they are repeated rarely. */
 const WARNING_INTERVAL_MS = 60 * 60_000;
 /** Consents and tags are not among these, because no tracked message changes them. */
@@ -40,8 +43,14 @@ export class DestinationFilter {
 
   /** @throws INVALID_ARGUMENT if a mask hides the event's choices, or the cluster's error */
   async allows(event: RecordedEvent): Promise<boolean> {
+    const originals = isRestatedProfile(event) ? await this.#originalsOf(event) : [event];
+    for (const original of originals) if (!this.#obey(await this.#choicesOf(original))) return false;
+    return true;
+  }
+
+  /** Returns whether the choices allow the receiver. */
+  #obey(choices: DestinationChoices): boolean {
     const { destination, categories } = this.#settings;
-    const choices = await this.#choicesOf(event);
     if (choices === NO_CHOICES) return true;
     const excluding =
       destination !== undefined && excludesDestination(choices, destination)
@@ -92,6 +101,31 @@ export class DestinationFilter {
     return NO_CHOICES;
   }
 
+  /** Returns the events that stated the values of a restated event. Other messages may have come since. */
+  async #originalsOf(restated: RecordedEvent): Promise<RecordedEvent[]> {
+    const { client, callOptions } = this.#parts;
+    const { customerId, aggregate, revision } = restated;
+    const range = {
+      direction: 'backwards',
+      fromRevision: revision,
+      limit: ORIGINAL_DISTANCE_MAX + 1,
+    } as const;
+    const wanted = valuesIn(restated);
+    const originals = new Map<string, RecordedEvent>();
+    for await (const event of client.read(customerId, { ...callOptions, aggregate, ...range })) {
+      if (!ADDED_TYPES.includes(event.type) || event.metadata.restated === true) continue;
+      for (const [path, value] of valuesIn(event)) {
+        if (!wanted.has(path)) continue;
+        // The state may have the value in another form. Then the field's latest event counts.
+        const isSame = isDeepStrictEqual(value, wanted.get(path));
+        if (isSame || !originals.has(path)) originals.set(path, event);
+        if (isSame) wanted.delete(path);
+      }
+      if (wanted.size === 0) break;
+    }
+    return [...new Set(originals.values())];
+  }
+
   /** Call it for an aggregate whose metadata a masked account cannot see. */
   async #refuseMask(aggregate: string): Promise<void> {
     const { client, callOptions } = this.#parts;
@@ -103,4 +137,15 @@ export class DestinationFilter {
         `a mask hides which destinations an event of '${aggregate}' allows: --destination and --category need an unmasked account for it`,
       );
   }
+}
+
+function isRestatedProfile({ aggregate, type, metadata }: RecordedEvent): boolean {
+  return aggregate === CUSTOMER && metadata.restated === true && ADDED_TYPES.includes(type);
+}
+
+/** Returns the contact fields and traits in a profile event, by their paths. */
+function valuesIn({ data }: RecordedEvent): Map<string, unknown> {
+  const { traits, ...contact } = Object(data);
+  const ofTraits = Object.entries(Object(traits)).map(([name, value]) => [`traits.${name}`, value] as const);
+  return new Map([...Object.entries(contact), ...ofTraits]);
 }

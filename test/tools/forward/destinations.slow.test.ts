@@ -12,6 +12,7 @@ const NOWHERE = { integrations: { All: false } };
 const ADS = ['--destination', 'Ads', '--category', 'C4'];
 const preferences = (categoryPreferences: unknown) => ({ context: { consent: { categoryPreferences } } });
 const denied = (deniedConsentIds: unknown) => ({ context: { consentManagement: { deniedConsentIds } } });
+const allowed = (allowedConsentIds: unknown) => ({ context: { consentManagement: { allowedConsentIds } } });
 const track = (event: string, more: object = {}) => ({ type: 'track', userId: 'ida', event, ...more });
 
 async function start(options: StartNodeOptions = {}) {
@@ -60,6 +61,8 @@ it('sends only the messages that allow its destination and its categories, and a
     'empty consent in PHP': { context: { consent: [] } },
     agreed: preferences({ C4: true, C2: true, C9: false }),
     'others denied': denied(['C9']),
+    'both allowed': allowed(['C2', 'C4']),
+    'empty context in PHP': { context: [] },
   };
   const excluding = {
     all: NOWHERE,
@@ -77,6 +80,10 @@ it('sends only the messages that allow its destination and its categories, and a
     'denied as text': denied('C9'),
     'consent as text': { context: { consent: '{"categoryPreferences":{"C4":false}}' } },
     'consent management as text': { context: { consentManagement: 'C4' } },
+    'only one allowed': allowed(['C4']),
+    'none allowed': allowed([]),
+    'allowed as text': allowed('C2,C4'),
+    'context as text': { context: JSON.stringify(denied(['C4']).context) },
     'context too large': { context: { huge, ...denied(['C4']).context } },
   };
   const batch = Object.entries({ ...excluding, ...allowing }).map(([event, more]) => track(event, more));
@@ -107,6 +114,18 @@ it('sends only the messages that allow its destination and its categories, and a
   await expect
     .poll(() => receiver.accepted.map(({ data }) => data.customerDigest))
     .toContain(customerDigest('ulf'));
+});
+
+it('takes a refusal in any spelling, and a permission only in the exact one', async () => {
+  const { shop, forward, typesBefore } = await start();
+  const batch = [
+    track('refused', { integrations: { GoogleAds: false } }),
+    track('misspelt', { integrations: { All: false, GoogleAds: true } }),
+    track('last', { integrations: { All: false, 'Google Ads': true } }),
+  ];
+  await shop.post('batch', { batch });
+  forward(['--aggregate', 'activity', '--destination', 'Google Ads']);
+  expect(await typesBefore('last')).toEqual([]);
 });
 
 it.each([
@@ -150,6 +169,39 @@ it('skips the orders and profile changes of such a message, and the events that 
   forward(ADS);
   expect(await typesBefore('tagged')).toEqual(['order-placed']);
   expect(await typesBefore('tagged', guestId)).toEqual([]);
+});
+
+it.each([
+  ['skips', NOWHERE, {}, []],
+  ['sends', {}, NOWHERE, ['name-changed', 'traits-changed']],
+])('%s restated values as the message that stated them', async (_, ofProfile, ofOrder, expected) => {
+  const { shop, receiver, forward, typesBefore } = await start();
+  const ago = (hours: number) => new Date(Date.now() - hours * 3_600_000);
+  // Ida's values are confirmed last, but Ulf's have the later events. So a link restates hers.
+  for (const [userId, hours] of [
+    ['ida', 3],
+    ['ulf', 2],
+    ['ida', 1],
+  ] as const) {
+    const traits = { name: userId, plan: userId };
+    await shop.post('identify', { userId, traits, timestamp: ago(hours), ...ofProfile });
+  }
+  const properties = { order_id: '1', total: 3, currency: 'EUR' };
+  await shop.post('track', track('Order Completed', { properties, ...ofOrder }));
+  await shop.client.link('ida', 'ulf');
+  await shop.client.unlink('ida', 'ulf');
+  const restated = (await collect(shop.client.read('ida'))).filter(({ metadata }) => metadata.restated);
+  expect(restated.map(({ type }) => type)).toEqual(['name-changed', 'traits-changed']);
+  const withdrawal = { type: 'consent-withdrawn', data: { purpose: 'ads' }, metadata: { restated: true } };
+  await shop.client.append('ida', [withdrawal, { type: 'tagged', data: { tag: 'last' } }]);
+
+  forward(ADS);
+  expect(await typesBefore('tagged')).toContain('consent-withdrawn');
+  const isRestated = ({ customerId, revision }: { customerId: string; revision: number }) =>
+    customerId === 'ida' && restated.some((event) => Number(event.revision) === Number(revision));
+  expect(receiver.accepted.filter(({ data }) => isRestated(data.event)).map(({ type }) => type)).toEqual(
+    expected,
+  );
 });
 
 it("keeps a message's choices in the events that move its order to another buyer", async () => {
