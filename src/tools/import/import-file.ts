@@ -202,7 +202,7 @@ export class FileImport {
     return {
       read,
       badLines,
-      continuity: new DumpContinuity(store, callOptions, compared.remarks),
+      continuity: new DumpContinuity(store, callOptions, compared.remarks, options.onRemoved === 'restore'),
       target: new ResolveStage(
         sender,
         { client, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },

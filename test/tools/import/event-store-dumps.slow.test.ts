@@ -360,6 +360,44 @@ describe('a dump in several files', () => {
     expect(await notesOf([3, 6], [0, 3])).toEqual([BEGINS_LATE, OUT_OF_ORDER]);
   });
 
+  it.each<[string, [from: number, to: number, onRemoved: string][], unknown[]]>([
+    [
+      'after later revisions',
+      [
+        [0, 5, 'skip'],
+        [0, 5, 'restore'],
+      ],
+      ['', OUT_OF_ORDER],
+    ],
+    [
+      'in a file of their own',
+      [
+        [3, 5, 'skip'],
+        [0, 3, 'restore'],
+      ],
+      ['', OUT_OF_ORDER],
+    ],
+    [
+      'in order, and once more',
+      [
+        [0, 2, 'restore'],
+        [2, 5, 'restore'],
+        [0, 5, 'restore'],
+      ],
+      ['', '', ''],
+    ],
+  ])('judges removed events that are restored %s', async (_, parts, expected) => {
+    const stream = newStream();
+    await importing(FEED, feedOf(entriesOf(stream, 0, 3)));
+    await client.remove(stream);
+    const warnings = [];
+    for (const [from, to, onRemoved] of parts) {
+      const { notes } = await importing(FEED, feedOf(entriesOf(stream, from, to)), '--on-removed', onRemoved);
+      warnings.push(/the order is wrong|neither in the file/.test(notes) ? notes : '');
+    }
+    expect(warnings).toEqual(expected);
+  });
+
   it('warns of a skipped file, and when the whole dump fills the hole', async () => {
     expect(await notesOf([0, 3], [6, 9], [0, 9])).toEqual(['', BEGINS_LATE, OUT_OF_ORDER]);
   });

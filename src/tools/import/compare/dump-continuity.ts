@@ -1,6 +1,7 @@
 import type { AppendCheck, CallOptions, StreamHead } from '../../../client/types.js';
 import { counted } from '../../../lib/text/printable.js';
 import type { Remark } from '../../../sources/remark.js';
+import { followingId } from '../append-ids.js';
 import { type ImportStore, unlessRefused } from '../import-store.js';
 import type { NumberedAppend, SortedPosition } from '../imported-append.js';
 import { LeftOut, type ReadItem, RefusedLine } from '../read/read-lines.js';
@@ -33,13 +34,15 @@ export class DumpContinuity {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #remarks: Remarks;
+  readonly #restoresRemoved: boolean;
   /** By stream number; `settled` if there is nothing more to find. The limit of a sorted dump bounds it. */
   readonly #progress = new Map<number, Progress | 'settled'>();
 
-  constructor(store: ImportStore, callOptions: CallOptions, remarks: Remarks) {
+  constructor(store: ImportStore, callOptions: CallOptions, remarks: Remarks, restoresRemoved: boolean) {
     this.#store = store;
     this.#callOptions = callOptions;
     this.#remarks = remarks;
+    this.#restoresRemoved = restoresRemoved;
   }
 
   /** Call it before the items are sent. */
@@ -47,7 +50,39 @@ export class DumpContinuity {
     const appends = items.filter((item) => this.#needsCheck(item));
     if (appends.length === 0) return;
     const checks = await this.#store.checkAppends(appends, this.#callOptions).catch(unlessRefused);
-    for (const [at, check] of checks?.entries() ?? []) this.#judge(appends[at]!, check);
+    if (checks === undefined) return;
+    const removed = appends.filter((_, at) => this.#restoresRemoved && checks[at]!.status === 'removed');
+    const restores = await this.#checkRestores(removed);
+    for (const [at, append] of appends.entries())
+      await this.#judge(append, restores.get(append) ?? checks[at]!, restores.has(append));
+  }
+
+  /** A removed event is restored under a derived id, and under the next one after each further removal. */
+  async #checkRestores(removed: readonly NumberedAppend[]): Promise<Map<NumberedAppend, AppendCheck>> {
+    const restores = new Map<NumberedAppend, AppendCheck>();
+    let left = removed;
+    for (let number = 1; left.length > 0; number++) {
+      const items = left.map((append) => ({
+        ...append,
+        appendId: followingId(append.appendId, 'restored', number),
+      }));
+      const checks = await this.#store.checkAppends(items, this.#callOptions).catch(unlessRefused);
+      for (const [at, check] of checks?.entries() ?? []) restores.set(left[at]!, check);
+      left = left.filter((_, at) => checks?.[at]?.status === 'removed');
+    }
+    return restores;
+  }
+
+  /** Returns the number of revisions that a removal took. A stream that begins again continues their numbers. */
+  async #removedCount({ customerId, aggregate }: NumberedAppend, head: StreamHead): Promise<number> {
+    if (head.status === 'found')
+      for await (const { revision } of this.#store.read(customerId, {
+        ...this.#callOptions,
+        aggregate,
+        limit: 1,
+      }))
+        return Number(revision);
+    return revisionCountOf(head);
   }
 
   #needsCheck(item: ReadItem): item is NumberedAppend {
@@ -57,7 +92,7 @@ export class DumpContinuity {
     return item.aggregate !== 'customer' && this.#progress.get(item.record.sorted.streamNumber) !== 'settled';
   }
 
-  #judge(append: NumberedAppend, check: AppendCheck): void {
+  async #judge(append: NumberedAppend, check: AppendCheck, isRestore: boolean): Promise<void> {
     const sorted = append.record.sorted!;
     const { streamNumber, revision } = sorted;
     const progress = this.#progress.get(streamNumber);
@@ -65,8 +100,10 @@ export class DumpContinuity {
     if (progress === 'settled' || progress?.lastRevision === revision || check.status === 'refused') return;
     const isNew = check.status === 'new';
     let remark: Remark | undefined;
-    if (progress === undefined && isNew) remark = remarkOnStart(sorted, check.head);
-    else if (progress?.hasNew && check.status === 'stored') remark = OUT_OF_ORDER;
+    if (progress === undefined && isNew) {
+      const removedCount = isRestore ? await this.#removedCount(append, check.head) : 0;
+      remark = remarkOnStart(sorted, check.head, revisionCountOf(check.head) - removedCount);
+    } else if (progress?.hasNew && check.status === 'stored') remark = OUT_OF_ORDER;
     if (remark !== undefined) this.#remarks.add(remark, append);
     const isSettled = remark !== undefined || (isNew && check.head.status !== 'found');
     const hasNew = isNew || progress?.hasNew === true;
@@ -75,9 +112,16 @@ export class DumpContinuity {
 }
 
 /** Compares the first revision that the file has of a stream with the number of stored events. */
-function remarkOnStart({ revision, isWholeStream }: SortedPosition, head: StreamHead): Remark | undefined {
-  const storedCount = Number(head.revision ?? -1n) + 1;
+function remarkOnStart(
+  { revision, isWholeStream }: SortedPosition,
+  head: StreamHead,
+  storedCount: number,
+): Remark | undefined {
   // Some stores count from 0 and others from 1, so the revision may equal the count or exceed it by one.
   if (revision > storedCount + 1) return BEGINS_LATE;
   return isWholeStream && head.status === 'found' && revision < storedCount ? OUT_OF_ORDER : undefined;
+}
+
+function revisionCountOf(head: StreamHead): number {
+  return Number(head.revision ?? -1n) + 1;
 }
