@@ -66,6 +66,8 @@ export interface SortedPosition {
   readonly revision: number;
   /** False if several such streams may go to one customer. */
   readonly isWholeStream: boolean;
+  /** How many events must be stored before it, at least, if it is the first append of its stream. */
+  readonly earlierCountMin: number;
 }
 
 /** A counter in the import's summary, and the digest under which a customer was counted in it. */

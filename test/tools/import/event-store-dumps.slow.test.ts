@@ -356,6 +356,22 @@ describe('a dump in several files', () => {
     expect(await notesOf([0, 3], [3, 6], [5, 9], [0, 9])).toEqual(['', '', '', '']);
   });
 
+  it.each([
+    [0, BEGINS_LATE],
+    [1, ''],
+  ])('judges a step of one revision by another stream that begins at %i', async (first, expected) => {
+    const stream = newStream();
+    await importing(FEED, feedOf(entriesOf(stream, first, first + 2)));
+    const file = feedOf(entriesOf(newStream(), first, 2), entriesOf(stream, 3, 5));
+    expect((await importing(FEED, file)).notes).toEqual(expected);
+  });
+
+  it("does not miss a first revision that is the store's own event", async () => {
+    const stream = newStream();
+    const file = feedOf([entryOf(stream, 1), entryOf(stream, 0, { eventType: '$>' })]);
+    expect((await importing(FEED, file)).notes).toBe('');
+  });
+
   it('warns twice if the newest comes first', async () => {
     expect(await notesOf([3, 6], [0, 3])).toEqual([BEGINS_LATE, OUT_OF_ORDER]);
   });

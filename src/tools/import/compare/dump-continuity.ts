@@ -113,12 +113,11 @@ export class DumpContinuity {
 
 /** Compares the first revision that the file has of a stream with the number of stored events. */
 function remarkOnStart(
-  { revision, isWholeStream }: SortedPosition,
+  { revision, isWholeStream, earlierCountMin }: SortedPosition,
   head: StreamHead,
   storedCount: number,
 ): Remark | undefined {
-  // Some stores count from 0 and others from 1, so the revision may equal the count or exceed it by one.
-  if (revision > storedCount + 1) return BEGINS_LATE;
+  if (storedCount < earlierCountMin) return BEGINS_LATE;
   return isWholeStream && head.status === 'found' && revision < storedCount ? OUT_OF_ORDER : undefined;
 }
 

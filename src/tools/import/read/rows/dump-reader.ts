@@ -51,6 +51,8 @@ export class DumpReader {
   /** The first row which shows that a guessed column holds no revisions. */
   #counterexample: Row | undefined;
   #streamsAreCustomers = true;
+  /** Some stores count from 0 and others from 1. Only a revision 0 shows which. */
+  #countsFromZero = false;
 
   constructor(columns: RevisionColumns, mapper: RecordMapper, options: MapperOptions) {
     this.#columns = columns;
@@ -124,6 +126,7 @@ export class DumpReader {
       const revision = record.agreed(column, revisionIn);
       if (revision === undefined)
         throw new BadLine(`its column "${column}" is empty, which should have the event's revision`);
+      if (revision === 0) this.#countsFromZero = true;
       const streamName = stream === undefined ? customerId : record.text(stream);
       if (streamName === customerId) return { stream: customerId, revision };
       this.#streamsAreCustomers = false;
@@ -169,7 +172,10 @@ export class DumpReader {
     const items = this.#mapper.itemsOf({ rows: [row], rowCount: 1 });
     const [first] = items;
     if (position === undefined || first === undefined || first instanceof LeftOut) return items;
-    first.record.sorted = { ...position, place, isWholeStream: this.#streamsAreCustomers };
+    // An earlier row of the file may have been left out.
+    const earlierCountMin =
+      position.revision - (this.#countsFromZero && previousRevision === undefined ? 0 : 1);
+    first.record.sorted = { ...position, place, isWholeStream: this.#streamsAreCustomers, earlierCountMin };
     if (position.revision > (previousRevision ?? position.revision) + 1) this.#remark(REVISIONS_MISSING, row);
     return items;
   }
