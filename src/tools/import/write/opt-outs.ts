@@ -179,7 +179,9 @@ export class OptOuts {
       (append) => (this.#addresses.has(append.record) || written.has(append.record)) && saysNo(append),
     );
     if (refusing.length === 0) return;
-    const streams = await this.#parts.streams.readIfAllowed(refusing.filter((one) => this.#needsStream(one)));
+    const streams = await this.#parts.streams.readIfAllowed(
+      refusing.filter((one) => this.#needsStream(one, written.has(one.record))),
+    );
     const due = refusing.flatMap((append) =>
       this.#sort(append, written.get(append.record) ?? [], streams?.get(append)),
     );
@@ -211,11 +213,14 @@ export class OptOuts {
   }
 
   /** The stream has the time of an undated opt-out by address, and the address of an opt-out by id. */
-  #needsStream(append: NumberedAppend): boolean {
+  #needsStream(append: NumberedAppend, isWritten: boolean): boolean {
     const isNamed = this.#addresses.has(append.record);
     const person = personOf([append], '');
+    // A vendor's row has its customer's addresses.
+    const mayLackAddress = isWritten && person.vendor === undefined;
     return this.#answersOf(append).some(
-      ({ purpose, atMs }) => (isNamed && atMs === undefined) || person[channelOf(purpose)] === '',
+      ({ purpose, atMs }) =>
+        (isNamed && atMs === undefined) || (mayLackAddress && person[channelOf(purpose)] === ''),
     );
   }
 
