@@ -40,6 +40,8 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   expect(shared.refusals).toHaveLength(2);
   await client.link('bob', account, { evidence: `a mistake about ${MARKER}` });
   await client.unlink('bob', account, { evidence: MARKER });
+  const optOut = () => client.report({ source: 'mailer', email, profile: { consents: { news: false } } });
+  await optOut();
   await client.find('email', email).toArray();
   expect((await client.person({ email }))?.customers).toHaveLength(5);
   await backUp(join(backups, 'before'));
@@ -57,6 +59,7 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
     notRemovedAfter: 0,
   };
   expect(await client.appendMany([late])).toMatchObject([{ error: { code: 'CUSTOMER_REMOVED' } }]);
+  expect((await optOut()).status).toBe('suppressed');
   expect(await placesWithText(cluster.nodes, MARKER)).toEqual([]);
   const repeat = await runRingfold(...remove);
   expect(repeat).toMatchObject({
