@@ -20,7 +20,7 @@ const ADVICE =
 const OLD_BEHAVIOURS: UsesByFlag = {
   accounts: 2,
   addressHandovers: 2,
-  addressOptOuts: 2,
+  addressOptOuts: 3,
   appendChecks: 2,
   billingNames: 2,
   buildSurveys: 2,

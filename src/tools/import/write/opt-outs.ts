@@ -145,16 +145,20 @@ export class OptOuts {
   /** Call it before a batch is written. Only the first line of an export can tell whether the cluster was empty. */
   async beforeWrite(batch: readonly NumberedAppend[]): Promise<void> {
     if (!batch.some(({ stored }) => stored !== undefined)) return;
-    const { store, callOptions } = this.#parts;
-    // An index that cannot be read now must not stop the import.
-    this.#hadAddresses ??= store
-      .find('email', {}, { ...callOptions, limit: 1 })
-      .toArray()
-      .then(
-        (found) => found.length > 0,
-        () => true,
-      );
+    this.#hadAddresses ??= this.#mayHaveAddresses();
     await this.#hadAddresses;
+  }
+
+  /** An index that cannot be read now must not stop the import. */
+  async #mayHaveAddresses(): Promise<boolean> {
+    const { store, callOptions } = this.#parts;
+    try {
+      // Below that level, the search would start a build of the index.
+      if ((await store.featureLevel(callOptions)) < FEATURE_LEVELS.addressOptOuts) return true;
+      return (await store.find('email', {}, { ...callOptions, limit: 1 }).toArray()).length > 0;
+    } catch {
+      return true;
+    }
   }
 
   /** Takes the appends of a record that a removal keeps out. */
