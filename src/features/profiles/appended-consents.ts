@@ -9,6 +9,7 @@
  */
 import type { CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import type { IdentityServices } from '../identity/services.js';
@@ -16,7 +17,7 @@ import { isConsentMark, Marks } from '../reports/sale-marks.js';
 import { InnerContext } from '../reserved-streams.js';
 import type { StoredRange, StoredWrite, WriteCheck } from './checked-writes.js';
 import type { ProfileWriter } from './profile-writer.js';
-import { isKnownToBeAlone, type PeekState } from './room-check.js';
+import { type PeekState, peekLinks } from './room-check.js';
 import { type FieldWarning, fieldWarning, noticeWarnings } from './warnings.js';
 
 const ADDRESS_TYPES = ['registered', 'email-changed', 'phone-changed'];
@@ -46,7 +47,7 @@ export class ConsentCheck implements WriteCheck {
   readonly concerns = (event: ProposedEvent): boolean =>
     event.type === GIVEN || isDatedAnswer(event) || ADDRESS_TYPES.includes(event.type);
 
-  /** A new customer who is linked to nobody has no consent that an address could end. */
+  /** A new customer has no consent that an address could end. No list shows that address for a device, or for a provisional link. */
   passesAtOnce(
     customerId: string,
     events: readonly ProposedEvent[],
@@ -54,7 +55,10 @@ export class ConsentCheck implements WriteCheck {
   ): boolean {
     if (!this.#profiles.streams.keepsAnswers) return true;
     const hasAnswer = events.some(({ type }) => type === GIVEN || type === WITHDRAWN);
-    return !hasAnswer && firstRevision === 0 && isKnownToBeAlone(this.#peek, customerId);
+    if (hasAnswer || firstRevision > 0) return false;
+    return (
+      peekLinks(this.#peek, customerId)?.every((link) => link.isAnonymous || isProvisional(link)) === true
+    );
   }
 
   async run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]> {

@@ -81,7 +81,7 @@ export function roomCheck(
 
   async function checkPerson(written: StoredWrite, context: CallContext): Promise<BoundedPart[]> {
     const own = await stateAfter<IdentityState>(written, identity.type, context);
-    if (isAlone(own)) return [];
+    if (isAlone(own?.links ?? [])) return [];
     const deadlineMs = Math.min(context.deadlineMs, clock.monotonicMs() + LINKED_WAIT_MS_MAX);
     const brief = new InnerContext({ principal: context.principal, deadlineMs });
     return overfullParts(await profiles.linkedProfiles(written.customerId, brief));
@@ -91,7 +91,7 @@ export function roomCheck(
     concerns: ({ type }) => isBuiltIn && GROWING_PARTS.has(type),
     passesAtOnce: (customerId, events, { lastRevision }) =>
       events.every(({ type }) => hasRoom(customerId, lastRevision, GROWING_PARTS.get(type))) &&
-      isKnownToBeAlone(peek, customerId),
+      isAlone(peekLinks(peek, customerId)),
     failure:
       'an appended tag, consent or trait is stored, but it is unknown whether the state had room for it',
     async run(written, context) {
@@ -111,16 +111,16 @@ export function roomCheck(
   };
 }
 
-export function isKnownToBeAlone(peek: PeekState, customerId: string): boolean {
+/** Returns the customer's links, or undefined if they are not known at once. */
+export function peekLinks(peek: PeekState, customerId: string): IdentityState['links'] | undefined {
   const cached = peek(customerId, identity.type);
-  return (
-    cached?.laterEventCount === 0 && isAlone(cached.state && (parseJsonBytes(cached.state) as IdentityState))
-  );
+  if (cached?.laterEventCount !== 0) return undefined;
+  return cached.state === undefined ? [] : (parseJsonBytes(cached.state) as IdentityState).links;
 }
 
 /** Most persons are one customer and its devices, and their appends must not wait for other partitions. */
-function isAlone(state: IdentityState | undefined): boolean {
-  return state === undefined || state.links.every(({ isAnonymous }) => isAnonymous);
+function isAlone(links: IdentityState['links'] | undefined): boolean {
+  return links?.every(({ isAnonymous }) => isAnonymous) === true;
 }
 
 /** A tag is a value, so a warning does not name it. */
