@@ -1,7 +1,4 @@
-import { readFileSync } from 'node:fs';
-
-/** Linux reports CPU time in ticks of this length, whatever the kernel's own tick is. */
-const TICK_US = 10_000;
+import { usageOf } from './process-usage.js';
 
 /** A number of calls: how fast they were answered, and the CPU time of each. */
 export interface Sample {
@@ -33,25 +30,5 @@ export function startSample(pids: readonly number[]): (calls: number) => Sample 
 
 /** Returns the CPU time of the processes and all their descendants, ended ones included. NaN if one cannot be read. */
 function cpuTimeUs(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + (ticksOfTree(pid) ?? Number.NaN) * TICK_US, 0);
-}
-
-function ticksOfTree(pid: number): number | undefined {
-  const stat = procFile(`${pid}/stat`);
-  const children = procFile(`${pid}/task/${pid}/children`);
-  if (stat === undefined || children === undefined) return undefined;
-  // The name in parentheses may contain spaces. These are utime, stime, cutime and cstime of proc(5).
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const own = fields.slice(11, 15).map(Number);
-  // A child may end between the two reads.
-  const descendants = (children.match(/\d+/g) ?? []).map((child) => ticksOfTree(Number(child)) ?? 0);
-  return [...own, ...descendants].reduce((sum, ticks) => sum + ticks);
-}
-
-function procFile(path: string): string | undefined {
-  try {
-    return readFileSync(`/proc/${path}`, 'utf8');
-  } catch {
-    return undefined;
-  }
+  return pids.reduce((sum, pid) => sum + (usageOf(pid)?.cpuUs ?? Number.NaN), 0);
 }

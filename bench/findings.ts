@@ -29,6 +29,7 @@ export function mergeFindings(all: readonly Findings[]): Required<Findings> {
     measurements: all.flatMap(({ measurements = [] }) => measurements),
     latencies: all.flatMap(({ latencies = [] }) => latencies),
     growths: all.flatMap(({ growths = [] }) => growths),
+    sizes: all.flatMap(({ sizes = [] }) => sizes),
     comparison: {
       figures: all.flatMap(({ comparison }) => comparison?.figures ?? []),
       skipped: [...new Set(all.flatMap(({ comparison }) => comparison?.skipped ?? []))],

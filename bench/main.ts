@@ -4,8 +4,9 @@ import { packageRoot, removeDirectories } from './harness.js';
 import { noProgress, startProgress } from './progress.js';
 import { publishReport, saveReport } from './report-files.js';
 import { runScenarios } from './run-scenarios.js';
-import type { Scenario } from './scenario.js';
+import type { Scenario, SizeOptions } from './scenario.js';
 import { SCENARIOS } from './scenarios/index.js';
+import { KEPT_STORES, SIZE_JOBS } from './scenarios/size.js';
 import { summaryScenario } from './scenarios/summary.js';
 import { killServers } from './server-process.js';
 import { renderTables } from './terminal-report.js';
@@ -22,7 +23,14 @@ The main figures in one table: --peers --only summary
   --json     print JSON instead of tables
   --out      where to write the JSON, charts beside it;
              default bench/results/latest.json
-  --results  write bench/RESULTS.md and bench/charts too, unless a part failed`;
+  --results  write bench/RESULTS.md and bench/charts too, unless a part failed
+For the scenarios size, size-three-nodes and size-on-postgres:
+  --customers  the size of the store, a multiple of 10; may be given more than once
+  --job        run only this job; may be given more than once
+  --stores     where loaded stores are kept for further runs;
+               default ${KEPT_STORES}`;
+
+const CUSTOMERS_MIN = 50;
 
 const { values } = parsedArguments();
 
@@ -49,6 +57,9 @@ function parsedArguments() {
         json: { type: 'boolean', default: false },
         out: { type: 'string', default: 'bench/results/latest.json' },
         results: { type: 'boolean', default: false },
+        customers: { type: 'string', multiple: true },
+        job: { type: 'string', multiple: true },
+        stores: { type: 'string' },
         help: { type: 'boolean', default: false },
       },
     });
@@ -66,8 +77,11 @@ async function run(): Promise<void> {
   if (values.small && values.results) refuse('--small measures nothing: it makes no --results');
   const { peers, small, json, out, results } = values;
   const scenarios = chosen(values.only);
+  const size = sizeOptions();
   const progress = json ? noProgress : startProgress(process.stderr, scenarios.length);
-  const report = await runScenarios(scenarios, { peers, small }, progress).finally(() => progress.stop());
+  const report = await runScenarios(scenarios, { peers, small, size }, progress).finally(() =>
+    progress.stop(),
+  );
   const text = json ? JSON.stringify(report) : renderTables(report, process.stdout.columns);
   await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
   saveReport(report, out);
@@ -84,6 +98,18 @@ function chosen(names: readonly string[]): readonly Scenario[] {
   // The summary repeats what the other scenarios measure.
   if (names.length === 0) return SCENARIOS.filter((scenario) => scenario !== summaryScenario);
   return SCENARIOS.filter(({ name }) => names.includes(name));
+}
+
+function sizeOptions(): SizeOptions {
+  const wrong = values.customers?.find(
+    (text) => !/^[1-9]\d{0,7}0$/.test(text) || Number(text) < CUSTOMERS_MIN,
+  );
+  if (wrong !== undefined)
+    refuse(`--customers must be a multiple of 10 from ${CUSTOMERS_MIN}, but is '${wrong}'`);
+  const names = SIZE_JOBS.map(({ name }) => name);
+  const unknown = values.job?.find((name) => !names.includes(name));
+  if (unknown !== undefined) refuse(`there is no job '${unknown}'; use one of: ${names.join(', ')}`);
+  return { customers: values.customers?.map(Number), jobs: values.job, stores: values.stores };
 }
 
 function refuse(why: string): never {

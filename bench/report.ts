@@ -2,6 +2,7 @@ import type { Comparison } from './compare.js';
 import type { describeMachine, Measurement, Scale } from './harness.js';
 import type { LatencyFigure } from './latency/latency-figure.js';
 import type { Conditions, Failure, Growth } from './scenario.js';
+import type { SizeFigures } from './size/job-cost.js';
 
 /** All that a run has found. */
 export interface Report {
@@ -12,6 +13,7 @@ export interface Report {
   readonly results: readonly Measurement[];
   readonly latencies: readonly LatencyFigure[];
   readonly growths: readonly Growth[];
+  readonly sizes: readonly SizeFigures[];
   readonly comparison: Comparison;
   readonly failures: readonly Failure[];
 }

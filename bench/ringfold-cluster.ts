@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type AdminClient, connectAdmin, type PartitionView } from '../src/client/index.js';
+import { type AdminClient, connectAdmin, type MemberView, type PartitionView } from '../src/client/index.js';
 import { freeAddress } from './free-ports.js';
 import { checkThat, packageRoot, type Scale } from './harness.js';
 import { pidsOf, ServerProcess } from './server-process.js';
@@ -13,6 +13,7 @@ const ASKED_WITHIN_MS = 5000;
 /** So that a new cluster is soon as it stays: all partitions move to new nodes at once. */
 const CONCURRENT_MOVES = 64;
 const REPLICATION_FACTOR = 3;
+const DRAINED_EXIT_CODE = 8;
 
 export interface ClusterOptions {
   /** For everything that it writes; removed afterwards. */
@@ -21,6 +22,8 @@ export interface ClusterOptions {
   partitions: number;
   /** `['--fold-cache-bytes', '1MiB']` */
   nodeArguments?: readonly string[];
+  /** For Node.js itself: `['--max-old-space-size=256']` */
+  runtimeArguments?: readonly string[];
   /** The URL of the database that keeps the data. Default: the nodes do. */
   postgres?: string;
 }
@@ -41,6 +44,7 @@ export interface ClusterNode {
 export class RingfoldCluster {
   readonly nodes: ClusterNode[] = [];
   private readonly options: ClusterOptions;
+  #addedNodes = 0;
 
   private constructor(options: ClusterOptions) {
     this.options = options;
@@ -69,7 +73,7 @@ export class RingfoldCluster {
 
   /** Resolves when the node serves; partitions move to it for a while longer. */
   async addNode(): Promise<ClusterNode> {
-    const dataDirectory = join(this.options.directory, `node-${this.nodes.length}`);
+    const dataDirectory = join(this.options.directory, `node-${this.#addedNodes++}`);
     const node = await this.startNode(dataDirectory, await freeAddress());
     this.nodes.push(node);
     return node;
@@ -86,15 +90,31 @@ export class RingfoldCluster {
     this.nodes[at] = await this.startNode(dataDirectory, address);
   }
 
+  /** Adds a node, and resolves when the one at this place has handed everything over and has ended. */
+  async replace(at: number): Promise<void> {
+    const { nodeId, server } = this.nodes[at]!;
+    const added = await this.addNode();
+    if (this.options.postgres === undefined) {
+      await this.asked(async (admin) => {
+        const isActive = (member: MemberView) => member.nodeId === added.nodeId && member.status === 'active';
+        while (!(await admin.listMembers()).members.some(isActive)) await pause(POLL_INTERVAL_MS);
+      });
+      await this.asked((admin) => admin.drain(nodeId));
+      await server.finished(DRAINED_EXIT_CODE);
+    } else await server.stop();
+    this.nodes.splice(at, 1);
+    await this.settled();
+  }
+
   private async startNode(dataDirectory: string, listen: string): Promise<ClusterNode> {
-    const { partitions, nodeArguments = [], postgres } = this.options;
+    const { partitions, nodeArguments = [], runtimeArguments = [], postgres } = this.options;
     const others = this.nodes.filter((node) => node.dataDirectory !== dataDirectory);
     const anyPort = ['control', 'peer', 'gossip', 'metrics', 'http', 'control-http'].flatMap((of) => [
       `--${of}-listen`,
       '127.0.0.1:0',
     ]);
     const server = new ServerProcess(process.execPath, [
-      ...[MAIN, 'start', '--json', '--listen', listen, ...anyPort],
+      ...[...runtimeArguments, MAIN, 'start', '--json', '--listen', listen, ...anyPort],
       ...['--log-level', 'warn', '--partitions', String(partitions)],
       ...['--concurrent-moves', String(CONCURRENT_MOVES), ...nodeArguments],
       ...(postgres === undefined

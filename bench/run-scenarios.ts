@@ -7,12 +7,12 @@ import { attempt, failureOf, mergeFindings } from './findings.js';
 import { describeMachine, FULL, SMALL } from './harness.js';
 import type { Progress } from './progress.js';
 import type { Report } from './report.js';
-import type { Findings, Scenario } from './scenario.js';
+import type { Findings, Scenario, SizeOptions } from './scenario.js';
 
 /** Runs the scenarios in order. One that fails is listed in the report, and the others still run. */
 export async function runScenarios(
   scenarios: readonly Scenario[],
-  { small, peers }: { small: boolean; peers: boolean },
+  { small, peers, size }: { small: boolean; peers: boolean; size?: SizeOptions },
   progress: Progress,
 ): Promise<Report> {
   const scale = small ? SMALL : FULL;
@@ -24,7 +24,7 @@ export async function runScenarios(
     // An error in a client's background work would otherwise end the process, and lose all figures.
     const recordUncaught = (error: unknown) => found.push({ failures: [failureOf(scenario.name, error)] });
     process.on('uncaughtException', recordUncaught);
-    const measure = () => scenario.run({ scale, peers: peers ? scenario.peers : [], note });
+    const measure = () => scenario.run({ scale, size, peers: peers ? scenario.peers : [], note });
     found.push(await attempt(scenario.name, measure, note));
     process.off('uncaughtException', recordUncaught);
   }

@@ -2,6 +2,7 @@ import type { Comparison } from './compare.js';
 import type { Measurement, Scale } from './harness.js';
 import type { LatencyFigure } from './latency/latency-figure.js';
 import type { Peer } from './peers/peer.js';
+import type { SizeFigures } from './size/job-cost.js';
 
 /** What somebody must know to believe a figure, or to repeat it. */
 export interface Conditions {
@@ -46,12 +47,22 @@ export interface Findings {
   readonly measurements?: readonly Measurement[];
   readonly latencies?: readonly LatencyFigure[];
   readonly growths?: readonly Growth[];
+  readonly sizes?: readonly SizeFigures[];
   readonly comparison?: Comparison;
   readonly failures?: readonly Failure[];
 }
 
+/** What the command line chose for the `size` scenarios. */
+export interface SizeOptions {
+  readonly customers?: readonly number[];
+  readonly jobs?: readonly string[];
+  /** The directory that keeps the loaded stores. */
+  readonly stores?: string;
+}
+
 export interface Run {
   readonly scale: Scale;
+  readonly size?: SizeOptions;
   /** Who is measured as well, where the scenario has peers and they are installed. */
   readonly peers: readonly Peer[];
   /** Tells somebody who waits what is being done. */

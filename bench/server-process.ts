@@ -94,9 +94,9 @@ export class ServerProcess {
   }
 
   /** Waits until it ends by itself, and returns the end of its output. @throws Error with what it said when it failed */
-  async finished(): Promise<string> {
+  async finished(exitCode = 0): Promise<string> {
     await this.closed;
-    if (this.child.exitCode !== 0) throw this.failure('failed', `exit code ${this.child.exitCode}`);
+    if (this.child.exitCode !== exitCode) throw this.failure('failed', `exit code ${this.child.exitCode}`);
     return this.output;
   }
 

@@ -14,6 +14,7 @@ import {
   NOT_LEVEL_LEGEND,
   type Row,
 } from './report-cells.js';
+import { SIZE_LEGEND, sizeTables } from './size/size-tables.js';
 import { terminalTable, wrap } from './terminal-table.js';
 import { NOT_LEVEL } from './warm-up.js';
 
@@ -25,16 +26,18 @@ interface Table {
 
 /** Renders the report for a terminal of this width. Failures come last, where the reader looks first. */
 export function renderTables(report: Report, width?: number): string {
-  const { results, growths, comparison, failures } = report;
+  const { results, growths, sizes, comparison, failures } = report;
   const tables: Table[] = [
     ...comparedTables(report),
     ...latencyTables(report),
     { head: MEASURED_HEAD, rows: results.map(measuredCells) },
     ...growths.map((growth) => ({ title: growthTitle(growth), ...growthTable(growth) })),
+    ...sizeTables(sizes),
   ].filter(({ rows }) => rows.length > 0);
   const cells = tables.flatMap(({ head, rows }) => [...head, ...rows.flat()]);
   const notes = [
     ...(cells.some((cell) => cell.includes(NOT_LEVEL)) ? [NOT_LEVEL_LEGEND] : []),
+    ...(sizes.length > 0 ? [SIZE_LEGEND] : []),
     ...comparison.skipped,
     ...failures.map(({ name, message }) => `FAILED: ${name}: ${message}`),
   ];

@@ -10,9 +10,7 @@ import {
   type StoredEvent,
   writerNames,
 } from '../customers.js';
-import { freePorts } from '../free-ports.js';
 import { checkThat } from '../harness.js';
-import { pidsOf, type ServerProcess } from '../server-process.js';
 import {
   type Connection,
   eachOf,
@@ -20,10 +18,9 @@ import {
   type Operation,
   type Peer,
   type PeerOptions,
-  programOf,
   type RunningPeer,
 } from './peer.js';
-import { startPostgresql } from './postgresql-server.js';
+import { POSTGRESQL, PostgresqlServer } from './postgresql-server.js';
 
 /** More only makes its processes wait for each other on a small machine. */
 export const CONNECTIONS = 32;
@@ -40,19 +37,14 @@ export interface RunningPostgresql extends RunningPeer {
 
 /** One node as shipped but for its memory; commits wait for the disk. */
 export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Promise<RunningPostgresql> } = {
-  name: 'PostgreSQL',
-  programs: ['postgres', 'initdb'],
-  debianPackage: 'postgresql',
+  ...POSTGRESQL,
 
   async start(options) {
     const { directory, orders = 0 } = options;
-    const [port] = await freePorts(1);
-    const programs = { initdb: programOf(postgresql, 'initdb'), postgres: programOf(postgresql, 'postgres') };
-    const server = await startPostgresql(programs, directory, port!);
-    const url = `postgres://bench@127.0.0.1:${port}/postgres`;
+    const server = await PostgresqlServer.start(directory);
+    const { url } = server;
     const pool = poolOf(url);
     try {
-      await server.answers(() => pool.query('select 1'));
       await fill(pool, options);
       await fillOrders(pool, orders);
       await pool.query('vacuum analyze');
@@ -65,7 +57,7 @@ export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Pr
       };
     } catch (error) {
       await pool.end();
-      await server.stop('SIGINT');
+      await server.stop();
       throw error;
     }
   },
@@ -144,15 +136,14 @@ export class Pipelined {
 async function running(
   pool: pg.Pool,
   pipelined: Pipelined,
-  server: ServerProcess,
+  server: PostgresqlServer,
   options: PeerOptions,
 ): Promise<RunningPeer> {
   const { customers, orders = 0 } = options;
-  const { rows } = await pool.query<{ server_version: string }>('show server_version');
   const appended = { count: 0 };
   return {
-    version: rows[0]!.server_version.split(' ')[0]!,
-    pids: pidsOf([server]),
+    version: await server.version(),
+    pids: server.pids,
     lookups: [
       foldedEvents(pool, 'pool', options),
       foldedEvents(pipelined, 'pipelined', options),
@@ -164,8 +155,7 @@ async function running(
     check: () => checkAppended(pool, appended.count),
     async stop() {
       await Promise.all([pool.end(), pipelined.end()]);
-      // A fast shutdown: it does not wait for anybody.
-      await server.stop('SIGINT');
+      await server.stop();
     },
   };
 }

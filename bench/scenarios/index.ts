@@ -26,6 +26,7 @@ import { openLoopScenario } from './open-loop.js';
 import { personsScenario } from './persons.js';
 import { segmentsScenario } from './segments.js';
 import { shopDayScenario } from './shop-day.js';
+import { sizeOnPostgresScenario, sizeOnThreeNodesScenario, sizeScenario } from './size.js';
 import { sqlScenario } from './sql.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
@@ -75,4 +76,7 @@ export const SCENARIOS: readonly Scenario[] = [
   growthByEvents,
   growthByEventSize,
   growthByNodes,
+  sizeScenario,
+  sizeOnThreeNodesScenario,
+  sizeOnPostgresScenario,
 ];

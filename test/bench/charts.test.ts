@@ -10,6 +10,7 @@ const nothing: Report = {
   scale: FULL,
   conditions: {},
   results: [],
+  sizes: [],
   latencies: [],
   growths: [],
   failures: [],

@@ -34,6 +34,7 @@ const report: Report = {
   },
   results: [],
   failures: [],
+  sizes: [],
   latencies: [
     latencyFigure({ scenario: 'lookups', system: 'Ringfold', how: 'get' }, [
       aRound(750, { serversCpuUs: 45 }),
