@@ -120,6 +120,9 @@ event, unless --source differs.
 The ready mappings for WooCommerce, Stripe and HubSpot read times without a
 zone as UTC, unless you set --time-zone.
 
+With --json, the counts are fields such as events, repeatedEvents (already
+stored) and removedEvents. The other figures are in reconciliation.
+
 Without --keep-going, the import stops at the first bad line.
 For all formats, see docs/reference/import-formats.md.
 Exit code 1: some lines were skipped.`;

@@ -126,7 +126,7 @@ describe('an order that has changed since it was imported', () => {
 });
 
 describe('events of a customer who was removed', () => {
-  it('are left out and told, until they are restored', async () => {
+  it('are left out and reported, until they are restored', async () => {
     const client = new FakeClient();
     const lines = [order(100), { customerId: 'mia', type: 'tagged', data: { tag: 'vip' } }];
     await importing(client, lines);

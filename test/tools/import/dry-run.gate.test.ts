@@ -177,7 +177,7 @@ describe('import --dry-run', () => {
     expect({ exitCode, ...JSON.parse(stdout) }).toMatchObject({ exitCode: 0, events: 1 });
   });
 
-  it('does without a node whose lookups fail as unavailable', async () => {
+  it('runs without the node if its lookups fail as unavailable', async () => {
     const client = new FakeClient();
     client.getMany = async () => [{ status: 'failed', error: new RingfoldError('UNAVAILABLE', 'no leader') }];
     const { stdout } = await run(['import', '-', '--dry-run', '--json'], { stdin: tag('cy'), client });

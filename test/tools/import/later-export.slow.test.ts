@@ -21,7 +21,7 @@ const exported = (total: number, more: Record<string, string | number> = {}) =>
 const UNPAID = { 'Financial Status': 'pending', 'Paid at': '' };
 
 describe('a later export of a shop', () => {
-  it('adds what was paid and refunded since, and an older export takes nothing back', async () => {
+  it('adds what was paid and refunded since, and an older export reverses nothing', async () => {
     const exports = [
       exported(90, { ...UNPAID, 'Outstanding Balance': 90 }),
       exported(90, { ...UNPAID, 'Financial Status': 'partially_paid', 'Outstanding Balance': 60 }),

@@ -236,14 +236,14 @@ describe('a row without a date', () => {
     expect(await hasConsent(email)).toBe(false);
   });
 
-  it('gives no consent against the no of another list', async () => {
+  it('gives no consent if another list says no', async () => {
     const email = 'two.lists@l.test';
     await importing(list(email, { yes: 'no' }), '--source', 'north');
     expect((await importing(list(email), '--source', 'south')).printed).toContain('refusal-stands');
     expect(await hasConsent(email)).toBe(false);
   });
 
-  it('warns of a yes after the no of its own list, which that list can take back', async () => {
+  it('warns if it gives a consent that the same list had refused, and the list can withdraw it again', async () => {
     const email = 'older.yes@l.test';
     await importing(list(email, { yes: 'no' }));
     expect((await importing(list(email))).printed).toContain('given-after-no');

@@ -31,7 +31,7 @@ async function leftOutOf(lines: readonly string[], ...words: string[]) {
 }
 
 describe('an unusable side field', () => {
-  it('costs neither the person nor the opt-out', async () => {
+  it('does not keep the person or the opt-out from being stored', async () => {
     const rows = [
       '1,a@shop.test,Al,true,none',
       '2,b@shop.test,Al,true,4.91512E+12,0000-00-00',
@@ -74,7 +74,7 @@ describe('an unusable side field', () => {
     expect(await files.state(email)).toMatchObject({ profile: { phone: '555' }, tags: ['vip'] });
   });
 
-  it('costs no order', async () => {
+  it('does not keep an order from being stored', async () => {
     const order = JSON.stringify({
       name: '#1',
       email: 'i@shop.test',
