@@ -95,13 +95,22 @@ export interface NewWriteKey {
 }
 
 export const TRACKING_REJECTION_REASONS = [
+  // A necessary field is missing or unreadable, an order has too many messages, or a webhook is about another business
+  // on Stripe Connect.
   'invalid-message',
+  // The message is over the limit even without its context.
   'too-large',
   'bad-time',
+  // All of its ids are missing, placeholders or blocked.
   'no-identity',
+  // It needs an order or a payment that is not stored, and cannot wait for it any longer.
   'unknown-order',
+  // A schema, stage, rule or limit refuses it, or the model or the feature level lacks its event. A webhook also gets
+  // this if retention has truncated the customer's orders.
   'refused-by-model',
+  // An alias would exceed a limit or undo an unlink, or names a blocked or removed customer.
   'link-refused',
+  // The whole request was refused, for example for its size, rate or signature.
   'refused-request',
 ] as const;
 
