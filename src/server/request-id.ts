@@ -1,6 +1,6 @@
 import { withoutTokens } from '../core/access/token-text.js';
 
-/** @limit grpc Characters in a request id. A longer id is ignored. */
+/** Characters in a request id. Past this limit, a longer id is ignored. */
 const REQUEST_ID_LENGTH_MAX = 128;
 /** These characters cannot end a header or a log line, steer a terminal, or spell an email address. */
 const PLAIN_ID = /^[\w.:=+/-]+$/;

@@ -1,6 +1,9 @@
 /** @limit cluster Difference between a node's clock and a majority that agrees. The node uses the majority's time. */
 export const CLOCK_TOLERANCE_MS = 60_000;
-/** @limit cluster Difference between a node's clock and those of the others. `ringfold status` warns, and names the node. */
+/**
+ * Difference between a node's clock and those of the others. Past this limit, `ringfold status` warns, and names the
+ * node.
+ */
 export const CLOCK_WARNING_MS = 5000;
 
 /** What a node knows about the clocks of the other voters. */

@@ -6,7 +6,7 @@ import { invalidArgument } from '../errors.js';
 
 /** Addresses whose webhooks one key takes. Past this limit, the error is `INVALID_ARGUMENT`. */
 export const SITES_MAX = 32;
-/** @limit tracking Characters of a site's address. The rest is ignored. */
+/** Characters of a site's address. Past this limit, the rest is ignored. */
 export const SITE_LENGTH_MAX = 300;
 
 export interface KeySite {

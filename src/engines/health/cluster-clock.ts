@@ -22,8 +22,8 @@ import type { Logger } from '../../ports/logger.js';
 import { ClockExchange } from './clock-exchange.js';
 
 /**
- * @limit cluster Time that a node waits for the clocks of the others, after its start or a step of its clock. It follows
- * its own clock until a majority answers.
+ * Time that a node waits for the clocks of the others, after its start or a step of its clock. Past this limit, it
+ * follows its own clock until a majority answers.
  */
 export const CLOCK_WAIT_MS = 3000;
 /** The wall clock has stepped if it has moved this far against the monotonic clock between two readings. */

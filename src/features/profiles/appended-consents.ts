@@ -22,7 +22,10 @@ import { type FieldWarning, fieldWarning, noticeWarnings } from './warnings.js';
 
 const ADDRESS_TYPES = ['registered', 'email-changed', 'phone-changed'];
 const CHECKS_AT_ONCE_MAX = 32;
-/** @limit shop Time that an appended consent event waits for its comparison with other sources and linked customers. The append succeeds with the warning `consents-unfinished`, and the cluster finishes it. */
+/**
+ * Time that an appended consent event waits for its comparison with other sources and linked customers. Past this
+ * limit, the append succeeds with the warning `consents-unfinished`, and the cluster finishes it.
+ */
 const CHECK_MS_MAX = 5000;
 /** Time to store a mark, which allows for a change of leader. The check may have used up the caller's own time. */
 const MARK_MS_MAX = 5000;

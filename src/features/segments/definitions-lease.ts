@@ -23,7 +23,10 @@ import type { DefinitionStore, Definitions } from './definitions.js';
 const LEASE_MS = 100;
 /** Each of two clocks may be off by 5 %, as for the leases of reads. */
 const CHANGE_WAIT_MS = 1.11 * LEASE_MS;
-/** @limit segments Time that `person` and `segmentsOf` wait for the segments' definitions. They use the last ones that the node has read, and say so. */
+/**
+ * Time that `person` and `segmentsOf` wait for the segments' definitions. Past this limit, they use the last ones that
+ * the node has read, and say so.
+ */
 const READ_WAIT_MS_MAX = 1000;
 /** The wait once a read has failed. It is enough to notice that the partition is back. */
 const OUTAGE_WAIT_MS = 50;

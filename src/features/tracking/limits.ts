@@ -39,7 +39,7 @@ export const TRACKING_LIMITS = {
    */
   storingMsMax: 8000,
   /**
-   * @limit tracking Time by which a message's timestamp may be in the future. The message is rejected as `bad-time`.
+   * Time by which a message's timestamp may be in the future. Past this limit, the message is rejected as `bad-time`.
    */
   aheadMsMax: 24 * 60 * 60_000,
   /**
@@ -69,11 +69,11 @@ export const TRACKING_LIMITS = {
   /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */
   keyAgeMsMax: 1000,
   /**
-   * @limit tracking Rejected messages that a node keeps for each key, and likewise warnings. The oldest sample is
+   * Rejected messages that a node keeps for each key, and likewise warnings. Past this limit, the oldest sample is
    * dropped. The metrics count all rejections.
    */
   noticesMax: 50,
-  /** @limit tracking Time for which a node shows a rejected message or a warning. The sample is dropped. */
+  /** Time for which a node shows a rejected message or a warning. Past this limit, the sample is dropped. */
   noticeMsMax: 60 * 60_000,
   /**
    * Length of the excerpt that a node keeps of a message with a rejection or warning. Past this limit, the sample ends

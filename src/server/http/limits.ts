@@ -16,7 +16,7 @@ export const HTTP_LIMITS = {
   feedsMax: 256,
   /** Running searches of `/v1/feed/latest`. Past this limit, the status is 429. */
   searchesMax: 8,
-  /** @limit http Size of the events or states in one page. The page takes no further events or states. */
+  /** Size of the events or states in one page. Past this limit, the page takes no further events or states. */
   pageBytesMax: 1024 * 1024,
 };
 

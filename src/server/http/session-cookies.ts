@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { SESSION_LIMITS } from '../../core/access/session-record.js';
 import { HttpRefusal } from './problem.js';
 
-/** @limit access Time that a person has to sign in at the provider. The person must begin again. */
+/** Time that a person has to sign in at the provider. Past this limit, the person must begin again. */
 const SIGN_IN_MS_MAX = 600_000;
 /** Unfinished sign-ins per browser. Past this limit, the oldest must begin again. */
 export const OPEN_SIGN_INS_MAX = 8;

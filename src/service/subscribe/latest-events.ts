@@ -20,9 +20,12 @@ import { callerCancelled } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 
-/** @limit http Latest log entries that `/v1/feed/latest` searches, shared evenly by the partitions. The answer has `isComplete: false`. */
+/**
+ * Latest log entries that `/v1/feed/latest` searches, shared evenly by the partitions. Past this limit, the answer has
+ * `isComplete: false`.
+ */
 export const SEARCHED_ENTRIES_MAX = 262_144;
-/** @limit http Time for which `/v1/feed/latest` searches. The answer has `isComplete: false`. */
+/** Time for which `/v1/feed/latest` searches. Past this limit, the answer has `isComplete: false`. */
 export const SEARCH_MS_MAX = 3000;
 /**
  * Log entries searched in each round. Each round reads everything again, so the rounds grow fast. The first is short,

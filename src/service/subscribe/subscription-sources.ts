@@ -11,8 +11,8 @@ import { SubscriptionSource } from './subscription-source.js';
 import { type Cursors, dividedCursors } from './subscription-start.js';
 
 /**
- * @limit read Time that a subscription waits for a partition that no node serves. It ends with `UNAVAILABLE`, and the
- * client resumes it.
+ * Time that a subscription waits for a partition that no node serves. Past this limit, it ends with `UNAVAILABLE`, and
+ * the client resumes it.
  */
 const UNSERVED_MAX_MS = 10_000;
 

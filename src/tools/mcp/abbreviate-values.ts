@@ -7,7 +7,7 @@ import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
 import { moneyText } from '../../lib/numbers/money.js';
 import { shorten } from '../../lib/text/shorten.js';
 
-/** @limit command Characters of one text in an answer of `ringfold mcp`. The text ends with an ellipsis. */
+/** Characters of one text in an answer of `ringfold mcp`. Past this limit, the text ends with an ellipsis. */
 const TEXT_LENGTH_MAX = 500;
 const DEPTH_MAX = 24;
 /** The items of each list or object to show, tried in this order until the value fits. */

@@ -16,7 +16,7 @@ import { model, segments } from './store-tools.js';
 import type { Answer } from './tool.js';
 
 const TOOLS = { search, person, timeline, why, model, segments };
-/** @limit command Time for each request of `ringfold mcp` to the node. The tool fails with `DEADLINE_EXCEEDED`. */
+/** Time for each request of `ringfold mcp` to the node. Past this limit, the tool fails with `DEADLINE_EXCEEDED`. */
 const DEADLINE_MS = 30_000;
 
 const NOTICE =

@@ -8,7 +8,10 @@ export const PAGE_ITEMS_MAX = 20;
  * too large.
  */
 export const ITEM_LENGTH_MAX = 1500;
-/** @limit command Characters of a state or an explanation in `ringfold mcp`. Its lists are shortened, or it is marked as too large. */
+/**
+ * Characters of a state or an explanation in `ringfold mcp`. Past this limit, its lists are shortened, or it is marked
+ * as too large.
+ */
 export const STATE_LENGTH_MAX = 12_000;
 /** Pages of a timeline or a list in `ringfold mcp`. Past this limit, the call is refused; use `ringfold export`. */
 const PAGES_MAX = 100;

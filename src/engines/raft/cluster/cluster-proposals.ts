@@ -17,7 +17,7 @@ export interface ClusterProposalsOptions {
   cluster: KnownCluster;
 }
 
-/** @limit cluster Time for the cluster to agree on a change, such as `ringfold drain`. The request fails. */
+/** Time for the cluster to agree on a change, such as `ringfold drain`. Past this limit, the request fails. */
 const TIMEOUT_MS = 5000;
 
 /**

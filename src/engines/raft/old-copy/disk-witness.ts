@@ -17,7 +17,7 @@ export interface DiskWitnessOptions {
   commits: Pick<CommitTotals, 'count'>;
 }
 
-/** @limit cluster Time until a node stores how far the disks of other nodes have come. A crash forgets what it saw since. */
+/** Interval at which a node stores the disk positions of other nodes. A crash forgets those that it has seen since. */
 const STORE_INTERVAL_MS = 1000;
 
 /** Remembers the latest position that each other node has announced of its disk. */

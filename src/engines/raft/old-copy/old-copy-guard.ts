@@ -45,7 +45,7 @@ export interface OldCopyGuardOptions extends DiskWitnessOptions {
   mark: number;
 }
 
-/** @limit cluster Time for which `status` warns that a partition's only voter has lost writes. The node's log keeps it. */
+/** Time for which `status` warns that a partition's only voter has lost writes. Afterwards, only the log shows it. */
 const WARNING_MS = 24 * 3_600_000;
 
 export class OldCopyGuard implements OldReplicas {

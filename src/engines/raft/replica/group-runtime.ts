@@ -33,7 +33,7 @@ export interface GroupRuntimeOptions
 /** Ticks are finer than heartbeats so that election timeouts can differ. Each tick wakes the process. */
 const TICKS_PER_HEARTBEAT = 2;
 const READ_ROUND_TIMEOUT_MS = 150;
-/** @limit read Time that a linearizable read waits for a majority. `UNAVAILABLE`. */
+/** Time that a linearizable read waits for a majority. Past this limit, the error is `UNAVAILABLE`. */
 const READ_WAIT_MAX_MS = 2000;
 /** Interval at which a replica that may have been removed asks the others. */
 const ASK_AGAIN_MS = 500;

@@ -58,7 +58,10 @@ export interface ReplicatedLogOptions<Value, Outcome> {
 // biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
 export type AnyLog = ReplicatedLog<any, any>;
 
-/** @limit read Time that a session read waits for the replica to catch up with its token. `UNAVAILABLE`. */
+/**
+ * Time that a session read waits for the replica to catch up with its token. Past this limit, the error is
+ * `UNAVAILABLE`.
+ */
 const APPLY_WAIT_MAX_MS = 500;
 
 /** An only voter proposes and applies entries of about this size between two looks at its time slice. */
