@@ -1,4 +1,4 @@
-/** Finds the places where a person may be two people. docs/reference/people.md says what to do about each. */
+/** Finds the places where a person may be two people. `ringfold identifiers review` says what to do about each. */
 import type { CallContext } from '../../core/customer-store.js';
 import { isTakenAfter, isUsedAfter } from '../../core/shop/address-periods.js';
 import { haveDifferentAddresses } from '../../core/shop/buyer-emails.js';

@@ -1,4 +1,4 @@
-/** An account names the buyer, and weak evidence yields: docs/reference/people.md. All tests share one node. */
+/** The customer id identifies the buyer, and inferred links can end: docs/reference/people.md. All tests share one node. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   ConnectedShop,
@@ -230,7 +230,7 @@ describe('two customers of Stripe with one bookkeeper', () => {
     expect(await store.idOf({ email: other.bea })).toBe(await store.idOf({ email: other.books }));
   });
 
-  it('are linked again by an older statement with the same address', async () => {
+  it('are linked again by an older record with the same address', async () => {
     const { bea, books, ids, hooks } = bookkeeping();
     await store.send(hooks[2], hooks[0]);
     expect(await store.idOf({ email: books })).not.toBe(await store.idOf({ email: bea }));
@@ -244,7 +244,7 @@ describe('two customers of Stripe with one bookkeeper', () => {
     expect((await store.erase(bea)).leftOut).toEqual([await store.idOf({ email: books })]);
   });
 
-  it('are parted by a plain append too, before a removal', async () => {
+  it('count as two persons as soon as an append gives one an address', async () => {
     const { bea, books, ids, hooks } = bookkeeping();
     await store.send(hooks[2]);
     // The person's id may be the guest's, because both can begin in the same millisecond.
@@ -282,7 +282,7 @@ describe("a guest's tablet", () => {
     expect(html).not.toMatch(new RegExp(`${lea}|Kettle`));
   });
 
-  it("yields to the guest's own account", async () => {
+  it('ends its link when the guest signs up as another user', async () => {
     const { lea, max } = await signIn();
     await store.shop.post('identify', { userId: `${max}-lea`, traits: { email: lea } });
     expect(await store.idOf(`${max}-lea`)).toBe(await store.idOf({ email: lea }));

@@ -1,6 +1,14 @@
 /**
  * Names that identify a sale, whoever its buyer is. When a person is removed, the names of their sales are suppressed,
  * so that later reports cannot bring the sales back. Hashes of the names are stored, so their forms must not change.
+ *
+ * - An order is named by its source, shop, number and minute of placement. Another buyer's order with that name is
+ *   still stored if the two have different internal ids.
+ * - The shop's internal id keeps an order out under any number and date. An id of fewer than seven digits needs the
+ *   same number or minute too.
+ * - In an unnamed WooCommerce shop, the id needs the same minute or site. Without a site, number and total are enough.
+ * - A charge that was never stored stays out if it names a removed order, has its amount, and was made on the order's
+ *   day or the next.
  */
 import { hasUniqueNumbers, vendorOf } from '../vendors.js';
 import { isAdHoc, isCharge, type LedgerEntry, referenceName } from './ledger-entry.js';
