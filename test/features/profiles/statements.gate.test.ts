@@ -145,7 +145,7 @@ describe('linked customers', () => {
     expect((await stateOf(other)).profile.name).toBe('Bea');
   });
 
-  it('settle a tie by the values, and not by their ids', async () => {
+  it('show the greater value, and the withdrawal, of two records with the same time', async () => {
     await report(1, { traits: { seats: 10, plan: 'free' }, consents: { news: false } });
     await report(1, { traits: { seats: 9, plan: 'pro' }, consents: { news: true } }, `${id}-b`);
     await shop.client.link(id, `${id}-b`);

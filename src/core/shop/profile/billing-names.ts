@@ -2,6 +2,10 @@
  * A billing name is the name written on a sale. It is stored as a `name-changed` event that names its sale. It must not
  * replace a user's name, or stay behind when the shop corrects the buyer.
  *
+ * A Shopify order that also has the user's name gives that name instead. A name from a user's own mapping is never a
+ * billing name. An import stores each name only with its first order, and so does a webhook if the model has rules or
+ * stages for `customer`.
+ *
  * Invariants:
  * - The fold uses a billing name only while there is no other name. So no writer has to compare or restate it.
  * - Only the sale's holder gets the name. When the sale leaves, the name is *retracted*: a redaction replaces it with a

@@ -1,4 +1,7 @@
-/** Handles postal addresses of which only some parts are known. docs/reference/profiles.md states the rules. */
+/**
+ * Handles postal addresses of which only some parts are known. docs/reference/profiles.md states the rules. A list
+ * without `--as-of` is compared only with its own customer's address, and not with those of linked customers.
+ */
 
 import { fieldsOf } from '../../../lib/json/unchecked-fields.js';
 import type { Address } from '../customer-events.js';
