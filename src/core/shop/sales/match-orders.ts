@@ -1,4 +1,8 @@
-/** Decides which entries are about the same order. */
+/**
+ * Decides which entries are about the same order. The internal id decides if both have one (`order-identity.ts`).
+ * Otherwise they need the same number, must pass `mayBeCopies`, and must have the same shop, a total that both have had
+ * at some time, or times within two days.
+ */
 import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
 import { isShop } from '../vendors.js';

@@ -6,6 +6,9 @@
  * recognising a webhook's order, and an older import from recognising any. So a renumbered order has entries for each
  * number, which are matched here. It is voided and placed again under its new number, so that indexes and projections
  * follow. A redated order keeps its stored time, unless it also gets another number or buyer.
+ *
+ * Two shops can use the same short id. So without a shop's name or a site, the time, the buyer or the total must match
+ * too. If a file gives such an order a new number, two of the three must match, even in a named shop.
  */
 import { type LedgerEntry, timeApartMs } from './ledger-entry.js';
 import { internalIdIn, internalIdReference, isUnique } from './payment-references.js';
