@@ -1,4 +1,11 @@
-/** Chooses the addresses for a list that rests on a consent. docs/reference/segments.md states the rule. */
+/**
+ * Chooses the addresses for a list that rests on a consent. docs/reference/segments.md states the rule.
+ *
+ * - Of several customers who have agreed, the one with the person's address is listed, or else the first address in
+ *   alphabetical order.
+ * - A customer without an address in its profile is listed with its `email` identifier, if the person has an address
+ *   and the customer's was not deleted. Of several identifiers, only one that equals the person's address is used.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
