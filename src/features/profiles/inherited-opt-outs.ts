@@ -165,7 +165,7 @@ export class InheritedOptOuts {
     return doubts;
   }
 
-  /** Returns undefined if the model refuses the withdrawal. */
+  /** Returns undefined if the model fails. Its rules do not apply to a restatement, so they cannot keep an opt-out out. */
   #state(
     customer: Customer,
     statement: ProfileStatement,

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { StartNodeOptions } from '../../../src/embedded.js';
 import { runOn } from '../../support/backup-repository.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
@@ -27,8 +28,8 @@ export const codesOf = ({ warnings = [] }: { warnings?: readonly { code: string 
   warnings.map(({ code }) => code);
 
 /** Opens a shop until the test ends. With `shared`, its first users have agreed with Cleo's address in March. */
-export async function openShop(shared = 2) {
-  const shop = await TrackedShop.start();
+export async function openShop(shared = 2, options: StartNodeOptions = {}) {
+  const shop = await TrackedShop.start(options);
   onTestFinished(() => shop.close());
   const { client } = shop;
   await client.segments.define('news', { consent: NEWS });

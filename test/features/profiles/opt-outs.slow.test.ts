@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { customer } from '../../../src/core/model/index.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { CLEO, codesOf, month, NEWS, openShop } from './opt-out-shop.js';
 
@@ -346,4 +347,44 @@ it('an appended withdrawal warns that others have the address', async () => {
   const { client } = await openShop();
   const result = await client.append('u-1', { type: 'consent-withdrawn', data: { purpose: NEWS } });
   expect(codesOf(result)).toEqual(['address-stays-listed']);
+});
+
+describe("a rule that refuses withdrawals does not keep out an address's opt-out", () => {
+  const locked = customer.extend({
+    stateVersion: 1,
+    initial: {},
+    events: { 'consent-withdrawn': { allow: (state) => !state.tags.includes('locked') || 'it is locked' } },
+  });
+  const lock = { type: 'tagged', data: { tag: 'locked' } };
+  const openLocked = () => openShop(1, { aggregates: [locked] });
+
+  it('after an append', async () => {
+    const { client, optOut, subscribed } = await openLocked();
+    await optOut({ email: CLEO });
+    const result = await client.append('u-3', [registered(), lock, yes(month(2))]);
+    expect(codesOf(result)).toEqual(['withdrawal-stands']);
+    expect(await subscribed()).toEqual([]);
+    const withdrawal = client.append('u-3', { type: 'consent-withdrawn', data: { purpose: NEWS } });
+    await expect(withdrawal).rejects.toMatchObject({ code: 'RULE_REFUSED' });
+  });
+
+  it('after a link', async () => {
+    const { client, optOut, subscribed } = await openLocked();
+    await optOut({ email: CLEO });
+    await client.append('u-3', registered());
+    await client.append('u-4', [lock, yes(month(2))]);
+    await client.link('u-3', 'u-4');
+    expect(await subscribed()).toEqual([]);
+  });
+
+  it('after the restore of a customer', async () => {
+    const { client, run, directory, optOut, subscribed } = await openLocked();
+    await client.append('u-3', [registered(), lock, yes(month(2))]);
+    const backup = join(directory, 'backup');
+    expect(await run('backup', backup)).toMatchObject({ exitCode: 0 });
+    await client.remove('u-3');
+    await optOut({ email: CLEO });
+    expect(await run('restore', backup, '--customer', 'u-3')).toMatchObject({ exitCode: 0 });
+    expect(await subscribed()).toEqual([]);
+  });
 });
