@@ -63,6 +63,8 @@ describe('ringfold get', () => {
     const unknown = await run(['get', 'carol'], { client });
     expect(unknown).toMatchObject({ exitCode: 3, stdout: '' });
     expect(unknown.stderr).toBe('carol has no events (aggregate customer)\n');
+    const byAddress = await run(['why', 'email=carol@example.com'], { client });
+    expect(byAddress.stderr).toContain('`ringfold person`');
     const earlier = await run(['get', 'carol', '--at-time', '2020-01-01'], { client });
     expect(earlier.stderr).toBe(
       'carol had no recorded events at 2020-01-01T00:00:00.000Z (aggregate customer)\n',

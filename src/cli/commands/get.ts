@@ -6,6 +6,7 @@ import { printable } from '../../lib/text/printable.js';
 import { parseRevision, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { looksLikeIdentifier } from '../find-person.js';
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
@@ -98,7 +99,10 @@ export function absence(
   const name = printable(customerId);
   if (lookup.status === 'removed')
     return `${name} was removed (aggregate ${aggregate}, last revision ${lookup.revision})`;
-  if (atTime === undefined) return `${name} has no events (aggregate ${aggregate})`;
+  if (atTime === undefined) {
+    const advice = looksLikeIdentifier(customerId) ? '. For an identifier, use `ringfold person`' : '';
+    return `${name} has no events (aggregate ${aggregate})${advice}`;
+  }
   const time = new Date(atTime).toISOString();
   return `${name} had no recorded events at ${time} (aggregate ${aggregate})`;
 }
