@@ -19,8 +19,8 @@ export class RowDigest {
     return sumDigests([this.kinds]);
   }
 
-  add(row: BackupRow): void {
-    const content = contentOfRow(row);
+  /** @param content the result of `contentOfRow`, if the caller has it already */
+  add(row: BackupRow, content = contentOfRow(row)): void {
     this.kinds[row.kind] ??= { rows: 0, checksum: 0 };
     const digest = this.kinds[row.kind]!;
     digest.rows++;

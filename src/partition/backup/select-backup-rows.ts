@@ -1,4 +1,4 @@
-import { outlineOfCommit } from '../../codec/commit-outline.js';
+import { type CommitOutline, outlineOfCommit } from '../../codec/commit-outline.js';
 import { decodeAppendRecord, decodeStoredValue, decodeTombstone } from '../../codec/rows.js';
 import type { RowChunk } from '../../core/backup-admin.js';
 import { type Tombstone, writtenAtIndex } from '../../core/stream/records.js';
@@ -52,8 +52,9 @@ export class PartRows {
       this.sendsHeads = false;
     }
     if (!this.live.isLive(row)) return;
-    this.digest.add(row);
-    if (this.sinceIndex !== Number.POSITIVE_INFINITY) this.select(row);
+    const outline = row.kind === 'commit' ? outlineOfCommit(row.value) : undefined;
+    this.digest.add(row, outline?.content);
+    if (this.sinceIndex !== Number.POSITIVE_INFINITY) this.select(row, this.count(row, outline));
   }
 
   takeChunk(): RowChunk {
@@ -65,7 +66,7 @@ export class PartRows {
   }
 
   /** Counts the row, and returns whether it is new. */
-  private count(row: BackupRow): boolean {
+  private count(row: BackupRow, outline: CommitOutline | undefined): boolean {
     const { chunk, sinceIndex } = this;
     switch (row.kind) {
       case 'tombstone': {
@@ -81,7 +82,7 @@ export class PartRows {
         chunk.values++;
         return writtenAtIndex(decodeStoredValue(row.value)) > sinceIndex;
       case 'commit': {
-        const { index, eventCount, recordedAtMs } = outlineOfCommit(row.value);
+        const { index, eventCount, recordedAtMs } = outline!;
         this.firstEventAtMs = Math.min(this.firstEventAtMs ?? recordedAtMs, recordedAtMs);
         if (index > sinceIndex) chunk.events += eventCount;
         return index > sinceIndex;
@@ -96,8 +97,7 @@ export class PartRows {
     }
   }
 
-  private select(row: BackupRow): void {
-    const isNew = this.count(row);
+  private select(row: BackupRow, isNew: boolean): void {
     const isHead = row.kind === 'tombstone' || row.kind === 'customer' || row.kind === 'cut';
     if (!this.sendsHeads && (isNew || row.kind === 'value')) {
       this.sendsHeads = true;

@@ -529,7 +529,7 @@ export function parseDerivedKey(bytes: Uint8Array): { checkpoint: number; rest: 
 
 /** The hash in any key of a customer's rows. */
 export function hashOf(key: Uint8Array): number {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).readUInt32BE(PREFIX_BYTES);
+  return asBuffer(key).readUInt32BE(PREFIX_BYTES);
 }
 
 /** The hash in the key of an expiry row. */
