@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packageRoot, removeDirectories } from './harness.js';
 import { noProgress, startProgress } from './progress.js';
-import { publishReport, saveReport } from './report-files.js';
+import { type Invocation, mergeReports, type Report } from './report.js';
+import { publishReport, readReport, saveReport } from './report-files.js';
 import { runScenarios } from './run-scenarios.js';
 import type { Scenario, SizeOptions } from './scenario.js';
 import { SCENARIOS } from './scenarios/index.js';
@@ -24,6 +25,8 @@ The main figures in one table: --peers --only summary
   --out      where to write the JSON, charts beside it;
              default bench/results/latest.json
   --results  write bench/RESULTS.md and bench/charts too, unless a part failed
+  --from     run nothing, and take the figures from this JSON of an earlier run;
+             may be given more than once
 For the scenarios size, size-three-nodes and size-on-postgres:
   --customers  the size of the store, a multiple of 10; may be given more than once
   --job        run only this job; may be given more than once
@@ -44,6 +47,7 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 if (values.help) console.log(USAGE);
 else if (values.list) list();
+else if (values.from !== undefined) await showEarlier(values.from);
 else await run();
 
 function parsedArguments() {
@@ -60,6 +64,7 @@ function parsedArguments() {
         customers: { type: 'string', multiple: true },
         job: { type: 'string', multiple: true },
         stores: { type: 'string' },
+        from: { type: 'string', multiple: true },
         help: { type: 'boolean', default: false },
       },
     });
@@ -75,19 +80,31 @@ function list(): void {
 
 async function run(): Promise<void> {
   if (values.small && values.results) refuse('--small measures nothing: it makes no --results');
-  const { peers, small, json, out, results } = values;
+  const { peers, small, json, out } = values;
   const scenarios = chosen(values.only);
   const size = sizeOptions();
   const progress = json ? noProgress : startProgress(process.stderr, scenarios.length);
   const report = await runScenarios(scenarios, { peers, small, size }, progress).finally(() =>
     progress.stop(),
   );
-  const text = json ? JSON.stringify(report) : renderTables(report, process.stdout.columns);
+  const arguments_ = process.argv.slice(2);
+  saveReport(report, out, arguments_);
+  await show(report, [{ commit: String(report.machine.commit), arguments: arguments_ }]);
+}
+
+async function showEarlier(files: readonly string[]): Promise<void> {
+  const reports = files.map(readReport);
+  const runs = reports.map((one) => ({ commit: String(one.machine.commit), arguments: one.arguments }));
+  await show(mergeReports(reports), runs);
+}
+
+async function show(report: Report, runs: readonly Invocation[]): Promise<void> {
+  const text = values.json ? JSON.stringify(report) : renderTables(report, process.stdout.columns);
   await new Promise((resolve) => process.stdout.write(`${text}\n`, resolve));
-  saveReport(report, out);
-  if (results && !publishReport(report, join(packageRoot(), 'bench'), process.argv.slice(2)))
+  if (report.scale.name === 'small')
+    console.error('--small only shows that the scenarios run. Its figures mean nothing.');
+  else if (values.results && !publishReport(report, join(packageRoot(), 'bench'), runs))
     console.error('bench/RESULTS.md is unchanged, because a part of the run failed.');
-  if (small) console.error('--small only shows that the scenarios run. Its figures mean nothing.');
   // A failed scenario may have left a connection open, which would keep the process alive.
   if (report.failures.length > 0) process.exit(1);
 }

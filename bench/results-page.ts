@@ -3,7 +3,7 @@ import type { ComparedFigure } from './compare.js';
 import { figure, type Measurement } from './harness.js';
 import { headlineRows } from './headlines.js';
 import type { LatencyFigure } from './latency/latency-figure.js';
-import type { Report } from './report.js';
+import type { Invocation, Report } from './report.js';
 import {
   COMPARED_HEAD,
   comparedCells,
@@ -17,6 +17,8 @@ import {
   type Row,
 } from './report-cells.js';
 import type { Growth } from './scenario.js';
+import type { SizeFigures } from './size/job-cost.js';
+import { SIZE_LEGEND, sizeTables } from './size/size-tables.js';
 import { warmUpText } from './warm-up.js';
 
 const HEADLINES = ['what', 'Ringfold', 'other systems'];
@@ -24,25 +26,20 @@ const COMPARED = ['scenario', 'callers', ...COMPARED_HEAD];
 const WAITED = ['scenario', 'calls/s', ...LATENCY_HEAD];
 const CONDITIONS = ['scenario', 'nodes', 'clients', 'callers', 'data', 'warm-up', 'measured', 'runs', 'seed'];
 
-/** The file that holds the last full run. */
-export function renderResults(
-  report: Report,
-  arguments_: readonly string[],
-  charts: readonly Chart[],
-): string {
+/** The published results, which may come from several runs. */
+export function renderResults(report: Report, runs: readonly Invocation[], charts: readonly Chart[]): string {
   const { machine } = report;
   return [
     '# Benchmark results',
     '',
     ...headlines(report),
-    `The machine: ${machine.cpu}, ${machine.cores} cores, ${machine.memoryGib} GiB, Node.js ${machine.node},` +
-      ` commit ${machine.commit}.`,
+    `The machine: ${machine.cpu}, ${machine.cores} cores, ${machine.memoryGib} GiB, Node.js ${machine.node}.`,
     'The client and all servers share it and talk over loopback, so ratios say more than rates. The benchmark checks every',
     'answer and every append. To repeat it:',
     '',
     '```sh',
     'apt-get install redis-server postgresql etcd-server nats-server nghttp2-client',
-    ['npm run bench --', ...arguments_].join(' '),
+    ...runs.map((run) => `npm run bench -- ${run.arguments.join(' ')}   # commit ${run.commit}`),
     '```',
     '',
     NOT_LEVEL_LEGEND,
@@ -51,6 +48,7 @@ export function renderResults(
     ...compared(report),
     ...waited(report.latencies),
     ...measured(report.results),
+    ...sized(report.sizes),
     ...grown(report.growths),
     ...drawn(charts),
     ...conditions(report.conditions),
@@ -106,6 +104,24 @@ function waited(latencies: readonly LatencyFigure[]): string[] {
 function measured(results: readonly Measurement[]): string[] {
   if (results.length === 0) return [];
   return ['## Ringfold alone', '', ...markdown(MEASURED_HEAD, results.map(measuredCells)), ''];
+}
+
+function sized(sizes: readonly SizeFigures[]): string[] {
+  if (sizes.length === 0) return [];
+  const commits = [...new Set(sizes.map(({ loadedAt }) => loadedAt))].join(' and ');
+  return [
+    '## Large stores',
+    '',
+    SIZE_LEGEND,
+    `The stores were loaded with commit ${commits}. [The scenario](scenarios/size.ts) has the method.`,
+    '',
+    ...sizeTables(sizes).flatMap(({ title, head, rows }) => [
+      `### ${title}`,
+      '',
+      ...markdown(head, rows),
+      '',
+    ]),
+  ];
 }
 
 function grown(growths: readonly Growth[]): string[] {

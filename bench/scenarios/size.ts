@@ -71,6 +71,9 @@ function sizeOf(name: string, sizes: readonly number[], setup: Setup): Scenario 
 
     run: (run) =>
       withDirectory(async (temporary) => {
+        const why = setup.engine === 'postgres' ? whyNotHere(postgresql) : undefined;
+        if (why !== undefined) return { comparison: { figures: [], skipped: [why] } };
+        // PostgreSQL may run as another user.
         await chmod(temporary, 0o755);
         const stores = run.size?.stores ?? (run.scale.name === 'full' ? KEPT_STORES : temporary);
         const found: Findings[] = [];

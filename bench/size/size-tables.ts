@@ -21,7 +21,9 @@ export function sizeTables(all: readonly SizeFigures[]): SizeTable[] {
     const own = sorted.filter(({ system }) => system === 'Ringfold');
     const peer = sorted.filter(({ system }) => system !== 'Ringfold');
     const title = `${own.map(({ customers }) => figure(customers)).join(' and ')} customers, ${setup}`;
-    return [jobTable(title, own, peer), steadyTable(`Steady calls: ${title}`, own)];
+    return [jobTable(title, own, peer), steadyTable(`Steady calls: ${title}`, own)].filter(
+      ({ rows }) => rows.length > 0,
+    );
   });
 }
 

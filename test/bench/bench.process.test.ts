@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Comparison, compare } from '../../bench/compare.js';
@@ -13,6 +13,7 @@ import { SCENARIOS } from '../../bench/scenarios/index.js';
 import { oneNodeScenario } from '../../bench/scenarios/one-node.js';
 import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
 import { shopDayScenario } from '../../bench/scenarios/shop-day.js';
+import { SIZE_JOBS, sizeScenario } from '../../bench/scenarios/size.js';
 import { threeNodesScenario } from '../../bench/scenarios/three-nodes.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { finished } from '../support/ringfold-process.js';
@@ -27,6 +28,7 @@ const BESIDE_PEERS = [
   openLoopScenario,
   besideWorkScenario,
   h2loadScenario,
+  sizeScenario,
 ];
 const ALONE = SCENARIOS.filter((scenario) => !BESIDE_PEERS.includes(scenario));
 
@@ -59,6 +61,29 @@ describe('the benchmarks', () => {
       expect(ratios.length, peer.name).toBeGreaterThanOrEqual(ratiosMin);
       for (const ratio of ratios) expect(ratio?.median, peer.name).toBeGreaterThan(0);
     }
+  });
+
+  it('of size run every job, and load their stores only once', async () => {
+    const stores = await temporaryDirectory();
+    // PostgreSQL may run as another user.
+    await chmod(stores, 0o755);
+    const run = async (jobs?: string[]) => {
+      const notes: string[] = [];
+      const options = { scale: SMALL, peers: sizeScenario.peers, size: { stores, jobs } };
+      const findings = await sizeScenario.run({ ...options, note: (what) => notes.push(what) });
+      expect(findings.failures).toEqual([]);
+      return { sizes: findings.sizes!, isLoaded: notes.some((note) => note.includes('load:')) };
+    };
+    const first = await run();
+    expect(first.isLoaded).toBe(true);
+    expect(first.sizes[0]!.jobs.slice(2).map(({ job }) => job)).toEqual(SIZE_JOBS.map(({ title }) => title));
+    const isPeerHere = whyNotHere(sizeScenario.peers[0]!) === undefined;
+    if (!isPeerHere) reportNotInstalled('postgresql');
+    expect(first.sizes).toHaveLength(isPeerHere ? 2 : 1);
+    // The sum is right only without the first run's orders and removals.
+    const second = await run(['sql']);
+    expect(second.isLoaded).toBe(false);
+    expect(second.sizes[0]!.jobs).toHaveLength(3);
   });
 
   it('goes on without a peer that is not installed, and says so', async () => {
@@ -134,7 +159,7 @@ function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {
 }
 
 /** Every figure that a table or a chart shows, with its name. */
-function valuesOf({ measurements = [], latencies = [], growths = [], comparison }: Findings) {
+function valuesOf({ measurements = [], latencies = [], growths = [], sizes = [], comparison }: Findings) {
   return [
     // A share may be zero, and a difference negative.
     ...measurements.map(
@@ -147,6 +172,7 @@ function valuesOf({ measurements = [], latencies = [], growths = [], comparison 
     ...growths.flatMap(({ scenario, curves }) =>
       curves.flatMap(({ points }) => points.map(({ value }) => [scenario, value] as const)),
     ),
+    ...sizes.flatMap(({ jobs }) => jobs.map(({ job, seconds }) => [job, seconds] as const)),
     ...(comparison?.figures ?? []).map(({ how, perSecond }) => [how, perSecond.median] as const),
   ];
 }

@@ -8,7 +8,7 @@ import { FULL, spreadOf } from '../../bench/harness.js';
 import { APPENDS, LOOKUPS } from '../../bench/headlines.js';
 import { besideTitle } from '../../bench/latency/bulk-work.js';
 import { latencyFigure } from '../../bench/latency/latency-figure.js';
-import type { Report } from '../../bench/report.js';
+import { mergeReports, type Report } from '../../bench/report.js';
 import { publishReport } from '../../bench/report-files.js';
 import { renderResults } from '../../bench/results-page.js';
 import { DAYS } from '../../bench/shop-day/days.js';
@@ -85,9 +85,15 @@ const report: Report = {
 
 describe('the report of a benchmark', () => {
   it('has figures with their spread, ratios, and the systems that were missing', () => {
-    const text = renderResults(report, ['--peers', '--results'], drawCharts(report));
-    expect(text).toContain('A processor, 2 cores, 8 GiB, Node.js v20.19.0, commit abc1234');
-    expect(text).toContain('npm run bench -- --peers --results\n');
+    const runs = [
+      { commit: 'abc1234', arguments: ['--peers'] },
+      { commit: 'def5678', arguments: ['--only', 'size'] },
+    ];
+    const text = renderResults(report, runs, drawCharts(report));
+    expect(text).toContain('A processor, 2 cores, 8 GiB, Node.js v20.19.0.');
+    expect(text).toContain(
+      'npm run bench -- --peers   # commit abc1234\nnpm run bench -- --only size   # commit def5678\n',
+    );
     expect(text).toContain(
       '| appends | 64 | Ringfold: append | 2,000 (1,000 to 3,000) | 40 (30 to 50) | 8 (7 to 9) |  |\n',
     );
@@ -213,6 +219,21 @@ describe('the report of a benchmark', () => {
     const failures = [{ name: 'bulk', message: 'a long message '.repeat(20) }];
     const lines = renderTables({ ...report, failures }, width).split('\n');
     expect(Math.max(...lines.map(({ length }) => length))).toBe(expected);
+  });
+
+  it('has the sizes of a store side by side, although they come from two runs', () => {
+    const run = (customers: number, serversCpuUs: number, share: number): Report => {
+      const cost = { job: 'export', unit: 'customer', count: 1, seconds: 4, share, serversCpuUs };
+      const job = { ...cost, callersCpuUs: 20, writtenBytes: 7, serverPeakMib: 200, commandPeakMib: 50 };
+      const store = { setup: 'one node', system: 'Ringfold', customers, diskBytes: 900 * customers };
+      return { ...report, sizes: [{ ...store, loadedAt: 'abc1234', jobs: [job] }] };
+    };
+    const text = renderResults(mergeReports([run(10_000, 280, 0.1), run(1000, 100, 1)]), [], []);
+    expect(text).toContain('### 1,000 and 10,000 customers, one node');
+    expect(text).toContain('| export | customer | 4; ~40 | 120; 300 | 2.5 × | 7; 7 | 200 (50); 200 (50) |');
+    expect(text).toContain('| 900; 900 |');
+    const elsewhere = { ...report, machine: { ...report.machine, cores: 4 } };
+    expect(() => mergeReports([report, elsewhere])).toThrow('the runs differ');
   });
 
   it('is published only if nothing failed', async () => {
