@@ -20,7 +20,7 @@ const TABLE = {
   entry:         [0x10, 'replica',   'other',  'log',     'stays',   'local', 'layout',    'ignored',  'none'],
   replicaState:  [0x11, 'replica',   'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   splitCopy:     [0x17, 'replica',   'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
-  journal:       [0x19, 'replica',   'other',  'stays',   'stays',   'local', 'rebuilt',   'ignored',  'none'],
+  journal:       [0x19, 'replica',   'other',  'stays',   'copied',  'local', 'rebuilt',   'ignored',  'none'],
   endedValues:   [0x28, 'replica',   'other',  'stays',   'copied',  'local', 'kept',      'ignored',  'none'],
 
   configuration: [0x12, 'partition', 'other',  'stays',   'stays',   'sent',  'layout',    'ignored',  'none'],

@@ -195,7 +195,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   putJournal(batch: RowBatch, appliedIndex: number): void {
     // A damaged copy may have recorded an entry that does not count as applied.
-    if (this.stoppedBy === undefined) this.copy.journal.put(batch, appliedIndex);
+    if (this.stoppedBy === undefined)
+      this.copy.journal.put(this.options.splitting.mirrored(batch), appliedIndex);
   }
 
   firstUnpublishedIndex(hash: number): number {
@@ -257,6 +258,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private applySplit(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
     const outcome = this.options.splitting.apply(entry, index, batch);
     if (outcome.kind === 'split' && outcome.isApplied) {
+      // The new partition's journal must reach this entry, or its indexes would scan all its rows before they answer.
+      this.copy.journal.put(batch, index);
       this.applied.push({ kind: 'split', child: entry.child, index });
       this.busyCustomers.clear();
     }

@@ -114,6 +114,22 @@ describe('a feed', () => {
     expect(scope.rowCount).toBeLessThan(150);
   });
 
+  it('uses the journal in both halves of a partition that was split while it was written to', async () => {
+    await using cluster = await startCluster();
+    const { node } = cluster.nodes[0]!;
+    await appendTo(node, 100);
+    const cursor = cursorAt(node.partitions[0]!.appliedIndex);
+    await appendTo(node, 70);
+    await node.admin.splitPartition({ partition: 0 });
+    let appendCount = 70;
+    for (; node.partitions.length < 2; appendCount++) await appendTo(node, 1);
+    await cluster.settled();
+    const scopes = node.partitions.map((partition) => new CountingScope(partition, 'journal'));
+    const sent = await Promise.all(scopes.map((scope) => catchUp(scope, cursor)));
+    expect(sent.flat()).toHaveLength(appendCount);
+    expect(scopes.map(({ isJournalUsed }) => isJournalUsed)).toEqual([true, true]);
+  });
+
   it('does not seek each customer when many have changed', async () => {
     await using cluster = await startCluster();
     const { node } = cluster.nodes[0]!;
