@@ -7,7 +7,7 @@ import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange, TotalChange } from '../../core/stream/log-entry.js';
 import { asBuffer, latin1Text } from '../../lib/binary/bytes.js';
-import type { PartitionScope } from '../partition-scope.js';
+import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
 import {
   compactRuns,
@@ -19,33 +19,57 @@ import {
 } from './expiring-total-runs.js';
 import { totalsBetween } from './read-keys.js';
 
-/** Expired totals that one entry deletes. */
-const EXPIRED_MAX = 1000;
-/** Moved customers, or their totals, that one entry deletes from a view. */
-const MOVED_MAX = 500;
+/** Totals of a view that one step of a sweep reads. */
+const TOTALS_PER_STEP = 1000;
+/** Moved customers that one entry deletes from a view. Each has several rows, and searches wait for that entry. */
+const MOVED_PER_STEP = 100;
 const HASH_BYTES = 4;
 
 export interface KeyLifetime extends Lifetime {
   readonly key: Uint8Array;
 }
 
-/** Deletions of the first expired totals of a projection. */
+/**
+ * One pass over ranges of rows, a page in each step. It continues where it has stopped, because starting again would
+ * pass all kept and deleted rows once more. Drop it if a step's deletions are not applied.
+ */
+export class Sweep {
+  /** By the start of each range that was begun: where it goes on, or undefined at its end. */
+  readonly #rests = new Map<string, Uint8Array | undefined>();
+
+  get isDone(): boolean {
+    return [...this.#rests.values()].every((rest) => rest === undefined);
+  }
+
+  async nextPage(scope: PartitionScope, { start, end }: ByteRange, limit: number): Promise<Row[]> {
+    const name = latin1Text(start);
+    const from = this.#rests.has(name) ? this.#rests.get(name) : start;
+    if (from === undefined) return [];
+    const rows = await scope.page({ start: from, end }, { limit });
+    this.#rests.set(name, rows.length < limit ? undefined : Buffer.concat([rows.at(-1)!.key, Buffer.of(0)]));
+    return rows;
+  }
+}
+
+/** Deletions of the next expired totals of a projection. */
 export async function expiredTotals(
   scope: PartitionScope,
   checkpoint: number,
+  sweep: Sweep,
 ): Promise<{ totals: TotalChange[] }> {
   const nowMs = scope.clock.nowMs();
-  const totals = await deletions(scope, checkpoint, EXPIRED_MAX, (_, value) => {
+  const totals = await deletions(scope, checkpoint, sweep, (_, value) => {
     const { expiresAtMs } = decodeTotal(value);
     return expiresAtMs > 0 && expiresAtMs <= nowMs;
   });
   return { totals };
 }
 
-/** Deletions of the first customers of a view that a split has moved to another partition. */
+/** Deletions of the next customers of a view that a split has moved to another partition. */
 export async function movedCustomers(
   scope: PartitionScope,
   { number, isByCustomer }: CheckpointRecord,
+  sweep: Sweep,
 ): Promise<{ customers: CustomerKeysChange[]; totals: TotalChange[] }> {
   const { keys, range } = scope;
   // Without a range row, the partition was never split. That spares a new owner reading all totals from a remote store.
@@ -61,16 +85,16 @@ export async function movedCustomers(
   ].filter(({ start, end }) => end > start);
   const customers: CustomerKeysChange[] = [];
   for (const { start, end } of outside) {
-    const limit = MOVED_MAX - customers.length;
-    for (const { key } of await scope.page({ start: keyAt(start), end: keyAt(end) }, { limit })) {
+    const limit = MOVED_PER_STEP - customers.length;
+    for (const { key } of await sweep.nextPage(scope, { start: keyAt(start), end: keyAt(end) }, limit)) {
       const customerId = asBuffer(parseDerivedKey(key).rest).toString('utf8', HASH_BYTES);
       customers.push({ customerId, keys: [], areAdded: false });
     }
-    if (customers.length === MOVED_MAX) return { customers, totals: [] };
+    if (customers.length === MOVED_PER_STEP) return { customers, totals: [] };
   }
   if (!isByCustomer || outside.length === 0) return { customers, totals: [] };
   const hasMoved = (key: Uint8Array) => !keys.has(customerHash('', String(decodeKey(key).key)));
-  return { customers, totals: await deletions(scope, number, MOVED_MAX, hasMoved) };
+  return { customers, totals: await deletions(scope, number, sweep, hasMoved) };
 }
 
 /** The changes that leave these keys with fewer runs. @param lifetimes in the order of their keys; at least one */
@@ -107,16 +131,16 @@ export async function compactedTotals(
 async function deletions(
   scope: PartitionScope,
   checkpoint: number,
-  countMax: number,
+  sweep: Sweep,
   isStale: (key: Uint8Array, value: Uint8Array) => boolean,
 ): Promise<TotalChange[]> {
   const { keys } = scope;
-  const rows = scope.rows({
+  const range = {
     start: keys.ofCheckpoint('total', checkpoint),
     end: keys.ofCheckpoint('total', checkpoint + 1),
-  });
+  };
   const changes: TotalChange[] = [];
-  for (let row = await rows.next(); row !== undefined && changes.length < countMax; row = await rows.next()) {
+  for (const row of await sweep.nextPage(scope, range, TOTALS_PER_STEP)) {
     const key = parseDerivedKey(row.key).rest;
     if (isStale(key, row.value)) changes.push({ key, value: undefined, expiresAtMs: 0 });
   }

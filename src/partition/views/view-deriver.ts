@@ -10,7 +10,7 @@ import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
-import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
+import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers, Sweep } from './stale-rows.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
 import { isEarlierVersion, Track } from './view-track.js';
@@ -43,6 +43,10 @@ export class Deriver implements EagerViews {
   private loadedAtLevel = 0;
   /** The views that were queried. Some built-in views are built only after their first query. */
   private readonly queried = new Set<Derived>();
+  /** The highest index that somebody has asked for. */
+  #wantedIndex = 0;
+  /** Whether the last step was part of a long work: a scan or a sweep. */
+  #wasLongWork = false;
   private isSettling = false;
   private isClosed = false;
 
@@ -136,7 +140,8 @@ export class Deriver implements EagerViews {
 
   /** Whether the view may still have rows of customers that a split has moved away. */
   mayHaveMoved(view: Derived): boolean {
-    return this.trackOf(view)?.mayHaveMoved !== false;
+    const track = this.trackOf(view);
+    return track === undefined || track.movedSweep !== undefined;
   }
 
   /**
@@ -191,7 +196,11 @@ export class Deriver implements EagerViews {
 
   /** Takes one step towards `index`, or joins the step in progress. Returns false if there was nothing to do. */
   private step(index: number): Promise<boolean> {
-    return this.underWay ?? this.exclusively(() => this.stepOnce(index));
+    this.#wantedIndex = Math.max(this.#wantedIndex, index);
+    // Long work and waiting queries take turns. Otherwise a query would join each step of the job's round in vain.
+    return (
+      this.underWay ?? this.exclusively(() => this.stepOnce(this.#wasLongWork ? this.#wantedIndex : index))
+    );
   }
 
   private exclusively(work: () => Promise<boolean>): Promise<boolean> {
@@ -215,6 +224,7 @@ export class Deriver implements EagerViews {
     this.tracks ??= await this.load();
     const { tracks } = this;
     const track = this.nextTrack(tracks, index);
+    this.#wasLongWork = track?.needsScan ?? true;
     if (track !== undefined) {
       await (track.needsScan ? this.advanceInTurn(track) : this.advance(track));
       return true;
@@ -329,9 +339,11 @@ export class Deriver implements EagerViews {
   /** Deletes some rows of customers that a split has moved away. Returns false if there are none. */
   private async deleteMoved(tracks: readonly Track[]): Promise<boolean> {
     for (const track of tracks) {
-      if (!track.mayHaveMoved) continue;
-      if (await track.amend((_, record) => movedCustomers(this.scope, record))) return true;
-      track.mayHaveMoved = false;
+      const sweep = track.movedSweep;
+      if (sweep === undefined) continue;
+      const hasDeleted = await track.amend((_, record) => movedCustomers(this.scope, record, sweep));
+      if (hasDeleted || !sweep.isDone) return true;
+      track.movedSweep = undefined;
     }
     return false;
   }
@@ -345,7 +357,11 @@ export class Deriver implements EagerViews {
       );
       const intervalMs = Math.max(SWEEP_INTERVAL_MS_MIN, Math.min(...livesMs) / SWEEPS_IN_A_LIFE);
       if (livesMs.length === 0 || nowMs - track.sweptAtMs < intervalMs) continue;
-      if (await track.amend((_, { number }) => expiredTotals(this.scope, number))) return true;
+      const sweep = track.expirySweep ?? new Sweep();
+      track.expirySweep = sweep;
+      const hasDeleted = await track.amend((_, { number }) => expiredTotals(this.scope, number, sweep));
+      if (hasDeleted || !sweep.isDone) return true;
+      track.expirySweep = undefined;
       track.sweptAtMs = nowMs;
       return false;
     }

@@ -15,6 +15,7 @@ import { withRows } from '../rows/prefetch-rows.js';
 import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
+import { Sweep } from './stale-rows.js';
 import { countedShare } from './view-progress.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
@@ -35,10 +36,12 @@ export class Track {
   isOvertaken = false;
   /** Set when a step has met an event that this node's model does not know. */
   unknownEvent: { aggregateType: string; error: RingfoldError } | undefined;
-  /** When the views last had no expired total. */
+  /** The sweep of expired totals, while one runs. */
+  expirySweep: Sweep | undefined;
+  /** When the last such sweep ended. */
   sweptAtMs = Number.NEGATIVE_INFINITY;
-  /** The views may still have rows of customers that a split has moved away. */
-  mayHaveMoved = true;
+  /** Defined while the views may still have rows of customers that a split has moved away. */
+  movedSweep: Sweep | undefined = new Sweep();
   /** The track has reached the tail once, so only later writes can make it lag. */
   hasCaughtUp: boolean;
   readonly context: DeriveContext;
@@ -145,6 +148,7 @@ export class Track {
   absorb(other: Track): void {
     for (const [view, record] of other.views) this.views.set(view, record);
     this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
+    if (other.movedSweep !== undefined) this.movedSweep = new Sweep();
     other.close();
     this.restartAt(this.feed.cursor);
   }
