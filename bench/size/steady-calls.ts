@@ -17,11 +17,19 @@ export const ORDERS_PER_SECOND = 10;
 export async function besideSteadyCalls(store: LargeStore, work: () => Promise<number>): Promise<Done> {
   const { client, customers, newOrders: first } = store;
   const offset = first * (LOOKUPS_PER_SECOND / ORDERS_PER_SECOND);
+  const startedAtMs = performance.now();
+  const failed = (what: string) => (cause: Error) => {
+    const seconds = Math.round((performance.now() - startedAtMs) / 1000);
+    throw new Error(`a steady ${what} failed after ${seconds} s: ${cause.message}`, { cause });
+  };
   const lookups = new Load(
-    (step) => lookUp(client, bystanderAt(offset + step, customers)),
+    (step) => lookUp(client, bystanderAt(offset + step, customers)).catch(failed('lookup')),
     LOOKUPS_PER_SECOND,
   );
-  const orders = new Load(() => placeOrder(client, store.newOrders++, customers), ORDERS_PER_SECOND);
+  const orders = new Load(
+    () => placeOrder(client, store.newOrders++, customers).catch(failed('order')),
+    ORDERS_PER_SECOND,
+  );
   const count = await work().finally(() => Promise.all([lookups.stop(), orders.stop()]));
   await closedLoop(CALLERS, store.newOrders - first, (step) => checkOrder(store, first + step));
   const { p99Ms, maxMs } = lookups.take();
