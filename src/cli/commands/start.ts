@@ -8,6 +8,7 @@ import {
   loadConfig,
 } from '../../config.js';
 import { RingfoldError } from '../../core/errors.js';
+import { percentOfHeap } from '../../lib/system/heap-budget.js';
 import { printable } from '../../lib/text/printable.js';
 import { collect } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
@@ -20,11 +21,14 @@ import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
 import type { ProgramParts, RunningNode } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 
+const SMALL_HEAP_BYTES_MAX = 400 * 1024 * 1024;
+
 /**
  * V8 counts the short-lived buffers of answers as growth. With its own choice, a node that mostly answers lookups can run
- * a full collection after every few thousand of them, which doubles their cost. At 100, appends cost more.
+ * a full collection after every few thousand of them, which doubles their cost. At 100, appends cost more. But a
+ * container of 512 MiB has no room for that much garbage beside the buffers and caches of a large store.
  */
-const HEAP_GROWTH_PERCENT = 200;
+const HEAP_GROWTH_PERCENT = percentOfHeap(100) < SMALL_HEAP_BYTES_MAX ? 50 : 200;
 
 export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program
