@@ -26,6 +26,8 @@ export interface ClusterOptions {
   runtimeArguments?: readonly string[];
   /** The URL of the database that keeps the data. Default: the nodes do. */
   postgres?: string;
+  /** Further environment variables of the nodes. */
+  environment?: Record<string, string>;
 }
 
 export interface ClusterNode {
@@ -113,14 +115,16 @@ export class RingfoldCluster {
       `--${of}-listen`,
       '127.0.0.1:0',
     ]);
-    const server = new ServerProcess(process.execPath, [
+    const args = [
       ...[...runtimeArguments, MAIN, 'start', '--json', '--listen', listen, ...anyPort],
       ...['--log-level', 'warn', '--partitions', String(partitions)],
       ...['--concurrent-moves', String(CONCURRENT_MOVES), ...nodeArguments],
       ...(postgres === undefined
         ? ['--data-dir', dataDirectory, ...others.flatMap(({ gossipAddress }) => ['--join', gossipAddress])]
         : ['--postgres', postgres]),
-    ]);
+    ];
+    const env = { ...process.env, ...this.options.environment };
+    const server = new ServerProcess(process.execPath, args, { env });
     return { ...(JSON.parse(await server.firstLine()) as ClusterNode), server, dataDirectory };
   }
 

@@ -7,6 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 export interface ServerOptions {
   cwd?: string;
+  env?: NodeJS.ProcessEnv;
   uid?: number;
   gid?: number;
 }

@@ -27,6 +27,7 @@ import { personsScenario } from './persons.js';
 import { segmentsScenario } from './segments.js';
 import { shopDayScenario } from './shop-day.js';
 import { sizeOnPostgresScenario, sizeOnThreeNodesScenario, sizeScenario } from './size.js';
+import { slowDiskScenario } from './slow-disk.js';
 import { sqlScenario } from './sql.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
@@ -49,6 +50,7 @@ export const SCENARIOS: readonly Scenario[] = [
   lookupPatternsScenario,
   manyCustomersScenario,
   largerThanCacheScenario,
+  slowDiskScenario,
   manyWritersScenario,
   httpScenario,
   h2loadScenario,

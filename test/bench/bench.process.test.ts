@@ -161,10 +161,13 @@ function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {
 /** Every figure that a table or a chart shows, with its name. */
 function valuesOf({ measurements = [], latencies = [], growths = [], sizes = [], comparison }: Findings) {
   return [
-    // A share may be zero, and a difference negative.
+    // A share or a number of cache misses may be zero, and a difference negative.
     ...measurements.map(
       ({ scenario, unit, median }) =>
-        [scenario, unit === '%' || unit.endsWith(' more') ? Math.abs(median) + 1 : median] as const,
+        [
+          scenario,
+          ['%', 'misses a call'].includes(unit) || unit.endsWith(' more') ? Math.abs(median) + 1 : median,
+        ] as const,
     ),
     ...latencies.flatMap(({ scenario, p50Ms, maxMs, answeredPerSecond }) =>
       [p50Ms, maxMs, answeredPerSecond].map(({ median }) => [scenario, median] as const),
