@@ -17,6 +17,7 @@ import type { BulkLoad } from '../ports/bulk-load.js';
 import type { Clock } from '../ports/clock.js';
 import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
 import type { LogFiles } from '../ports/log-files.js';
+import type { RemoteRows } from '../ports/remote-rows.js';
 import type {
   ByteRange,
   ByteRanges,
@@ -34,6 +35,7 @@ import { LogBatch } from './logged-storage/log-batch.js';
 import { MergedScan } from './logged-storage/merged-scan.js';
 import { findLog, type ReplayedLog, readSegments } from './logged-storage/replay.js';
 import { NO_ROW, type RowCursor } from './logged-storage/row-table.js';
+import { SlowReads, type SlowReadsOptions } from './logged-storage/slow-reads.js';
 import { WriteAheadLog, type WriteAheadLogOptions } from './logged-storage/write-ahead-log.js';
 
 /**
@@ -54,6 +56,8 @@ export interface LoggedStorageOptions {
   segmentSizeBytes?: number;
   /** Lets a flush yield to other work. */
   clock?: Clock;
+  /** For a store on a disk. */
+  slowReads?: SlowReadsOptions | undefined;
 }
 
 export interface OpenedLoggedStorage {
@@ -67,6 +71,7 @@ export class LoggedStorage implements Storage, EntryLog {
   readonly #store: Storage;
   readonly #logOptions: WriteAheadLogOptions;
   readonly #newLogId: () => number;
+  readonly #slowReads: SlowReads | undefined;
   #log: WriteAheadLog | undefined;
   /** The last write in the queue, for which the next one must wait. It never rejects. */
   #turn: Promise<unknown> | undefined;
@@ -88,6 +93,7 @@ export class LoggedStorage implements Storage, EntryLog {
       segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES,
     };
     this.#newLogId = options.newLogId;
+    this.#slowReads = options.slowReads && new SlowReads(options.slowReads, (key) => this.#isInMemory(key));
     this.#log = found && new WriteAheadLog(this.#logOptions, found);
   }
 
@@ -121,6 +127,10 @@ export class LoggedStorage implements Storage, EntryLog {
 
   // ---- reads
 
+  get slowRows(): RemoteRows | undefined {
+    return this.#slowReads?.areSlow ? this.#slowReads : undefined;
+  }
+
   getSync(key: Uint8Array): Uint8Array | undefined {
     if (this.#closing !== undefined) throw closedError();
     let table = this.#log?.table;
@@ -129,7 +139,10 @@ export class LoggedStorage implements Storage, EntryLog {
       table = this.#log?.unflushed;
       row = table?.find(key) ?? NO_ROW;
     }
-    if (row === NO_ROW) return this.#store.getSync(key);
+    if (row === NO_ROW)
+      return this.#slowReads === undefined
+        ? this.#store.getSync(key)
+        : this.#slowReads.read(this.#store, key);
     const value = table!.valueAt(row);
     // Copy the value. A view would keep the whole table in memory for as long as a cache holds the value.
     return value && Buffer.from(value);
@@ -250,6 +263,11 @@ export class LoggedStorage implements Storage, EntryLog {
   }
 
   // ---- private
+
+  #isInMemory(key: Uint8Array): boolean {
+    const log = this.#log;
+    return [log?.table, log?.unflushed].some((table) => (table?.find(key) ?? NO_ROW) !== NO_ROW);
+  }
 
   async #writePastLog(rows: readonly Row[]): Promise<void> {
     if (this.#closing !== undefined) throw closedError();

@@ -29,6 +29,7 @@ import {
   parseStreamKey,
   type SlotKeys,
 } from './rows/keys.js';
+import { type ExpectRows, preloadRows } from './rows/prefetch-rows.js';
 import { RowCursor } from './rows/row-cursor.js';
 import type { RowFilters } from './rows/row-filters.js';
 import { kindsWhere, ROW_KINDS } from './rows/row-kinds.js';
@@ -154,6 +155,11 @@ export class PartitionScope implements RowReader {
   holdCustomer(address: CustomerAddress, hold: RowHold): void {
     hold.add(this.keys.customer(address));
     this.copy.customers.expectTombstone(address, hold);
+  }
+
+  /** As `preloadRows`. */
+  preload(expect: ExpectRows): Promise<void> | undefined {
+    return preloadRows(this.copy, expect);
   }
 
   /** Where the partition's views and consumers stand. */

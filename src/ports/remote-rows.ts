@@ -3,6 +3,8 @@ import { RingfoldError } from '../core/errors.js';
 /**
  * The rows of a store that is across a network. Its `getSync` reads only rows that are in memory. For any other key it
  * throws `RowNotLoaded`, and never says "absent". Loaded rows follow all later writes.
+ *
+ * A local store on a slow disk offers the same calls, but never throws `RowNotLoaded` (`PartitionStorage.slowRows`).
  */
 export interface RemoteRows {
   isLoaded(key: Uint8Array): boolean;

@@ -17,6 +17,11 @@ export interface PartitionStorage {
   readonly state: StorageState;
   /** Absent for a local store, which reads any key at once. */
   readonly remote?: RemoteRows | undefined;
+  /**
+   * Set while a local store's reads wait for the disk. A row that was held here is then read from memory. `getSync` reads
+   * any other row too, but stops the node meanwhile.
+   */
+  readonly slowRows?: RemoteRows | undefined;
   /** The value without its checksum, or undefined. Goes on working while `stopped`. @throws RowNotLoaded */
   getSync(key: Uint8Array): Uint8Array | undefined;
   /** As KeyValueStore.scan; a damaged row fails `next`. Goes on working while `stopped`. */

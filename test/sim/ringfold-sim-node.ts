@@ -1,4 +1,5 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import type { SlowReadsOptions } from '../../src/adapters/logged-storage/slow-reads.js';
 import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import type { AnyCall, Handler } from '../../src/api/call.js';
@@ -56,6 +57,7 @@ import type { StateDigests } from './state-digests.js';
 const ANYTHING = { consistency: 'eventual', sessionToken: '' } as const;
 /** Small enough that the sequence numbers of old batches are dropped during a run. */
 const UNMERGED_BYTES_MAX = 16 * 1024;
+const PRELOAD_MS_LIMIT = 10;
 /** About the size of a commit in memory. */
 const TAIL_COMMIT_BYTES = 350;
 
@@ -339,8 +341,25 @@ export class RingfoldSimNode implements SimNode {
   private async openStorage(): Promise<Storage> {
     const { store, logFiles, random, tuning, clock } = this.ports;
     const checked = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
-    const options = { newLogId: () => random.uint32(), segmentSizeBytes: tuning.segmentSizeBytes, clock };
+    const slowReads = tuning.hasSlowReads ? this.slowReads() : undefined;
+    const options = {
+      newLogId: () => random.uint32(),
+      segmentSizeBytes: tuning.segmentSizeBytes,
+      clock,
+      slowReads,
+    };
     return unlessSuspect(await LoggedStorage.open(unlessSuspect(checked), logFiles, options));
+  }
+
+  /** Simulated time stands still during a read, so reads are timed by a clock that counts its calls. */
+  private slowReads(): SlowReadsOptions {
+    const { random, clock } = this.ports;
+    let callCount = 0;
+    return {
+      clock: { monotonicMs: () => callCount++ },
+      preload: () => sleep(clock, random.uint32() % PRELOAD_MS_LIMIT),
+      threadsMax: 3,
+    };
   }
 
   /** Node ids are the simulation's. */

@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
 import { times } from '../support/thorough.js';
 import { simulateSeeds } from './simulate-seeds.js';
-import { fullDisks, oldDisks } from './worlds.js';
+import { fullDisks, oldDisks, slowReads } from './worlds.js';
 
 describe('a cluster of whole nodes in the simulator', () => {
   it('keeps its promises in every seed', async () => {
@@ -10,6 +10,10 @@ describe('a cluster of whole nodes in the simulator', () => {
 
   it('keeps them when disks are full time and again', async () => {
     await simulateSeeds(1, times(5, 500), fullDisks);
+  });
+
+  it('keeps them when calls wait for their rows', async () => {
+    await simulateSeeds(1, times(2, 300), slowReads);
   });
 
   it('keeps them when nodes are started on old copies of their disks', async () => {

@@ -97,6 +97,8 @@ export interface SimTuning {
   readonly retainedMs?: number;
   /** The nodes have the whole built-in model, with `activity` and the customer's indexes. */
   readonly hasBuiltInModel?: boolean;
+  /** Every read of the store seems slow, so callers preload their rows. No seed draws this. */
+  readonly hasSlowReads?: boolean;
   /** The nodes use no leases. */
   readonly confirmEveryRead?: boolean;
   /** Replaces the subject's own. A longer one makes leases longer. */

@@ -614,3 +614,8 @@ export function clocks(profile: FaultProfile): FaultProfile {
     tuning: { ...profile.tuning, retainedEvents: 0, retainedMs: DISTANT_MS },
   };
 }
+
+/** Calls preload their rows, as on a slow disk. With small segments, few rows are still in the write-ahead log's memory. */
+export function slowReads(profile: FaultProfile): FaultProfile {
+  return { ...profile, tuning: { ...profile.tuning, hasSlowReads: true, segmentSizeBytes: 2048 } };
+}

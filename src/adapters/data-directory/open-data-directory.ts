@@ -50,6 +50,9 @@ export interface OpenDataDirectory {
 /** Room for the files that LevelDB creates before the first append, on top of what a reopen rewrites. */
 const ROOM_RESERVE_BYTES = 4 * 1024 * 1024;
 
+/** libuv reads this variable when the process starts. */
+const THREAD_POOL_SIZE = Number(process.env.UV_THREADPOOL_SIZE) || 4;
+
 const SEGMENT_NAMES = [segmentFileName(0), segmentFileName(1)];
 
 /** Whether a node has already initialised this directory. */
@@ -129,6 +132,11 @@ async function openStorage({ store, root }: DataDirectoryLayout, cacheSizeBytes:
   const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store), {
     newLogId,
     clock: systemClock,
+    slowReads: {
+      clock: systemClock,
+      preload: (keys) => backend.preload(keys),
+      threadsMax: Math.max(1, THREAD_POOL_SIZE - 1),
+    },
   });
   if (logged.suspicion !== undefined) throw untrusted(root, logged.suspicion);
   return logged.storage;

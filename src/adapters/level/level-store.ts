@@ -34,6 +34,7 @@ export type RowIteratorOptions = AbstractIteratorOptions<Uint8Array, Uint8Array>
 export interface LevelDatabase extends BatchTarget {
   getSync(key: Uint8Array): Uint8Array | undefined;
   iterator(options: RowIteratorOptions): RowIterator;
+  preload?(keys: Uint8Array[]): Promise<void>;
   /** Any write that the compaction makes must go through the gate. */
   compact?(ranges: readonly ByteRange[]): Promise<void>;
   sizeBytes?(range: ByteRange): Promise<number>;
@@ -101,6 +102,12 @@ export class LevelStore<Database extends LevelDatabase> implements KeyValueStore
     } catch (thrown) {
       throw this.#backend.toStoreError(thrown);
     }
+  }
+
+  /** Reads the rows on another thread, so that `getSync` finds them in memory. */
+  async preload(keys: Uint8Array[]): Promise<void> {
+    const { database } = this.#lifecycle.resource;
+    await this.#translated(database.preload?.(keys) ?? Promise.resolve());
   }
 
   scan(range: ByteRange, options: ScanOptions = {}): RowScan {

@@ -158,9 +158,13 @@ export class Compactions {
   }
 
   #compactRange({ start, end }: ByteRange): Promise<void> {
-    this.#running = this.#database.compactRange(start, end).finally(() => {
-      this.#running = undefined;
-    });
+    // Like a scan, an earlier preload would keep deleted rows and replaced tables on disk.
+    this.#running = this.#level
+      .untilPreloadsEnd()
+      .then(() => this.#database.compactRange(start, end))
+      .finally(() => {
+        this.#running = undefined;
+      });
     return this.#running;
   }
 }

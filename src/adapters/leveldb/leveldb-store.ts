@@ -4,6 +4,7 @@
  * - after a failed write it goes on acknowledging what the next open drops: CheckedStorage stops;
  * - its compaction can leave deleted rows, and can crash when the disk fills: Compactions avoids both;
  * - rows that an open scan can still see stay on disk through `compact`: whoever wants them gone waits for those;
+ * - a synchronous read that misses the page cache stops the whole node: `SlowReads` then preloads rows;
  * - keys outlive a compaction in LevelDB's MANIFEST and LOG: KeyScrubber, after each one and at each open;
  * - MANIFEST grows until the next open, which needs memory for all of it: ReopeningLevelDb, and `shrinkManifest`.
  */

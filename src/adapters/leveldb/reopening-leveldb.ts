@@ -68,6 +68,10 @@ export class ReopeningLevelDb implements LevelDatabase {
     return this.#reader.database.getSync(key);
   }
 
+  preload(keys: Uint8Array[]): Promise<void> {
+    return this.#reader.preload(keys);
+  }
+
   iterator(options: RowIteratorOptions): RowIterator {
     return this.#reader.iterator(options);
   }

@@ -8,6 +8,7 @@ export class ScannedLevel {
   readonly database: NativeLevel;
   /** When each open scan began, oldest first. */
   readonly #scans = new Set<{ readonly beganAtMs: number }>();
+  readonly #preloads = new Set<Promise<unknown>>();
   #onIdle: (() => void) | undefined;
 
   constructor(database: NativeLevel) {
@@ -40,6 +41,18 @@ export class ScannedLevel {
         if (this.#scans.delete(scan) && this.isIdle) this.#onIdle?.();
       },
     };
+  }
+
+  /** Reads rows in the thread pool, and drops them. Closing the database waits for it. */
+  async preload(keys: Uint8Array[]): Promise<void> {
+    const reading = this.database.getMany(keys);
+    this.#preloads.add(reading);
+    await reading.finally(() => this.#preloads.delete(reading));
+  }
+
+  /** Resolves when the preloads that are running now have ended. */
+  async untilPreloadsEnd(): Promise<void> {
+    await Promise.allSettled(this.#preloads);
   }
 
   /** Resolves when no scan is open. Only the latest caller is woken. */

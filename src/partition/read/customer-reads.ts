@@ -4,6 +4,8 @@
  *
  * Readers see only published rows, and the customer's row says which events exist. Revisions have no gaps, so a missing
  * commit is detected. Cached and folded states only save time, and can be lost without harm.
+ *
+ * On a slow disk, a read preloads its rows before it does anything else (`preloadRows`).
  */
 
 import type { ConsumerState } from '../../core/access-report.js';
@@ -30,19 +32,20 @@ import { type FoldedState, headOf } from '../../core/stream/records.js';
 import type { MarkedPosition } from '../../core/stream/term-marks.js';
 import { andThen } from '../../lib/async/reply.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import { customerStates } from '../consumers/customer-states.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/prefetch-rows.js';
+import { type ExpectRows, preloadRows, withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Caller } from './long-fold.js';
 import type { Found, Lookups } from './lookup.js';
-import { readCustomer } from './read-customer.js';
+import { expectReading, readCustomer } from './read-customer.js';
 import type { Positions } from './session-positions.js';
-import { readStream } from './stream-reader.js';
+import { expectRead, readStream } from './stream-reader.js';
 
 /** A read whose session token was decoded. */
 export type PlacedRead<Request> = Request & {
@@ -76,6 +79,24 @@ export class CustomerReads {
   }
 
   get(request: PlacedRead<GetRequest>, hash: number, context?: ReadContext): GetResult | Promise<GetResult> {
+    return this.copy.storage.slowRows === undefined
+      ? this.#get(request, hash, context)
+      : this.#getPreloaded(request, hash, context);
+  }
+
+  #getPreloaded(request: PlacedRead<GetRequest>, hash: number, context: ReadContext | undefined) {
+    const address = customerAddress('', request.customerId, hash);
+    const loading = this.#preload(hash, context?.trace, (hold) =>
+      this.lookups.expectLookup(address, this.model.aggregate(request.aggregateType), request.asOf, hold),
+    );
+    return andThen(loading, () => this.#get(request, hash, context));
+  }
+
+  #get(
+    request: PlacedRead<GetRequest>,
+    hash: number,
+    context: ReadContext | undefined,
+  ): GetResult | Promise<GetResult> {
     this.copy.checkServing();
     const barrier = this.barrierOf(request, hash);
     if (barrier === undefined) return this.getApplied(request, hash, context);
@@ -87,10 +108,21 @@ export class CustomerReads {
     hash: number,
     context?: ReadContext,
   ): GetValuesResult | Promise<GetValuesResult> {
+    const loading = this.#preload(hash, context?.trace, (hold) =>
+      this.#expectValues(request, customerAddress('', request.customerId, hash), hold),
+    );
+    return andThen(loading, () => this.#values(request, hash, context));
+  }
+
+  #values(
+    request: PlacedRead<GetValuesRequest>,
+    hash: number,
+    context: ReadContext | undefined,
+  ): GetValuesResult | Promise<GetValuesResult> {
     this.copy.checkServing();
     const barrier = this.barrierOf(request, hash);
     const result = barrier === undefined ? this.valuesNow(request, hash, context) : undefined;
-    if (result instanceof Promise) return result.then((late) => late ?? this.values(request, hash, context));
+    if (result instanceof Promise) return result.then((late) => late ?? this.#values(request, hash, context));
     return result ?? this.valuesLater(request, hash, context, barrier);
   }
 
@@ -100,6 +132,13 @@ export class CustomerReads {
     trace?: RequestTrace,
   ): AsyncIterable<ReadBatch> {
     const { copy, newest } = this;
+    const loading = this.#preload(hash, trace, (hold) => {
+      const address = customerAddress('', request.customerId, hash);
+      const head =
+        copy.customers.expect(address, hold) && headOf(copy.customer(address), request.aggregateType);
+      if (head) expectRead(copy, address, head, request, hold);
+    });
+    if (loading !== undefined) await loading;
     copy.checkServing();
     this.model.aggregate(request.aggregateType);
     yield* this.scan(request, hash, trace, async function* (address) {
@@ -116,6 +155,16 @@ export class CustomerReads {
     hash: number,
     context: ReadContext,
   ): CustomerReading | Promise<CustomerReading> {
+    const loading = this.#preload(hash, context.trace, (hold) => {
+      const address = customerAddress('', wanted.customerId, hash);
+      const expectState = (type: string) =>
+        this.lookups.expectLookup(address, this.model.aggregate(type), undefined, hold);
+      expectReading(this.copy, address, wanted, expectState, hold);
+    });
+    return andThen(loading, () => this.#customer(wanted, hash, context));
+  }
+
+  #customer(wanted: WantedCustomer, hash: number, context: ReadContext) {
     this.copy.checkServing();
     const barrier = this.copy.log.readBarrier(hash);
     if (barrier !== undefined) context.trace?.until('replicating', barrier);
@@ -234,6 +283,12 @@ export class CustomerReads {
       yield { events: lateAt === -1 ? events : events.slice(0, lateAt), lastRevision };
       if (lateAt !== -1) return;
     }
+  }
+
+  #preload(hash: number, trace: RequestTrace | undefined, expect: ExpectRows): Promise<void> | undefined {
+    const loading = preloadRows(this.copy, expect, hash);
+    if (loading !== undefined) trace?.until('reading', loading);
+    return loading;
   }
 
   /** What a read has to wait for, if anything. */
@@ -406,12 +461,14 @@ export class CustomerReads {
       room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
       return values && { values, sessionToken: this.#tokenOf(request, hash) };
     };
-    const result = withRows(copy, read, (hold) => {
-      if (copy.customers.expect(address, hold) && !request.namesOnly)
-        expectValues(copy, address, request.names, hold);
-    });
+    const result = withRows(copy, read, (hold) => this.#expectValues(request, address, hold));
     if (result instanceof Promise) context?.trace?.until('reading', result);
     return result;
+  }
+
+  #expectValues({ names, namesOnly }: GetValuesRequest, address: CustomerAddress, hold: RowHold): void {
+    if (this.copy.customers.expect(address, hold) && !namesOnly)
+      expectValues(this.copy, address, names, hold);
   }
 
   private async valuesLater(

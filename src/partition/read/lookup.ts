@@ -25,6 +25,7 @@ import type { FoldedStatesJob } from './folded-states-job.js';
 import { type Caller, LongFold } from './long-fold.js';
 import type { PlacedCommit } from './recorded-event.js';
 import { type FoldProgress, type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
+import { expectCommits } from './stream-reader.js';
 
 /** A lookup's answer, before it becomes a GetResult. */
 export type Found =
@@ -175,6 +176,29 @@ export class Lookups {
     };
   }
 
+  /** For a slow disk: expects the rows of a lookup, with its first commits. */
+  expectLookup(
+    address: CustomerAddress,
+    aggregate: Aggregate,
+    asOf: GetRequest['asOf'],
+    hold: RowHold,
+  ): void {
+    const { copy } = this;
+    const cached = this.starts.peek(address.customerId, aggregate.type);
+    if (asOf === undefined && cached?.current) return;
+    const cacheUse = asOf === undefined ? 'fill' : 'peek';
+    const head = copy.customers.expect(address, hold) ? this.head(address, aggregate, cacheUse) : undefined;
+    this.expectRows(address, aggregate, hold);
+    if (head === undefined) return;
+    const target = targetOf(head, asOf);
+    const isUsable = usableFor(aggregate, head, target);
+    if (!isUsable(cached) && !hold.add(copy.keys.foldedState(address, aggregate.type))) return;
+    const from = isUsable(cached) ? cached : [this.storedState(address, aggregate)].find(isUsable);
+    if (from === undefined && head.firstRevision > 0) hold.add(copy.keys.cut(address, aggregate.type));
+    const fromRevision = from === undefined ? head.firstRevision : from.revision + 1;
+    expectCommits(copy, address, head, fromRevision, Math.min(target.lastRevision, head.lastRevision), hold);
+  }
+
   private attempt(
     address: CustomerAddress,
     aggregate: Aggregate,
@@ -191,11 +215,12 @@ export class Lookups {
 
   private expectRows(address: CustomerAddress, { type }: Aggregate, hold: RowHold): void {
     const { customers, keys } = this.copy;
-    if (customers.expect(address, hold) && headOf(customers.published(address, 'peek'), type) === undefined)
+    const isLoaded = customers.expect(address, hold);
+    if (isLoaded && headOf(customers.published(address, 'peek'), type) === undefined)
       customers.expectTombstone(address, hold);
     else if (this.starts.peek(address.customerId, type) === undefined) {
       hold.add(keys.foldedState(address, type));
-      if (customers.isLoaded(address) && customers.published(address, 'peek')?.hasTombstone)
+      if (isLoaded && customers.published(address, 'peek')?.hasTombstone)
         customers.expectTombstone(address, hold);
     }
   }
@@ -338,12 +363,7 @@ export class Lookups {
     trace: RequestTrace | undefined,
   ): StreamFold {
     const target = targetOf(head, asOf);
-    const isUsable = (state: FoldedState | undefined): state is FoldedState =>
-      state !== undefined &&
-      state.stateVersion === aggregate.stateVersion &&
-      state.revision >= head.firstRevision &&
-      state.revision <= target.lastRevision &&
-      state.recordedAtMs <= target.recordedAtMsMax;
+    const isUsable = usableFor(aggregate, head, target);
     const cached = this.starts.peek(address.customerId, aggregate.type);
     const from = isUsable(cached)
       ? cached
@@ -455,6 +475,16 @@ function targetOf(head: StreamHead, asOf: GetRequest['asOf']): FoldTarget {
     lastRevision: asOf?.kind === 'revision' ? asOf.revision : head.lastRevision,
     recordedAtMsMax: asOf?.kind === 'time' ? asOf.timeMs : Number.POSITIVE_INFINITY,
   };
+}
+
+/** Returns a function that says whether a fold can start from a state. */
+function usableFor(aggregate: Aggregate, head: StreamHead, target: FoldTarget) {
+  return (state: FoldedState | undefined): state is FoldedState =>
+    state !== undefined &&
+    state.stateVersion === aggregate.stateVersion &&
+    state.revision >= head.firstRevision &&
+    state.revision <= target.lastRevision &&
+    state.recordedAtMs <= target.recordedAtMsMax;
 }
 
 function beforeFirstEvent({ firstRevision }: StreamHead): Found {

@@ -20,7 +20,7 @@ import type { PartitionCopy } from '../partition-copy.js';
 import { stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { keyedEvents, readStream } from './stream-reader.js';
+import { expectKeyedEvents, keyedEvents, readStream } from './stream-reader.js';
 
 /**
  * After these errors, a stream's content is left out instead of failing the read. The caller may have a model that can
@@ -73,17 +73,36 @@ async function unlessOvertaken(
 }
 
 function currentHeads(copy: PartitionCopy, address: CustomerAddress): Head[] | Promise<Head[]> {
-  const { customers, log } = copy;
+  const { log } = copy;
   const read = () => {
     copy.checkServing();
     if (!hasStoredAhead(copy, address)) return headsOf(copy, address);
     return andThen(log.whenApplied(log.appliedIndex + 1), () => currentHeads(copy, address));
   };
-  const expect = (hold: RowHold) => {
-    if (customers.expect(address, hold) && customers.published(address, 'peek')?.hasTombstone !== false)
-      customers.expectTombstone(address, hold);
-  };
-  return withRows(copy, read, expect);
+  return withRows(copy, read, (hold) => expectHeads(copy, address, hold));
+}
+
+function expectHeads({ customers }: PartitionCopy, address: CustomerAddress, hold: RowHold): void {
+  if (customers.expect(address, hold) && customers.published(address, 'peek')?.hasTombstone !== false)
+    customers.expectTombstone(address, hold);
+}
+
+/** For a slow disk: expects the rows that `readCustomer` reads. */
+export function expectReading(
+  copy: PartitionCopy,
+  address: CustomerAddress,
+  { streams }: WantedCustomer,
+  expectState: (aggregateType: string) => void,
+  hold: RowHold,
+): void {
+  expectHeads(copy, address, hold);
+  if (!copy.customers.expect(address, hold)) return;
+  for (const head of copy.customer(address)?.streams ?? []) {
+    if (head.firstRevision > 0) hold.add(copy.keys.cut(address, head.aggregateType));
+    const { withState, eventsFrom } = ofStream(streams, head.aggregateType) ?? {};
+    if (withState) expectState(head.aggregateType);
+    if (eventsFrom !== undefined) expectKeyedEvents(copy, address, head, eventsFrom, head.lastRevision, hold);
+  }
 }
 
 /**

@@ -2,6 +2,7 @@ import { decodeCommit } from '../../codec/rows.js';
 import type { ReadBatch, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { ByteRange, Row } from '../../ports/storage.js';
 import { notRetained, stateBefore } from '../retention/truncated-states.js';
 import { type CustomerAddress, parseStreamKey } from '../rows/keys.js';
@@ -37,7 +38,7 @@ export async function* readStream(
   let left = Math.min(request.limit, countUpTo(request, next));
   if (left <= 0 || next < head.firstRevision || next > lastRevision) yield { events: [], lastRevision };
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
-    const [low, high] = reverse ? [next - left + 1, next] : [next, Math.min(next + left - 1, lastRevision)];
+    const [low, high] = revisionsFrom(next, left, reverse, head);
     let events = keyedEvents(source, address, head, low, high);
     if (events === undefined) {
       const range = await rangeFrom(source, address, head, next, reverse);
@@ -53,6 +54,61 @@ export async function* readStream(
     left -= batch.length;
     next = batch.at(-1)!.revision + (reverse ? -1 : 1);
   }
+}
+
+/** Returns the lowest and the highest of the next `count` revisions. */
+function revisionsFrom(next: number, count: number, reverse: boolean, head: StreamHead): [number, number] {
+  return reverse ? [next - count + 1, next] : [next, Math.min(next + count - 1, head.lastRevision)];
+}
+
+/** For a slow disk: expects the commits that `readStream` reads by their keys. */
+export function expectRead(
+  source: RowReader,
+  address: CustomerAddress,
+  head: StreamHead,
+  request: ReadRequest,
+  hold: RowHold,
+): void {
+  const next = firstRevision(request, head);
+  const count = Math.min(request.limit, countUpTo(request, next));
+  const [low, high] = revisionsFrom(next, count, request.direction === 'backwards', head);
+  expectKeyedEvents(source, address, head, low, high, hold);
+}
+
+/** For a slow disk: expects the commits that `keyedEvents` reads. */
+export function expectKeyedEvents(
+  source: RowReader,
+  address: CustomerAddress,
+  head: StreamHead,
+  fromRevision: number,
+  lastRevision: number,
+  hold: RowHold,
+): void {
+  const start = Math.max(fromRevision, head.firstRevision);
+  if (lastRevision - start < KEYED_EVENTS_MAX)
+    expectCommits(source, address, head, start, lastRevision, hold);
+}
+
+/**
+ * For a slow disk: expects the commit that begins at a revision, and then the next ones. It asks for every later revision,
+ * because an absent key costs no read of the disk, and following the commits would take a turn for each.
+ */
+export function expectCommits(
+  source: RowReader,
+  address: CustomerAddress,
+  { aggregateType }: StreamHead,
+  fromRevision: number,
+  lastRevision: number,
+  hold: RowHold,
+): void {
+  if (fromRevision > lastRevision) return;
+  const keyOf = (revision: number) => source.keys.commit(address, aggregateType, revision);
+  const firstKey = keyOf(fromRevision);
+  const first = hold.add(firstKey) ? source.get(firstKey) : undefined;
+  if (first === undefined) return;
+  const next = fromRevision + decodeCommit(first).events.length;
+  const last = Math.min(lastRevision, next + KEYED_EVENTS_MAX - 1);
+  for (let revision = next; revision <= last; revision++) hold.add(keyOf(revision));
 }
 
 /** A read skips removed revisions, but is refused if it asks for truncated ones. */

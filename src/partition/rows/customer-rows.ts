@@ -182,7 +182,7 @@ export class CustomerRows {
     return remote === undefined || this.isCached(address) || remote.isLoaded(this.keys.customer(address));
   }
 
-  /** For a remote store: holds the customer's row unless it is cached. Returns whether it can be read now. */
+  /** Holds the customer's row unless it is cached. Returns whether it can be read now. */
   expect(address: CustomerAddress, hold: RowHold): boolean {
     return this.isCached(address) || hold.add(this.keys.customer(address));
   }

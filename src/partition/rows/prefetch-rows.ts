@@ -1,6 +1,7 @@
 /** Prefetch, then decide: reads stay synchronous on a store whose rows must be fetched first. */
+import { RingfoldError } from '../../core/errors.js';
 import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';
-import type { Row, RowScan, ScanOptions } from '../../ports/storage.js';
+import type { PartitionStorage, Row, RowScan, ScanOptions } from '../../ports/storage.js';
 import { customerAddress, parseStreamKey } from './keys.js';
 import type { RowReader } from './row-reader.js';
 
@@ -41,6 +42,30 @@ export function withRows<Result>(
   } finally {
     if (!(result instanceof Promise)) hold.release();
   }
+}
+
+/**
+ * Reads the expected rows off the main thread, if the local store's disk is slow. Returns undefined if there is nothing to
+ * wait for. Call it before a request checks or decides anything: the request then only seems to have arrived later.
+ * @param hash of the customer, if the rows are those of one
+ */
+export function preloadRows(
+  { storage, keys, signal }: Pick<RowReader, 'keys'> & { storage: PartitionStorage; signal: AbortSignal },
+  expect: ExpectRows,
+  hash?: number,
+): Promise<void> | undefined {
+  const remote = storage.slowRows;
+  if (remote === undefined) return undefined;
+  const expectSafely: ExpectRows = (hold) => {
+    try {
+      // `expect` may cache the customer's row, which is wrong once that row is no longer this copy's.
+      if (!signal.aborted && (hash === undefined || keys.has(hash))) expect(hold);
+    } catch (thrown) {
+      // The request meets the same error, and reports it.
+      if (!(thrown instanceof RingfoldError)) throw thrown;
+    }
+  };
+  return withRows({ remote }, () => undefined, expectSafely);
 }
 
 /** Expects the customers of rows whose keys name a stream or a value. */

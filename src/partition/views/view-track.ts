@@ -11,7 +11,7 @@ import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
-import { withRows } from '../rows/prefetch-rows.js';
+import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
 import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
@@ -116,11 +116,11 @@ export class Track {
     while (isAmidAppend(this.feed.cursor)) events.push(...(await this.feed.step()));
     this.putBackAfter(derivedAtIndex, events);
     const newStep = () => new DeriveStep(this.context, this.views, cacheUse);
-    const changes = await withRows(
-      scope,
-      () => this.derive(events, newStep(), derivedAtIndex),
-      (hold) => newStep().expectRows(events, hold),
-    );
+    const expect: ExpectRows = (hold) => newStep().expectRows(events, hold);
+    // A build preloads nothing. Most of the rows that it asks for are absent, or next to those that it has just read.
+    const loading = this.needsScan ? undefined : scope.preload(expect);
+    if (loading !== undefined) await loading;
+    const changes = await withRows(scope, () => this.derive(events, newStep(), derivedAtIndex), expect);
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;

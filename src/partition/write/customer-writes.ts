@@ -50,7 +50,7 @@ import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerReads } from '../read/customer-reads.js';
 import type { Positions } from '../read/session-positions.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
-import { withRows } from '../rows/prefetch-rows.js';
+import { type ExpectRows, preloadRows, withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { answeredStreams, firstAnswer, stagedDigest } from './answer-after-stages.js';
@@ -60,6 +60,7 @@ import { foreseenWrite } from './deferred-write.js';
 import { type Answerer, EntryRuns, type Pace, type WriteCall } from './entry-runs.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
+import { expectRowsOfCustomer } from './rows-to-prefetch.js';
 import { RuleCheckedWrites, type RuleEnvironment } from './rule-checked-writes.js';
 import { UnansweredEntries } from './unanswered-entries.js';
 import { IncomingWrite, meetsStages } from './write-for-stages.js';
@@ -366,7 +367,7 @@ export class CustomerWrites {
     entry: AppendEntry,
     call: WriteCall<Request, Result>,
     answer: Answerer<Request, Result>,
-    check?: () => Promise<void>,
+    ownCheck?: () => Promise<void>,
   ): void {
     if (!this.copy.keys.has(call.hash)) throw movedOn();
     checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
@@ -374,12 +375,23 @@ export class CustomerWrites {
       entry.notRemovedAfter = call.request.notRemovedAfter;
       checkGuard(entry, call.hash, this.copy, this.environment.featureLevel());
     }
+    const isSlow = this.copy.storage.slowRows !== undefined;
+    const check = isSlow ? this.#afterPreload(entry, call.hash, ownCheck) : ownCheck;
     const expected = entry.streams[0]?.expected;
     // Released imports, and any import before `ringfold upgrade`, probe with this revision instead of `checkAppends`.
     const isProbe = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
     if (isProbe) this.runs.add(entry, call, answer, this.probeCheck(entry, call.hash, check));
     else if (this.rules?.concerns(entry)) this.rules.add(entry, call, answer, check);
     else this.runs.add(entry, call, answer, check);
+  }
+
+  /** Delays an entry until the rows that decide it are in memory, because applying it cannot wait for the disk. */
+  #afterPreload(entry: AppendEntry, hash: number, check: (() => Promise<void>) | undefined) {
+    const { copy } = this;
+    const address = customerAddress('', entry.customerId, hash);
+    const expect: ExpectRows = (hold) => expectRowsOfCustomer(entry, address, { rows: copy.customers }, hold);
+    const loading = preloadRows(copy, expect, hash);
+    return loading === undefined ? check : () => loading.then(check);
   }
 
   private probeCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {

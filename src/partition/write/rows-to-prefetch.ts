@@ -18,7 +18,7 @@ interface DecidedRows {
 export function expectRowsOfCustomer(
   entry: LogEntry,
   address: CustomerAddress,
-  { rows }: DecidedRows,
+  { rows }: Pick<DecidedRows, 'rows'>,
   hold: RowHold,
 ): void {
   if (rows.expect(address, hold) && entry.kind === 'append') {

@@ -3,6 +3,7 @@ import type { BulkLoad } from '../../../ports/bulk-load.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { EntryLog } from '../../../ports/entry-log.js';
 import type { Logger } from '../../../ports/logger.js';
+import type { RemoteRows } from '../../../ports/remote-rows.js';
 import type {
   ByteRange,
   ByteRanges,
@@ -68,6 +69,10 @@ export class StorageSupervisor implements Storage {
 
   get bulkLoad(): BulkLoad | undefined {
     return this.current.bulkLoad;
+  }
+
+  get slowRows(): RemoteRows | undefined {
+    return this.current.slowRows;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
