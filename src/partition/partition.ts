@@ -145,7 +145,7 @@ export class Partition {
     const splitting = new Splitting(copy, environment.splits, watchers);
     const eraser = new Eraser(digest, splitting, clock.monotonicMs());
     this.splitting = splitting;
-    this.views = new ViewsJob(copy, lookups, environment);
+    this.views = new ViewsJob(copy, lookups, environment, (record) => this.consumers.isRunning(record));
     this.retention = new RetentionJob(environment, lookups, this.views);
     const hasSplitLeftovers = () => environment.hasSplitLeftovers(this.range);
     this.erasure = new ErasureJob(eraser, copy.checkpoints, erasureRounds, hasSplitLeftovers, logger);
@@ -200,7 +200,7 @@ export class Partition {
     this.splitting.load();
     this.restoration.load();
     // Nothing records whether the customers who left with a split were cleared before the node stopped.
-    if (!isSameRange(this.range, this.foundedRange)) this.erasure.leftovers.expect();
+    if (!isSameRange(this.range, this.foundedRange)) this.erasure.leftovers.expectSplit();
   }
 
   /** Gives the partition its log. The rows of all that the log has applied are on disk. */

@@ -16,9 +16,12 @@ export class ConsumerJob implements Job {
   readonly logFields: { consumer: string };
   private readonly partition: ConsumedPartition;
   private readonly consumer: Consumer;
+  readonly #running: Set<Consumer>;
   private latest: ConsumerRun | undefined;
 
-  constructor(partition: ConsumedPartition, consumer: Consumer) {
+  /** @param running has the consumer during each run */
+  constructor(partition: ConsumedPartition, consumer: Consumer, running: Set<Consumer>) {
+    this.#running = running;
     this.partition = partition;
     this.consumer = consumer;
     this.logFields = { consumer: consumer.name };
@@ -35,6 +38,7 @@ export class ConsumerJob implements Job {
     try {
       const context = { ...partition, scope, consumer, pacer: new Pacer(scope) };
       this.latest = new ConsumerRun(context, this.settings(recorded));
+      this.#running.add(consumer);
       await this.latest.run();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
@@ -46,6 +50,7 @@ export class ConsumerJob implements Job {
       throw new RingfoldError('UNAVAILABLE', error.message, { cause: error });
     } finally {
       this.latest = undefined;
+      this.#running.delete(consumer);
     }
   }
 

@@ -1,12 +1,12 @@
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
-import type { Checkpoints } from '../../core/stream/checkpoints.js';
+import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
-import { consumersOf, recordsOf } from './consumer-checkpoints.js';
+import { checkpointIdOf, consumersOf, recordsOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';
 import { ConsumerJob } from './consumer-job.js';
 import { IdleWatch } from './idle-watch.js';
@@ -23,6 +23,7 @@ export class PartitionConsumers {
   private readonly copy: PartitionCopy;
   private readonly jobs: JobRunner;
   private readonly shared: ConsumedPartition;
+  readonly #running = new Set<Consumer>();
   /** The node polls the settings several times a second, so they are parsed only when they have changed. */
   #parsed: { keepers: Checkpoints['keepers']; settings: readonly ConsumerSettings[] } = {
     keepers: [],
@@ -56,8 +57,13 @@ export class PartitionConsumers {
   }
 
   serve(consumer: Consumer): ServedConsumer {
-    const job = new ConsumerJob(this.shared, consumer);
+    const job = new ConsumerJob(this.shared, consumer, this.#running);
     return { job, handle: this.jobs.add(this.copy, job) };
+  }
+
+  /** Whether the checkpoint belongs to a consumer whose job runs here, with or without a process. */
+  isRunning({ id, aggregateType }: CheckpointRecord): boolean {
+    return [...this.#running].some(({ name }) => checkpointIdOf(name, aggregateType) === id);
   }
 
   /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */

@@ -148,7 +148,6 @@ export class ErasureJob implements Job {
 
   /** Clears what can be cleared now, up to a bound. Returns the number of removed streams among that. */
   async round(scope: PartitionScope): Promise<number> {
-    await this.leftovers.clear(scope);
     if (this.checkpoints.hasDropped) {
       this.checkpoints.hasDropped = false;
       await clearDroppedViews(scope).catch((thrown: unknown) => {
@@ -156,6 +155,7 @@ export class ErasureJob implements Job {
         throw thrown;
       });
     }
+    await this.leftovers.clear(scope, this.checkpoints);
     const { oldestAtMs } = this;
     this.#inLeftoversAtMs =
       oldestAtMs !== NO_DEADLINE && this.#hasSplitLeftovers() ? oldestAtMs : NO_DEADLINE;

@@ -1,14 +1,13 @@
 /** Finds rows of a view that are no longer needed. Only a log entry may delete them, since other rows depend on them. */
 import { decodeTotal } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
-import { decodeKey } from '../../core/model/ordered-key.js';
 import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange, TotalChange } from '../../core/stream/log-entry.js';
-import { asBuffer, latin1Text } from '../../lib/binary/bytes.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
 import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
+import { movedCustomerOf, rangesWithMoved, totalsOf } from '../split/moved-rows.js';
 import {
   compactRuns,
   decodeRuns,
@@ -21,9 +20,8 @@ import { totalsBetween } from './read-keys.js';
 
 /** Totals of a view that one step of a sweep reads. */
 const TOTALS_PER_STEP = 1000;
-/** Moved customers that one entry deletes from a view. Each has several rows, and searches wait for that entry. */
-const MOVED_PER_STEP = 100;
-const HASH_BYTES = 4;
+/** Moved customers that one entry deletes from an index. Each has several rows, and searches wait for that entry. */
+const MOVED_PER_STEP = 400;
 
 export interface KeyLifetime extends Lifetime {
   readonly key: Uint8Array;
@@ -58,43 +56,36 @@ export async function expiredTotals(
   sweep: Sweep,
 ): Promise<{ totals: TotalChange[] }> {
   const nowMs = scope.clock.nowMs();
-  const totals = await deletions(scope, checkpoint, sweep, (_, value) => {
+  const rows = await sweep.nextPage(scope, totalsOf(scope.keys, checkpoint), TOTALS_PER_STEP);
+  const expired = rows.filter(({ value }) => {
     const { expiresAtMs } = decodeTotal(value);
     return expiresAtMs > 0 && expiresAtMs <= nowMs;
   });
-  return { totals };
+  return { totals: expired.map(deletionOf) };
 }
 
-/** Deletions of the next customers of a view that a split has moved to another partition. */
+/** Deletions of the next customers of a view or consumer that a split has moved to another partition. */
 export async function movedCustomers(
   scope: PartitionScope,
-  { number, isByCustomer }: CheckpointRecord,
+  record: CheckpointRecord,
   sweep: Sweep,
 ): Promise<{ customers: CustomerKeysChange[]; totals: TotalChange[] }> {
-  const { keys, range } = scope;
-  // Without a range row, the partition was never split. That spares a new owner reading all totals from a remote store.
-  if (scope.remote !== undefined && scope.get(keys.rangeRow()) === undefined)
-    return { customers: [], totals: [] };
-  const keyAt = (hash: number) =>
-    hash === HASH_SPACE_SIZE
-      ? keys.ofCheckpoint('customerKeys', number + 1)
-      : keys.ofCheckpoint('customerKeys', number, hashBytes(hash));
-  const outside = [
-    { start: 0, end: range.start },
-    { start: range.end, end: HASH_SPACE_SIZE },
-  ].filter(({ start, end }) => end > start);
   const customers: CustomerKeysChange[] = [];
-  for (const { start, end } of outside) {
-    const limit = MOVED_PER_STEP - customers.length;
-    for (const { key } of await sweep.nextPage(scope, { start: keyAt(start), end: keyAt(end) }, limit)) {
-      const customerId = asBuffer(parseDerivedKey(key).rest).toString('utf8', HASH_BYTES);
-      customers.push({ customerId, keys: [], areAdded: false });
+  const totals: TotalChange[] = [];
+  // Without a range row, the partition was never split. That spares a new owner reading all totals from a remote store.
+  if (scope.remote !== undefined && scope.get(scope.keys.rangeRow()) === undefined)
+    return { customers, totals };
+  for (const range of rangesWithMoved(scope, record)) {
+    const limit = record.isByCustomer ? TOTALS_PER_STEP : MOVED_PER_STEP - customers.length;
+    if (limit === 0) break;
+    for (const row of await sweep.nextPage(scope, range, limit)) {
+      const customerId = movedCustomerOf(scope, record, row.key);
+      if (customerId === undefined) continue;
+      if (record.isByCustomer) totals.push(deletionOf(row));
+      else customers.push({ customerId, keys: [], areAdded: false });
     }
-    if (customers.length === MOVED_PER_STEP) return { customers, totals: [] };
   }
-  if (!isByCustomer || outside.length === 0) return { customers, totals: [] };
-  const hasMoved = (key: Uint8Array) => !keys.has(customerHash('', String(decodeKey(key).key)));
-  return { customers, totals: await deletions(scope, number, sweep, hasMoved) };
+  return { customers, totals };
 }
 
 /** The changes that leave these keys with fewer runs. @param lifetimes in the order of their keys; at least one */
@@ -128,27 +119,6 @@ export async function compactedTotals(
   return changes;
 }
 
-async function deletions(
-  scope: PartitionScope,
-  checkpoint: number,
-  sweep: Sweep,
-  isStale: (key: Uint8Array, value: Uint8Array) => boolean,
-): Promise<TotalChange[]> {
-  const { keys } = scope;
-  const range = {
-    start: keys.ofCheckpoint('total', checkpoint),
-    end: keys.ofCheckpoint('total', checkpoint + 1),
-  };
-  const changes: TotalChange[] = [];
-  for (const row of await sweep.nextPage(scope, range, TOTALS_PER_STEP)) {
-    const key = parseDerivedKey(row.key).rest;
-    if (isStale(key, row.value)) changes.push({ key, value: undefined, expiresAtMs: 0 });
-  }
-  return changes;
-}
-
-function hashBytes(hash: number): Uint8Array {
-  const bytes = Buffer.alloc(HASH_BYTES);
-  bytes.writeUInt32BE(hash);
-  return bytes;
+function deletionOf({ key }: Row): TotalChange {
+  return { key: parseDerivedKey(key).rest, value: undefined, expiresAtMs: 0 };
 }

@@ -10,7 +10,8 @@ import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
-import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers, Sweep } from './stale-rows.js';
+import { type IsConsumed, MovedSweep } from './moved-sweep.js';
+import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale-rows.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
 import { isEarlierVersion, Track } from './view-track.js';
@@ -36,6 +37,7 @@ export class Deriver implements EagerViews {
   private readonly sources: ViewSources;
   private readonly scope: PartitionScope;
   readonly #meter: BuildMeter;
+  readonly #moved: MovedSweep;
   /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
@@ -47,14 +49,17 @@ export class Deriver implements EagerViews {
   #wantedIndex = 0;
   /** Whether the last step was part of a long work: a scan or a sweep. */
   #wasLongWork = false;
+  /** Scans take turns with the sweep of moved customers, so that a receipt does not wait for a build. */
+  #isSweepNext = false;
   private isSettling = false;
   private isClosed = false;
 
-  constructor(scope: PartitionScope, lookups: Lookups, environment: ViewEnvironment) {
+  constructor(scope: PartitionScope, lookups: Lookups, environment: ViewEnvironment, isConsumed: IsConsumed) {
     this.environment = environment;
     this.sources = new ViewSources(scope, lookups, environment);
     this.scope = scope;
     this.#meter = new BuildMeter(scope);
+    this.#moved = new MovedSweep(scope, isConsumed);
     this.scope.signal.addEventListener('abort', this.close);
   }
 
@@ -140,8 +145,8 @@ export class Deriver implements EagerViews {
 
   /** Whether the view may still have rows of customers that a split has moved away. */
   mayHaveMoved(view: Derived): boolean {
-    const track = this.trackOf(view);
-    return track === undefined || track.movedSweep !== undefined;
+    const record = this.trackOf(view)?.views.get(this.definitionOf(view));
+    return record === undefined || !this.#moved.hasSwept(record);
   }
 
   /**
@@ -225,11 +230,17 @@ export class Deriver implements EagerViews {
     const { tracks } = this;
     const track = this.nextTrack(tracks, index);
     this.#wasLongWork = track?.needsScan ?? true;
-    if (track !== undefined) {
-      await (track.needsScan ? this.advanceInTurn(track) : this.advance(track));
+    if (track?.needsScan === false) {
+      await this.advance(track);
       return true;
     }
-    if (await this.deleteMoved(tracks)) return true;
+    if (track !== undefined && !this.#isSweepNext) {
+      this.#isSweepNext = this.#moved.hasWork;
+      await this.advanceInTurn(track);
+      return true;
+    }
+    this.#isSweepNext = false;
+    if ((await this.#moved.step(tracks)) || track !== undefined) return true;
     // A query for another view may have unloaded the tracks meanwhile.
     return this.tracks !== tracks || (await this.deleteExpired(tracks));
   }
@@ -334,18 +345,6 @@ export class Deriver implements EagerViews {
       first!.absorb(other);
       tracks.splice(tracks.indexOf(other), 1);
     }
-  }
-
-  /** Deletes some rows of customers that a split has moved away. Returns false if there are none. */
-  private async deleteMoved(tracks: readonly Track[]): Promise<boolean> {
-    for (const track of tracks) {
-      const sweep = track.movedSweep;
-      if (sweep === undefined) continue;
-      const hasDeleted = await track.amend((_, record) => movedCustomers(this.scope, record, sweep));
-      if (hasDeleted || !sweep.isDone) return true;
-      track.movedSweep = undefined;
-    }
-    return false;
   }
 
   /** Deletes some expired totals, if a sweep is due. Returns false if there are none. */

@@ -15,7 +15,7 @@ import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
 import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
-import { Sweep } from './stale-rows.js';
+import type { Sweep } from './stale-rows.js';
 import { countedShare } from './view-progress.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
@@ -40,8 +40,6 @@ export class Track {
   expirySweep: Sweep | undefined;
   /** When the last such sweep ended. */
   sweptAtMs = Number.NEGATIVE_INFINITY;
-  /** Defined while the views may still have rows of customers that a split has moved away. */
-  movedSweep: Sweep | undefined = new Sweep();
   /** The track has reached the tail once, so only later writes can make it lag. */
   hasCaughtUp: boolean;
   readonly context: DeriveContext;
@@ -148,7 +146,6 @@ export class Track {
   absorb(other: Track): void {
     for (const [view, record] of other.views) this.views.set(view, record);
     this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
-    if (other.movedSweep !== undefined) this.movedSweep = new Sweep();
     other.close();
     this.restartAt(this.feed.cursor);
   }

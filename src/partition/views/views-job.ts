@@ -25,6 +25,7 @@ import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
+import type { IsConsumed } from './moved-sweep.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
 import { Deriver } from './view-deriver.js';
@@ -65,9 +66,11 @@ export class ViewsJob implements Job {
   private readonly copy: PartitionCopy;
   private readonly lookups: Lookups;
   private readonly environment: ViewEnvironment;
+  readonly #isConsumed: IsConsumed;
   private latest: Deriver | undefined;
 
-  constructor(copy: PartitionCopy, lookups: Lookups, environment: ViewEnvironment) {
+  constructor(copy: PartitionCopy, lookups: Lookups, environment: ViewEnvironment, isConsumed: IsConsumed) {
+    this.#isConsumed = isConsumed;
     this.copy = copy;
     this.lookups = lookups;
     this.environment = environment;
@@ -216,7 +219,7 @@ export class ViewsJob implements Job {
 
   private open(scope: PartitionScope): Deriver {
     this.latest?.close();
-    this.latest = new Deriver(scope, this.lookups, this.environment);
+    this.latest = new Deriver(scope, this.lookups, this.environment, this.#isConsumed);
     return this.latest;
   }
 

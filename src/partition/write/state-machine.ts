@@ -269,7 +269,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   /** The tail has commits of customers who have left, so it starts anew. Scans of the store keep to the range. */
   private publishSplit(child: number, index: number): void {
     this.copy.restartTail(index);
-    this.options.erasure.leftovers.expect();
+    this.options.erasure.leftovers.expectSplit();
     void this.options.splitting.openChild(child);
   }
 

@@ -6,6 +6,8 @@ it('what a split leaves behind is still due after an attempt to clear it has fai
   const leftovers = new SplitLeftovers();
   leftovers.expect();
   const dropLog = () => Promise.reject(new Error('the disk is full'));
-  await expect(leftovers.clear({ dropLog } as unknown as PartitionScope)).rejects.toThrow('full');
+  await expect(
+    leftovers.clear({ dropLog } as unknown as PartitionScope, { hasDropped: false }),
+  ).rejects.toThrow('full');
   expect(leftovers.isUrgent).toBe(true);
 });
