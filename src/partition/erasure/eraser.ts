@@ -109,8 +109,11 @@ export class Eraser {
     return false;
   }
 
-  /** Clears up to `ERASURES_PER_COMPACTION_MAX` streams, as far as it can now. Returns how many are done. */
-  async clear(scope: PartitionScope): Promise<number> {
+  /**
+   * Clears up to `ERASURES_PER_COMPACTION_MAX` streams, as far as it can now. Returns how many are done.
+   * @param clearDropped clears dropped views. A removal misses the rows of a view that was dropped just before it.
+   */
+  async clear(scope: PartitionScope, clearDropped: () => Promise<void>): Promise<number> {
     if (this.deleted === undefined) {
       const erasures = await this.dueErasures(scope);
       if (erasures.length === 0) this.#oldestAtMs = this.#leftOutAtMs;
@@ -121,6 +124,7 @@ export class Eraser {
     }
     const { erasures, files } = this.deleted;
     if (!(await files.goOn(scope))) return 0;
+    await clearDropped();
     for (let at = 0; at < erasures.length; at += ERASURES_PER_RUN) {
       const run = erasures.slice(at, at + ERASURES_PER_RUN);
       await withRows(

@@ -148,20 +148,25 @@ export class ErasureJob implements Job {
 
   /** Clears what can be cleared now, up to a bound. Returns the number of removed streams among that. */
   async round(scope: PartitionScope): Promise<number> {
-    if (this.checkpoints.hasDropped) {
-      this.checkpoints.hasDropped = false;
-      await clearDroppedViews(scope).catch((thrown: unknown) => {
-        this.checkpoints.hasDropped = true;
-        throw thrown;
-      });
-    }
+    await this.#clearDropped(scope);
     await this.leftovers.clear(scope, this.checkpoints);
     const { oldestAtMs } = this;
     this.#inLeftoversAtMs =
       oldestAtMs !== NO_DEADLINE && this.#hasSplitLeftovers() ? oldestAtMs : NO_DEADLINE;
-    const streams = await this.rounds.busy.measure(() => this.eraser.clear(scope));
+    const streams = await this.rounds.busy.measure(() =>
+      this.eraser.clear(scope, () => this.#clearDropped(scope)),
+    );
     if (streams > 0)
       this.logger.info({ partition: scope.partition, streams }, 'removed streams cleared from disk');
     return streams;
+  }
+
+  async #clearDropped(scope: PartitionScope): Promise<void> {
+    if (!this.checkpoints.hasDropped) return;
+    this.checkpoints.hasDropped = false;
+    await clearDroppedViews(scope).catch((thrown: unknown) => {
+      this.checkpoints.hasDropped = true;
+      throw thrown;
+    });
   }
 }
