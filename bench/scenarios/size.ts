@@ -61,7 +61,7 @@ function sizeOf(name: string, sizes: readonly number[], setup: Setup): Scenario 
       clients: 1,
       callers: [CALLERS],
       data: `customers of ${EVENTS_PER_CUSTOMER} events, one in ${DEVICE_EVERY} with a linked device; nodes with ${MEMORY_MIB} MiB`,
-      warmUp: 'none',
+      warmUp: 'for lookups and searches, as many calls as are measured',
       duration:
         `each job once, a stream for at most ${figure(SAMPLED_CUSTOMERS)} customers; ` +
         `an operator's jobs beside ${LOOKUPS_PER_SECOND} lookups and ${ORDERS_PER_SECOND} orders a second`,
@@ -206,7 +206,7 @@ async function compareLookups(
     ...entry,
     operation: continuing({
       how: entry.how,
-      call: (step) => read(scattered(CALLS[scale.name] + step, customers)),
+      call: (step) => read(scattered(2 * CALLS[scale.name] + step, customers)),
     }),
     samples: [] as Sample[],
   }));

@@ -75,6 +75,11 @@ function calls(
     name,
     title,
     unit: 'call',
+    // The first calls after a start compile the code, and fill the filters of the indexes.
+    prepare(store) {
+      const count = CALLS[store.scale.name];
+      return closedLoop(CALLERS, count, (step) => call(store, count + step));
+    },
     async run(store) {
       const count = CALLS[store.scale.name];
       await closedLoop(CALLERS, count, (step) => call(store, step));
