@@ -21,11 +21,13 @@ import {
 import type { Job } from './job-cost.js';
 import type { LargeStore } from './large-store.js';
 import { CALLERS } from './loading-jobs.js';
-import { besideSteadyCalls, ORDERS_PER_SECOND, placeOrder } from './steady-calls.js';
+import { besideSteadyCalls, placeOrder, placeOrders } from './steady-calls.js';
 
 export const REMOVALS: Record<Scale['name'], number> = { full: 100, small: 2 };
 const STEADY_SECONDS: Record<Scale['name'], number> = { full: 10, small: 0.1 };
 const CHECKED_CUSTOMERS: Record<Scale['name'], number> = { full: 1000, small: 10 };
+/** Placed to warm the nodes up, and again between the two backups. */
+const ORDERS: Record<Scale['name'], number> = { full: 1000, small: 5 };
 const REMOVING_CALLERS = 4;
 const POLL_MS = 250;
 
@@ -42,7 +44,12 @@ function steadyJob(
 }
 
 const steady = steadyJob(
-  { name: 'steady', title: 'the steady calls alone', unit: 'second' },
+  {
+    name: 'steady',
+    title: 'the steady calls alone',
+    unit: 'second',
+    prepare: (store) => placeOrders(store, ORDERS[store.scale.name]),
+  },
   async ({ scale }) => {
     await pause(1000 * STEADY_SECONDS[scale.name]);
     return STEADY_SECONDS[scale.name];
@@ -72,14 +79,13 @@ const incremental = steadyJob(
     unit: 'customer',
     async prepare(store) {
       await backUpOnce(store);
-      const { client, customers } = store;
-      await closedLoop(1, ORDERS_PER_SECOND, () => placeOrder(client, store.newOrders++, customers));
+      await placeOrders(store, ORDERS[store.scale.name]);
     },
   },
   async (store) => {
     const next = join(store.directory, 'backups', 'next');
     const { events } = await backUp(store, next, '--since', fullBackupOf(store));
-    checkThat(events >= ORDERS_PER_SECOND, `the incremental backup has ${events} events`);
+    checkThat(events >= ORDERS[store.scale.name], `the incremental backup has ${events} events`);
     return store.customers;
   },
 );

@@ -7,8 +7,10 @@ import type { Done } from './job-cost.js';
 import type { LargeStore } from './large-store.js';
 import { CALLERS } from './loading-jobs.js';
 
-export const LOOKUPS_PER_SECOND = 100;
-export const ORDERS_PER_SECOND = 10;
+/** Calls that arrive one by one cost far more than batched ones. These rates leave most of two cores to the job. */
+export const LOOKUPS_PER_SECOND = 50;
+export const ORDERS_PER_SECOND = 2;
+const ORDERING_CALLERS = 4;
 
 /**
  * Runs the work beside steady lookups and orders, which have the client's default deadline.
@@ -34,6 +36,13 @@ export async function besideSteadyCalls(store: LargeStore, work: () => Promise<n
   await closedLoop(CALLERS, store.newOrders - first, (step) => checkOrder(store, first + step));
   const { p99Ms, maxMs } = lookups.take();
   return { count, lookupP99Ms: p99Ms, slowestCallMs: Math.max(maxMs, orders.take().maxMs) };
+}
+
+/** Places the next orders as fast as a few callers can. */
+export async function placeOrders(store: LargeStore, count: number): Promise<void> {
+  await closedLoop(ORDERING_CALLERS, count, () =>
+    placeOrder(store.client, store.newOrders++, store.customers),
+  );
 }
 
 export async function placeOrder(client: Client, step: number, customers: number): Promise<void> {
