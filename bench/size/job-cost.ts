@@ -45,4 +45,6 @@ export interface Job<Context> {
   prepare?(context: Context): Promise<unknown>;
   /** @throws Error when an answer is wrong or a call fails */
   run(context: Context): Promise<Done>;
+  /** Checks answers after the job. That does not count either. */
+  check?(context: Context): Promise<unknown>;
 }

@@ -52,10 +52,14 @@ export async function measure<Context extends Measured>(
   job: Job<Context>,
   context: Context,
 ): Promise<JobCost> {
-  if (job.prepare !== undefined) {
-    await job.prepare(context);
-    await untilIdle(context);
-  }
+  await job.prepare?.(context);
+  await untilIdle(context);
+  const cost = await costOf(job, context);
+  await job.check?.(context);
+  return cost;
+}
+
+async function costOf<Context extends Measured>(job: Job<Context>, context: Context): Promise<JobCost> {
   const servers = new Tally(() => context.serverPids);
   const commands = new Tally(() => context.commandPids);
   const poller = setInterval(() => {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect } from '../../src/client/index.js';
+import { type Client, connect } from '../../src/client/index.js';
 import { checkThat, closedLoop, type Scale } from '../harness.js';
 import { patiently } from '../ringfold-nodes.js';
 import { idOf } from '../shop-customers.js';
@@ -97,13 +97,17 @@ const restore = steadyJob(
     title: 'restore',
     unit: 'customer',
     prepare: (store) => backUpOnce(store).then(() => store.startTarget()),
+    async check(store) {
+      await using client = connect({ addresses: store.target!.addresses });
+      await checkSome({ ...store, client });
+      await store.stopTarget();
+    },
   },
   async (store) => {
     const { addresses } = store.target!;
     await store.command('restore', fullBackupOf(store), '--address', addresses[0]!);
     await using client = connect({ addresses });
     await placeOrder(client, store.newOrders, store.customers);
-    await checkSome({ ...store, client });
     return store.customers;
   },
 );
@@ -121,7 +125,6 @@ export const remove = steadyJob(
     name: 'remove',
     title: 'remove and erase persons',
     unit: 'person',
-    prepare: (store) => store.stopTarget(),
   },
   async ({ client, customers, scale }) => {
     const numbers = Array.from({ length: REMOVALS[scale.name] }, (_, step) => leaverAt(step, customers));
@@ -134,31 +137,34 @@ export const remove = steadyJob(
       ];
       checkThat(!traces.some(Boolean), `${idOf(at)} is found after the removal`);
     });
-    const { complete } = await client.awaitErasure(numbers.map(idOf), { waitMs: patiently.deadlineMs });
-    checkThat(complete, 'the erasure is incomplete');
+    await awaitErasure(client, numbers.map(idOf));
     return numbers.length;
   },
 );
 
-/** A partition has an eighth of the customers. */
+async function awaitErasure(client: Client, customerIds: readonly string[]): Promise<void> {
+  const { complete } = await client.awaitErasure(customerIds, { waitMs: patiently.deadlineMs });
+  checkThat(complete, 'the erasure is incomplete');
+}
+
+/** A partition has an eighth of the customers. A receipt waits until each half has deleted those of the other. */
 export const split = steadyJob(
-  { name: 'split', title: 'split a partition', unit: 'customer', prepare: (store) => store.stopTarget() },
+  { name: 'split', title: 'split a partition', unit: 'customer', check: checkSome },
   async (store) => {
     await using admin = store.admin();
     const { child } = await admin.splitPartition({ partition: 0 });
     const isLed = async () =>
       (await admin.listPartitions()).partitions.some((one) => one.partition === child && one.leaderNodeId);
     while (!(await isLed())) await pause(POLL_MS);
-    await checkSome(store);
+    await awaitErasure(store.client, []);
     return store.customers;
   },
 );
 
 const replace = steadyJob(
-  { name: 'replace', title: 'replace a node', unit: 'customer', prepare: (store) => store.stopTarget() },
+  { name: 'replace', title: 'replace a node', unit: 'customer', check: checkSome },
   async (store) => {
     await store.cluster.replace(store.setup.nodeCount - 1);
-    await checkSome(store);
     return store.customers;
   },
 );
