@@ -8,6 +8,12 @@ import { type ReplayedLog, segmentOf } from './replay.js';
 import { RowTable } from './row-table.js';
 import { UnreleasedEntries } from './unreleased-entries.js';
 
+/**
+ * A generation also ends after this many rows, because a table takes 36 bytes for each row and doubles when it is full.
+ * Deletions are so small that the tables of full segments would take over 100 MiB.
+ */
+export const ROWS_MAX = 2 ** 18;
+
 export interface WriteAheadLogOptions {
   store: FlushTarget;
   files: LogFiles;
@@ -83,7 +89,8 @@ export class WriteAheadLog {
   /** Resolves when the batch is durable. Its rows are visible from then on. */
   async write(batch: LogBatch): Promise<void> {
     const end = this.#position - this.#start + HEADER_BYTES + batch.sizeBytes;
-    if (end > this.#options.segmentSizeBytes && this.#position > this.#start) await this.nextGeneration();
+    const isFull = end > this.#options.segmentSizeBytes || this.table.rowCount + batch.rowCount > ROWS_MAX;
+    if (isFull && this.#position > this.#start) await this.nextGeneration();
     this.#position = await this.#writeRecord(batch, this.generation, this.#position);
     this.durableSequence = this.#nextSequence - 1;
     this.table.add(batch.rows.bytes);
