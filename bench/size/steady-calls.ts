@@ -49,7 +49,8 @@ export async function placeOrder(client: Client, step: number, customers: number
   const customerId = idOf(buyerAt(step, customers));
   const order = { id: `new-${step}`, currency: 'EUR', totalMinor: 2500 };
   const { status } = await client.report({ source: 'app', customerId, asOf: new Date(), order });
-  checkThat(status === 'stored', `the report of order ${order.id} is ${status}`);
+  // The client may have repeated the report after a change of leader. `checkOrder` counts the orders.
+  checkThat(status !== 'suppressed', `the report of order ${order.id} is ${status}`);
 }
 
 async function checkOrder({ client, customers, newOrders }: LargeStore, step: number): Promise<void> {
