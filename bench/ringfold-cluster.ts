@@ -20,6 +20,8 @@ export interface ClusterOptions {
   directory: string;
   nodeCount: number;
   partitions: number;
+  /** Default: `CONCURRENT_MOVES`. */
+  concurrentMoves?: number;
   /** `['--fold-cache-bytes', '1MiB']` */
   nodeArguments?: readonly string[];
   /** For Node.js itself: `['--max-old-space-size=256']` */
@@ -118,7 +120,7 @@ export class RingfoldCluster {
     const args = [
       ...[...runtimeArguments, MAIN, 'start', '--json', '--listen', listen, ...anyPort],
       ...['--log-level', 'warn', '--partitions', String(partitions)],
-      ...['--concurrent-moves', String(CONCURRENT_MOVES), ...nodeArguments],
+      ...['--concurrent-moves', String(this.options.concurrentMoves ?? CONCURRENT_MOVES), ...nodeArguments],
       ...(postgres === undefined
         ? ['--data-dir', dataDirectory, ...others.flatMap(({ gossipAddress }) => ['--join', gossipAddress])]
         : ['--postgres', postgres]),

@@ -8,7 +8,10 @@ import { bytesIn } from './kept-store.js';
 import type { Measured } from './meter.js';
 
 export const MEMORY_MIB = 512;
-/** The heap's limit and the caches that a node gets in a container of `MEMORY_MIB`. */
+/**
+ * The heap's limit and the caches that a node gets in a container of `MEMORY_MIB`. The young generation keeps its usual
+ * size, which is larger than in such a container, so the memory is overstated by about 30 MiB.
+ */
 const SMALL_NODE = {
   runtimeArguments: [`--max-old-space-size=${MEMORY_MIB / 2}`],
   nodeArguments: Object.entries({ fold: 16, customer: 32, store: 32 }).flatMap(([cache, divisor]) => [
@@ -125,6 +128,7 @@ function clusterOptions(
     nodeCount: setup.nodeCount,
     // These are the engines' defaults.
     partitions: database === undefined ? 8 : 64,
+    concurrentMoves: 4,
     postgres: database?.url,
     runtimeArguments: SMALL_NODE.runtimeArguments,
     nodeArguments: [...SMALL_NODE.nodeArguments, ...schema],
