@@ -120,11 +120,12 @@ export class Eraser {
       // Drop the log before compacting, because entries that are deleted later would stay in the files.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
       await this.deleteRows(scope, erasures);
+      // This must precede the clearing of the files, which alone waits for the scans that keep deleted rows on disk.
+      await clearDropped();
       this.deleted = { erasures, files: new FileClearing(this.rangesOf(scope, erasures)) };
     }
     const { erasures, files } = this.deleted;
     if (!(await files.goOn(scope))) return 0;
-    await clearDropped();
     for (let at = 0; at < erasures.length; at += ERASURES_PER_RUN) {
       const run = erasures.slice(at, at + ERASURES_PER_RUN);
       await withRows(
