@@ -3,10 +3,12 @@ import { SLOW_READS_MIN } from '../../src/adapters/logged-storage/slow-reads.js'
 import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
-import { latin1Text } from '../../src/lib/binary/bytes.js';
+import { createModel, customer as customerAggregate, customerModel } from '../../src/core/model/index.js';
+import { latin1Text, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { ShopNode } from '../../src/service/shop/shop.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { ConsumedNode, done, HOUR_MS, nameOf } from '../support/consumed-node.js';
+import { anyCall, openTestNode, type TestNodeOptions } from '../support/open-node.js';
 import {
   aGet,
   anAppend,
@@ -24,6 +26,13 @@ import { openWithoutLog } from '../support/test-storage.js';
 const { customer, commit, value, appendId, foldedState, tombstone } = ROW_KINDS;
 const CUSTOMER_KINDS: readonly number[] = [customer, commit, value, appendId, foldedState, tombstone];
 const OTHERS = Array.from({ length: 2 * SLOW_READS_MIN }, (_, at) => `other-${at}`);
+const MODEL_WITH_RULE = createModel([
+  customerAggregate.extend({
+    stateVersion: 1,
+    initial: {},
+    events: { 'order-placed': { allow: () => true } },
+  }),
+]);
 
 /** The first read of each customer's row takes 1 ms, on a clock that nothing else moves. */
 class SlowStore extends MemoryStore {
@@ -62,7 +71,7 @@ class SlowStore extends MemoryStore {
 }
 
 /** Returns a node with empty caches. Ada has four orders in three commits, and a value. */
-async function restartedNode() {
+async function restartedNode(more: TestNodeOptions = {}) {
   const [disk, files] = [new SlowStore(), new MemoryLogFiles()];
   const slowReads = {
     clock: { monotonicMs: () => disk.nowMs },
@@ -71,7 +80,7 @@ async function restartedNode() {
   };
   const openStorage = async () =>
     (await LoggedStorage.open(await openWithoutLog(disk), files, { newLogId: () => 1, slowReads })).storage;
-  const options = { store: disk, openStorage, settings: { partitions: 1 } };
+  const options = { ...more, store: disk, openStorage, settings: { partitions: 1 } };
   const first = await openTestNode(options);
   for (const id of OTHERS) await first.store.append(anAppend(id, [anOrder(id)]), anyCall);
   await first.store.append(anAppend('ada', [anOrder('a'), anOrder('b')]), anyCall);
@@ -86,8 +95,8 @@ async function restartedNode() {
 }
 
 /** Returns a node that has just noticed that its disk is slow. */
-async function nodeOnSlowDisk() {
-  const { node, disk } = await restartedNode();
+async function nodeOnSlowDisk(more?: TestNodeOptions) {
+  const { node, disk } = await restartedNode(more);
   disk.cached.clear();
   for (const id of OTHERS) await stateOf(node.store, id);
   disk.missCount = 0;
@@ -165,6 +174,34 @@ describe('on a slow disk', () => {
     resume();
     expect([(await first).lastRevision, (await second).lastRevision]).toEqual([4, 5]);
     expect(disk.missCount).toBe(0);
+  });
+
+  it.each([
+    ['without rules', customerModel],
+    ['with a rule', MODEL_WITH_RULE],
+  ])('an append %s that a timer has overtaken is recorded after the timer was due', async (_, model) => {
+    let disk!: SlowStore;
+    const consumed = await ConsumedNode.open({ model }, async (options) => {
+      const opened = await nodeOnSlowDisk(options);
+      disk = opened.disk;
+      return opened.node;
+    });
+    const { store } = consumed.node;
+    const taken = await consumed.take(OTHERS.length + 1);
+    const later = [{ name: 'remind', afterMs: HOUR_MS, data: utf8Bytes('null') }];
+    await consumed.finish(
+      taken.filter((delivery) => nameOf(delivery) === 'other-0 0'),
+      done({ later }),
+    );
+    const resume = disk.stall();
+    const waiting = consumed.append('other-0', { appendId: appendIdOf(2) });
+    disk.diskAnswers = Promise.resolve();
+    consumed.wallAheadMs = 2 * HOUR_MS;
+    expect((await consumed.take(1)).map(nameOf)).toEqual(['other-0 remind']);
+    resume();
+    await waiting;
+    const [first, second] = await eventsOf(store, 'other-0');
+    expect(second!.recordedAtMs - first!.recordedAtMs).toBeGreaterThan(HOUR_MS);
   });
 });
 

@@ -97,11 +97,16 @@ export class EntryRuns {
   }
 
   private delay(proposal: Proposal, checked: Promise<void>): void {
+    const { entry } = proposal;
     const added = checked.then(
-      () => this.gather(proposal),
+      () => {
+        // Events get their time when they are proposed. Otherwise a timer that is due later could fire before them.
+        if (entry.kind === 'append') entry.stampedAtMs = this.copy.clock.nowMs();
+        this.gather(proposal);
+      },
       (error) => proposal.call.reject(error),
     );
-    this.delayUntil(proposal.entry.customerId, added);
+    this.delayUntil(entry.customerId, added);
   }
 
   private delayUntil(customerId: string, done: Promise<unknown>): void {

@@ -204,6 +204,8 @@ export class RuleCheckedWrites {
     const { customers, keys } = this.#copy;
     this.#copy.checkServing();
     if (!keys.has(address.hash)) throw movedOn();
+    // The entry has waited, so it needs a new time, as in `EntryRuns.delay`. The rules must see that time too.
+    entry.stampedAtMs = this.#copy.clock.nowMs();
     const removal = guardFailure(entry, address, customers);
     if (removal !== undefined) throw removal;
     if (customers.latestAppend(customers.appendKey(address, entry.appendId)) !== undefined)
