@@ -60,7 +60,7 @@ export class Eraser {
   /** False only if the store is known to have no erasure rows. */
   hasErasures = true;
   private readonly digest: Digest;
-  private readonly splitting: Splitting;
+  readonly splitting: Splitting;
   /** Erasures whose rows are deleted, and may still be in files. */
   private deleted: { erasures: readonly Erasure[]; files: FileClearing } | undefined;
   private endedClearedAtMs: number;
@@ -224,11 +224,9 @@ export class Eraser {
       ),
       ...viewKinds.map((kind) => keys.all(kind)),
     ];
-    const { copy } = this.splitting;
     return [
       ...kindsWhere('removal', 'log').map((kind) => scope.keys.all(kind)),
-      ...rangesIn(scope.keys),
-      ...(copy === undefined ? [] : rangesIn(copy.keys)),
+      ...this.splitting.slots.flatMap(rangesIn),
     ];
   }
 }

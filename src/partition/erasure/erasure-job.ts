@@ -149,7 +149,7 @@ export class ErasureJob implements Job {
   /** Clears what can be cleared now, up to a bound. Returns the number of removed streams among that. */
   async round(scope: PartitionScope): Promise<number> {
     await this.#clearDropped(scope);
-    await this.leftovers.clear(scope, this.checkpoints);
+    await this.leftovers.clear(scope, this.checkpoints, this.eraser.splitting);
     const { oldestAtMs } = this;
     this.#inLeftoversAtMs =
       oldestAtMs !== NO_DEADLINE && this.#hasSplitLeftovers() ? oldestAtMs : NO_DEADLINE;
@@ -164,9 +164,11 @@ export class ErasureJob implements Job {
   async #clearDropped(scope: PartitionScope): Promise<void> {
     if (!this.checkpoints.hasDropped) return;
     this.checkpoints.hasDropped = false;
-    await clearDroppedViews(scope).catch((thrown: unknown) => {
+    try {
+      for (const keys of this.eraser.splitting.slots) await clearDroppedViews(scope, keys);
+    } catch (thrown) {
       this.checkpoints.hasDropped = true;
       throw thrown;
-    });
+    }
   }
 }

@@ -1,9 +1,10 @@
 import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
-import { hashOfExpiry } from '../rows/keys.js';
+import { hashOfExpiry, type SlotKeys } from '../rows/keys.js';
 import { DERIVED_ROW_KINDS, HASHED_KINDS } from '../rows/row-kinds.js';
 import { hashesOutside, movedCustomerOf, rangesWithMoved } from '../split/moved-rows.js';
+import type { Splitting } from '../split/splitting.js';
 import { deleteRows } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 
@@ -48,7 +49,11 @@ export class SplitLeftovers {
   }
 
   /** Clears as much as it can now. `isUrgent` says whether something is left. */
-  async clear(scope: PartitionScope, checkpoints: Pick<CheckpointRows, 'hasDropped'>): Promise<void> {
+  async clear(
+    scope: PartitionScope,
+    checkpoints: Pick<CheckpointRows, 'hasDropped'>,
+    splitting: Pick<Splitting, 'slots'>,
+  ): Promise<void> {
     const check = this.#sweepCheck;
     // The check does not see the rows of a checkpoint that was dropped before it was swept.
     if ((await check?.hasPassed(scope)) && !checkpoints.hasDropped && this.#sweepCheck === check) {
@@ -64,7 +69,7 @@ export class SplitLeftovers {
     const { pending } = this;
     if (pending === undefined) return;
     if (pending.files === undefined && !(await scope.dropLog())) return;
-    pending.files ??= await deleteLeftovers(scope);
+    pending.files ??= await deleteLeftovers(scope, splitting.slots);
     if ((await pending.files.goOn(scope)) && this.pending === pending) this.pending = undefined;
   }
 }
@@ -93,13 +98,14 @@ class SweepCheck {
   }
 }
 
-async function deleteLeftovers(scope: PartitionScope): Promise<FileClearing> {
+async function deleteLeftovers(scope: PartitionScope, slots: readonly SlotKeys[]): Promise<FileClearing> {
   const { keys, range } = scope;
   const outside = hashesOutside(range);
   const ranges = HASHED_KINDS.flatMap((kind) => outside.map((hashes) => keys.ofHashes(kind, hashes)));
   for (const rows of ranges) await deleteRows(scope, rows, () => true);
   const expiries = keys.all('expiry');
   await deleteRows(scope, expiries, ({ key }) => !keys.has(hashOfExpiry(key)));
-  const derived = DERIVED_ROW_KINDS.map((kind) => keys.all(kind));
+  // Views are copied whole, so the copy for the next split has had those customers too.
+  const derived = slots.flatMap((slot) => DERIVED_ROW_KINDS.map((kind) => slot.all(kind)));
   return new FileClearing([keys.all('entry'), ...ranges, expiries, ...derived]);
 }

@@ -5,6 +5,9 @@ import type { PartitionStorage, Row, RowScan, ScanOptions } from '../../ports/st
 import { customerAddress, parseStreamKey } from './keys.js';
 import type { RowReader } from './row-reader.js';
 
+/** A customer who is written to all the time may have a new row to preload after each round. */
+const PRELOAD_ROUNDS_MAX = 8;
+
 /** Adds the rows that a read will need, so that one query fetches them. It runs again whenever rows have arrived. */
 export type ExpectRows = (hold: RowHold) => void;
 
@@ -56,7 +59,9 @@ export function preloadRows(
 ): Promise<void> | undefined {
   const remote = storage.slowRows;
   if (remote === undefined) return undefined;
+  let roundCount = 0;
   const expectSafely: ExpectRows = (hold) => {
+    if (++roundCount > PRELOAD_ROUNDS_MAX) return;
     try {
       // `expect` may cache the customer's row, which is wrong once that row is no longer this copy's.
       if (!signal.aborted && (hash === undefined || keys.has(hash))) expect(hold);

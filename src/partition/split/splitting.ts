@@ -88,6 +88,11 @@ export class Splitting {
     return this.unused !== undefined || this.isOpeningChild;
   }
 
+  /** The slots that have this partition's rows: its own, and then that of its copy. Erasure must clear both. */
+  get slots(): SlotKeys[] {
+    return this.copy === undefined ? [this.parent.keys] : [this.parent.keys, this.copy.keys];
+  }
+
   /** From now on the copy gets the rows of all entries that are applied. */
   begin(split: SplitCopyRow): SplitCopy {
     this.copy = new SplitCopy(split, false, this.parent);

@@ -22,7 +22,7 @@ it('rows of a dropped view are cleared, but not those of a view that has just be
     // The third is on disk, and not published yet.
     nextNumber: 3,
   };
-  await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }));
+  await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }), scope.keys);
   const left = await drain(scope.scan(keys.all('total')));
   expect(left.map(({ key }) => parseDerivedKey(key).checkpoint)).toEqual([2, 3]);
 });
@@ -37,7 +37,7 @@ it('a dropped view is cleared without scanning past all its deleted rows for eac
   });
   const page = vi.spyOn(scope, 'page');
   const known: Checkpoints = { keepers: [], nextNumber: 2 };
-  await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }));
+  await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }), scope.keys);
   const firstPages = page.mock.calls.filter(
     ([{ start, end }]) => compareBytes(start, keyOf(0)) <= 0 && compareBytes(keyOf(0), end) < 0,
   );

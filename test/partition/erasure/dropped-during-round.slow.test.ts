@@ -21,7 +21,7 @@ const PATIENCE_MS = 10_000;
 const SCAN_MS = 1500;
 
 /** Forgets a consumer and removes Ada, while a round of erasure waits to read its work. */
-async function removeDuringRound() {
+async function removeDuringRound({ isSplitPending = false } = {}) {
   const directory = await temporaryDirectory();
   const store = storeInDirectory(directory);
   let hold: ((operation: ScopeOperation) => Promise<void> | undefined) | undefined;
@@ -30,6 +30,8 @@ async function removeDuringRound() {
   };
   const consumed = await ConsumedNode.open({ store, parts: { jobObserver } });
   const { node } = consumed;
+  // At hash 1, the rows of all customers go to the copy too.
+  if (isSplitPending) node.partitions[0]!.splitting.begin({ child: 1, atHash: 1, slot: 99 });
   const remove = (customerId: string) => node.store.remove(aRemove(customerId), anyCall);
   const hasReceipt = async (customerId: string, waitMs: number) => {
     const request = { customerHashes: [customerHash('', customerId)], waitMs };
@@ -60,6 +62,13 @@ async function removeDuringRound() {
 
 it('a receipt covers the state of a consumer that was forgotten during the round', async () => {
   const { resumeScan, hasReceipt, holders } = await removeDuringRound();
+  resumeScan();
+  expect(await hasReceipt('ada', PATIENCE_MS)).toBe(true);
+  expect(await holders()).toEqual([]);
+});
+
+it('that state also leaves the copy of a split that is still pending', async () => {
+  const { resumeScan, hasReceipt, holders } = await removeDuringRound({ isSplitPending: true });
   resumeScan();
   expect(await hasReceipt('ada', PATIENCE_MS)).toBe(true);
   expect(await holders()).toEqual([]);

@@ -7,7 +7,7 @@ it('what a split leaves behind is still due after an attempt to clear it has fai
   leftovers.expect();
   const dropLog = () => Promise.reject(new Error('the disk is full'));
   await expect(
-    leftovers.clear({ dropLog } as unknown as PartitionScope, { hasDropped: false }),
+    leftovers.clear({ dropLog } as unknown as PartitionScope, { hasDropped: false }, { slots: [] }),
   ).rejects.toThrow('full');
   expect(leftovers.isUrgent).toBe(true);
 });
