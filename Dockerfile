@@ -31,6 +31,8 @@ USER node
 ENV NODE_ENV=production \
     RINGFOLD_DATA_DIR=/data \
     RINGFOLD_LISTEN=0.0.0.0:7400
+# Makes glibc return large buffers to the system when they are freed (docs/reference/operations.md, "Sizing").
+ENV MALLOC_MMAP_THRESHOLD_=65536
 VOLUME /data
 # Clients, operators, other nodes, gossip, monitoring, HTTP for clients, HTTP for operators, and tracking if
 # RINGFOLD_TRACKING_LISTEN is 0.0.0.0:7407.

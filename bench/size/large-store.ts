@@ -9,10 +9,12 @@ import type { Measured } from './meter.js';
 
 export const MEMORY_MIB = 512;
 /**
- * The heap's limit and the caches that a node gets in a container of `MEMORY_MIB`. The young generation keeps its usual
- * size, which is larger than in such a container, so the memory is overstated by about 30 MiB.
+ * The heap's limit, the caches and the allocator that a node has in a container of `MEMORY_MIB`. The young generation
+ * keeps its usual size, which is larger than in such a container, so the memory is overstated by about 30 MiB.
  */
 const SMALL_NODE = {
+  // As in the Dockerfile.
+  environment: { MALLOC_MMAP_THRESHOLD_: '65536' },
   runtimeArguments: [`--max-old-space-size=${MEMORY_MIB / 2}`],
   nodeArguments: Object.entries({ fold: 16, customer: 32, store: 32 }).flatMap(([cache, divisor]) => [
     `--${cache}-cache-bytes`,
@@ -130,6 +132,7 @@ function clusterOptions(
     partitions: database === undefined ? 8 : 64,
     concurrentMoves: 4,
     postgres: database?.url,
+    environment: SMALL_NODE.environment,
     runtimeArguments: SMALL_NODE.runtimeArguments,
     nodeArguments: [...SMALL_NODE.nodeArguments, ...schema],
   };
