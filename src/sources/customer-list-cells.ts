@@ -12,7 +12,7 @@ import type { Remark } from './remark.js';
 const LIST_TYPES = ['registered', 'consent-given', 'consent-withdrawn', 'tagged', 'note-added'];
 const REGISTRATION_FIELDS = ['name', 'email', 'phone', 'address', 'channel'];
 /** A plain "no" is not among these, because Shopify's CSV also writes it for a customer who has opted out. */
-const UNASKED_WORDS = ['notsubscribed', 'neversubscribed', 'nonsubscribed', 'pending'];
+export const UNASKED_WORDS = ['notsubscribed', 'neversubscribed', 'nonsubscribed', 'pending'];
 
 export const SHORT_ROW: Remark = {
   code: 'short-row',

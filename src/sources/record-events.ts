@@ -14,7 +14,6 @@
 
 import { normalEmail } from '../core/model/normal-forms.js';
 import { isOfErasedBuyer } from '../core/shop/email-address.js';
-import { counted } from '../lib/text/printable.js';
 import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL } from './cells.js';
@@ -22,11 +21,11 @@ import { isList } from './customer-list-cells.js';
 import { evaluateMetadata, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
-import { plainWord, yesOrNo } from './labels-and-booleans.js';
 import { mappedEvent, withWholeCharacters } from './mapped-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import type { NamedMapping } from './ready/index.js';
+import { checkConsentAnswers } from './unknown-consent.js';
 
 const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';
@@ -49,7 +48,7 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
     return { leftOut: ERASED_BUYER, events: readableEventsOf(scope, chosen) };
   const customerId = customerIdOf(record, chosen);
   if (customerId === '') return { leftOut: NO_CUSTOMER, events: readableEventsOf(scope, chosen) };
-  checkConsentWords(record, chosen);
+  checkConsentAnswers(record, chosen);
   const events = eventsOf(scope, chosen).map((event) => withWholeCharacters(event, record));
   // A list row without events is not left out, because it may refuse every consent.
   const isRowOfList = sales === undefined && isList(mapping);
@@ -118,19 +117,4 @@ function itemsOf(record: MappedRecord, { forEach }: MappedEvent): (Item | undefi
   const { column = '', texts = [] } = record.cells(forEach.column) ?? {};
   const items = partsOf(column, texts, forEach.separator);
   return [...new Set(items.map((item) => item.trim()).filter(Boolean))].map((text) => ({ column, text }));
-}
-
-/** Remarks on answers about consent that a ready mapping does not know. */
-function checkConsentWords(record: MappedRecord, { consentWords = {} }: NamedMapping): void {
-  for (const [name, words] of Object.entries(consentWords)) {
-    const cells = record.cells(name);
-    if (cells === undefined) continue;
-    const [text] = cells.texts;
-    if (yesOrNo(text) === false || words.includes(plainWord(text))) continue;
-    record.remark({
-      code: `unknown-consent:${cells.column}`,
-      text: (count) =>
-        `${counted(count, 'record')} had an unknown answer in column "${cells.column}", such as "${shorten(text, SHOWN_MAX)}". It counted as no. If it means yes, write yes and import the file again, with a later --as-of if it had one.`,
-    });
-  }
 }

@@ -363,6 +363,25 @@ describe('lists of other sources', () => {
     await importing(['Member,News', 'q,', 'r,x'], '--mapping', path);
     expect([await hasConsent('q'), await hasConsent('r')]).toEqual([false, true]);
   });
+
+  it("warn of an answer that the user's own mapping does not list", async () => {
+    const path = join(await temporaryDirectory(), 'readers.json');
+    const data = { purpose: { value: 'email-marketing' } };
+    const events = [
+      { type: 'consent-given', key: 'news', when: [{ column: 'News', is: ['Subscribed'] }], data },
+      { type: 'consent-withdrawn', key: 'left', when: [{ column: 'News', is: ['left'] }], data },
+    ];
+    writeFileSync(path, JSON.stringify({ customerId: 'Reader', events }));
+    const answers = ['subscribed', 'left', 'no', 'pending', '', 'yes', 'active'];
+    const lines = ['Reader,News', ...answers.map((answer, index) => `reader-${index},${answer}`)];
+    const { stdout } = await run(['import', '-', '--mapping', path, '--dry-run', '--json'], {
+      stdin: lines.join('\n'),
+      connect: () => connect({ address }),
+    });
+    expect(stdout).toMatch(
+      /2 records had an answer in column \S+News\S+ that the mapping does not list.+yes/,
+    );
+  });
 });
 
 describe('an account that cannot read everything', () => {
