@@ -86,6 +86,11 @@ export class ServerProcess {
     return await Promise.race([work, end]);
   }
 
+  /** @throws Error with the server's output if it has ended */
+  checkRunning(): void {
+    if (!this.isRunning) throw this.failure('has ended', `exit code ${this.child.exitCode}`);
+  }
+
   private get isRunning(): boolean {
     return running.has(this.child);
   }

@@ -115,7 +115,7 @@ const consume: Job<LargeStore> = {
   name: 'consume',
   title: 'consume from the beginning',
   unit: 'customer',
-  async run({ client, customers }) {
+  async run({ client, cluster, customers }) {
     const count = Math.min(customers, SAMPLED_CUSTOMERS);
     const handled = new Set<string>();
     const options = {
@@ -124,7 +124,11 @@ const consume: Job<LargeStore> = {
       concurrency: CONSUMER_CONCURRENCY,
     } as const;
     await using _ = client.consume('size', options, ({ customerId }) => void handled.add(customerId));
-    while (handled.size < count) await pause(POLL_MS / 10);
+    while (handled.size < count) {
+      // A consumer would wait for ever for a node that has crashed.
+      for (const { server } of cluster.nodes) server.checkRunning();
+      await pause(POLL_MS / 10);
+    }
     return { count: handled.size, share: handled.size / customers };
   },
 };

@@ -20,6 +20,7 @@ import type { Logger } from '../ports/logger.js';
 import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
 import { PartitionConsumers } from './consumers/partition-consumers.js';
+import type { ReadAhead } from './consumers/read-ahead.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
 import { Feeds } from './feed/subscriber-feeds.js';
@@ -62,6 +63,7 @@ export interface PartitionEnvironment
   random: Random;
   logger: Logger;
   foldCache: FoldCache;
+  readAhead: ReadAhead;
   erasureRounds: ErasureRounds;
   /** Whether a split may have left rows of these customers in the files of any partition on this node. */
   hasSplitLeftovers: (range: KeyRange) => boolean;

@@ -20,6 +20,7 @@ import { unprotectedText } from '../core/port-protection.js';
 import { Semaphore } from '../lib/async/semaphore.js';
 import { expiryText, isExpired, type TlsStatus } from '../lib/network/certificate-status.js';
 import { ChunkPool } from '../lib/packed-cache/chunk-pool.js';
+import { ReadAhead } from '../partition/consumers/read-ahead.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
 import { LocalPartitions } from '../partition/local-partitions.js';
@@ -214,6 +215,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         erasureRounds: new ErasureRounds(clock, settings.eraseWithinMs),
         truncationIntervalMs: settings.truncationIntervalMs,
         foldCache: this.foldCache,
+        readAhead: new ReadAhead(),
         customerCache: new ChunkPool(settings.customerCacheBytes, cacheSeed),
         filterMemory: new FilterMemory(),
         served: this.#served,

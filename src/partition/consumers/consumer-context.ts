@@ -10,6 +10,7 @@ import type { IdleWatch } from './idle-watch.js';
 import type { Pacer } from './loop-pacer.js';
 import type { OutboxHolds } from './outbox-holds.js';
 import type { Demand } from './process-filters.js';
+import type { ReadAhead } from './read-ahead.js';
 
 /** One consumer as a node knows it, across all partitions that the node leads. */
 export interface Consumer {
@@ -40,6 +41,7 @@ export interface ConsumerEnvironment {
   model: Model;
   digest: Digest;
   featureLevel: () => number;
+  readAhead: ReadAhead;
 }
 
 /** What the consumers of one partition share. */

@@ -55,7 +55,7 @@ export class ConsumerRun {
   private readonly streams: StreamStateRows;
   private readonly progress: ProgressTracker;
   private readonly outbox: Outbox;
-  private window = new DeliveryWindow(BEGINNING);
+  private window: DeliveryWindow;
   /** The reader and the dispatcher are undefined until the saved position is loaded. */
   private reader: EventReader | undefined;
   private dispatcher: Dispatcher | undefined;
@@ -74,6 +74,7 @@ export class ConsumerRun {
   constructor(context: ConsumerContext, settings: ConsumerSettings) {
     const { scope, pacer } = context;
     this.context = context;
+    this.window = new DeliveryWindow(BEGINNING, context.environment.readAhead);
     this.saved = new SavedPosition(context, settings);
     this.streams = new StreamStateRows(scope, this.saved);
     this.progress = new ProgressTracker(scope, this.streams, pacer);
@@ -89,7 +90,7 @@ export class ConsumerRun {
     try {
       this.position = await saved.load();
       if (scope.remote !== undefined) await this.streams.held.followRecords();
-      this.window = new DeliveryWindow(this.position);
+      this.window = new DeliveryWindow(this.position, this.context.environment.readAhead);
       const reader = new EventReader(this.context, saved.filter, this.position);
       const dispatcher = new Dispatcher(this.context, { saved, progress, failures, outbox, reader });
       this.reader = reader;
@@ -106,6 +107,7 @@ export class ConsumerRun {
       stopSaving?.();
       this.#stopFollowing?.();
       this.#stopWatching?.();
+      this.window.close();
       this.streams.close();
       this.reader?.close();
     }

@@ -1,11 +1,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/collections/queue.js';
-
-/** Unfinished events read ahead, per partition. Past this limit, the node pauses reading. */
-const WINDOW_EVENTS_MAX = 2000;
-/** Size of the unfinished events read ahead, per partition. Past this limit, the node pauses reading. */
-const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
+import type { ReadAhead } from './read-ahead.js';
 
 /** An event that was read, with its place in the feed. */
 export interface Place {
@@ -26,10 +22,13 @@ export class DeliveryWindow {
   private readonly places = new Queue<Place>();
   private reached: Cursor;
   private sizeBytes = 0;
+  /** Undefined once the window is closed. */
+  #readAhead: ReadAhead | undefined;
 
   /** @param start where reading begins */
-  constructor(start: Cursor) {
+  constructor(start: Cursor, readAhead: ReadAhead) {
     this.reached = start;
+    this.#readAhead = readAhead;
   }
 
   get isEmpty(): boolean {
@@ -37,7 +36,7 @@ export class DeliveryWindow {
   }
 
   get isFull(): boolean {
-    return this.places.size >= WINDOW_EVENTS_MAX || this.sizeBytes >= WINDOW_BYTES_MAX;
+    return this.#readAhead?.isFull(this) ?? true;
   }
 
   get oldestRecordedAtMs(): number | undefined {
@@ -60,6 +59,7 @@ export class DeliveryWindow {
     const place = { cursor, event, sizeBytes, isDone: false, isPassed: false };
     this.places.push(place);
     this.sizeBytes += sizeBytes;
+    this.#report();
     return place;
   }
 
@@ -71,7 +71,18 @@ export class DeliveryWindow {
       this.sizeBytes -= first.sizeBytes;
       this.reached = first.cursor;
     }
+    this.#report();
     if (this.places.size === 0) this.reached = end;
     return this.reached;
+  }
+
+  /** Leaves this window's part of the node's limits to the others. */
+  close(): void {
+    this.#readAhead?.update(this, { events: 0, sizeBytes: 0 });
+    this.#readAhead = undefined;
+  }
+
+  #report(): void {
+    this.#readAhead?.update(this, { events: this.places.size, sizeBytes: this.sizeBytes });
   }
 }

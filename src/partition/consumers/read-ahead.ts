@@ -1,0 +1,53 @@
+/** @limit consumer Unfinished events that a consumer reads ahead in one partition. Reading pauses. */
+const WINDOW_EVENTS_MAX = 2000;
+/** @limit consumer Size of the unfinished events that a consumer reads ahead in one partition. Reading pauses. */
+const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
+/**
+ * @limit consumer Unfinished events that all consumers read ahead on one node. Reading pauses in each partition that has
+ * its share of them.
+ */
+const NODE_EVENTS_MAX = 8000;
+/**
+ * @limit consumer Size of the unfinished events that all consumers read ahead on one node. Reading pauses in each
+ * partition that has its share of it.
+ */
+const NODE_BYTES_MAX = 32 * 1024 * 1024;
+
+export interface Backlog {
+  readonly events: number;
+  readonly sizeBytes: number;
+}
+
+/**
+ * Bounds the events in the delivery windows of a node, whatever its number of partitions and consumers. A window may
+ * always fill its equal share, so a consumer that hangs cannot starve another. The node therefore holds up to twice its
+ * limits, and one step of each feed.
+ */
+export class ReadAhead {
+  readonly #backlogs = new Map<object, Backlog>();
+  #events = 0;
+  #sizeBytes = 0;
+
+  /** Records what a window holds now. */
+  update(window: object, backlog: Backlog): void {
+    const before = this.#backlogs.get(window);
+    this.#events += backlog.events - (before?.events ?? 0);
+    this.#sizeBytes += backlog.sizeBytes - (before?.sizeBytes ?? 0);
+    if (backlog.events === 0) this.#backlogs.delete(window);
+    else this.#backlogs.set(window, backlog);
+  }
+
+  isFull(window: object): boolean {
+    const backlog = this.#backlogs.get(window);
+    if (backlog === undefined) return false;
+    const windows = this.#backlogs.size;
+    const hasShare = (own: number, total: number, totalMax: number) =>
+      total >= totalMax && own >= totalMax / windows;
+    return (
+      backlog.events >= WINDOW_EVENTS_MAX ||
+      backlog.sizeBytes >= WINDOW_BYTES_MAX ||
+      hasShare(backlog.events, this.#events, NODE_EVENTS_MAX) ||
+      hasShare(backlog.sizeBytes, this.#sizeBytes, NODE_BYTES_MAX)
+    );
+  }
+}

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { ConsumedNode, done, MAIL, nameOf } from '../../support/consumed-node.js';
+
+const PARTITIONS = 32;
+const CUSTOMERS = 32_000;
+const NODE_EVENTS_MAX = 8000;
+/** Twice the node's limit, and a step of each partition's feed. */
+const READ_AHEAD_MAX = 2 * NODE_EVENTS_MAX + PARTITIONS * 256;
+
+/** Takes events without finishing any, until no new one comes, and returns their number. */
+async function countReadAhead(consumed: ConsumedNode, name: string): Promise<number> {
+  const taken = new Set<string>();
+  for (let call = 0, before = -1; taken.size < NODE_EVENTS_MAX || taken.size > before; call++) {
+    before = taken.size;
+    // Each call is that of a new process, because one process gets only so many events.
+    const request = { consumer: { ...MAIL, name }, sessionId: `${name}-${call}`, waitMs: 500 };
+    for (const delivery of await consumed.ask(request)) taken.add(nameOf(delivery));
+  }
+  return taken.size;
+}
+
+it('a node with many partitions reads only so far ahead, and a consumer that hangs starves no other', async () => {
+  const consumed = await ConsumedNode.open({ settings: { partitions: PARTITIONS } });
+  for (let first = 0; first < CUSTOMERS; first += 500)
+    await Promise.all(Array.from({ length: 500 }, (_, at) => consumed.append(`customer-${first + at}`)));
+
+  expect(await countReadAhead(consumed, 'hanging')).toBeLessThanOrEqual(READ_AHEAD_MAX);
+
+  for (let handled = 0; handled < CUSTOMERS; ) {
+    const taken = await consumed.take(1);
+    expect(await consumed.finish(taken, done())).toBeUndefined();
+    handled += taken.length;
+  }
+});
