@@ -299,17 +299,22 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   async handOver(withinMs: number): Promise<void> {
     const { coordinator, ownership, nodeId, peers } = this;
     const { clock } = this.parts;
-    if (coordinator === undefined || peers.otherNodeIds().length === 0) return;
+    if (coordinator === undefined) return;
     const endsAtMs = clock.monotonicMs() + withinMs;
-    const isHandedOver = () =>
-      ownership.map.inOrder.every((one) => (ownership.ownerOf(one) ?? nodeId) !== nodeId);
-    coordinator.isStopping = true;
-    while (!isHandedOver() && clock.monotonicMs() < endsAtMs) {
-      await within(
+    const poll = () =>
+      within(
         clock,
         endsAtMs - clock.monotonicMs(),
         coordinator.refresh().catch(() => undefined),
       );
+    // A replacement may have started since the last poll. This node's clients can learn its address only from this node.
+    if (peers.otherNodeIds().length === 0) await poll();
+    if (peers.otherNodeIds().length === 0) return;
+    const isHandedOver = () =>
+      ownership.map.inOrder.every((one) => (ownership.ownerOf(one) ?? nodeId) !== nodeId);
+    coordinator.isStopping = true;
+    while (!isHandedOver() && clock.monotonicMs() < endsAtMs) {
+      await poll();
       await sleep(clock, HAND_OVER_POLL_MS);
     }
   }
