@@ -1,5 +1,6 @@
 import type { ClassicLevel } from 'classic-level';
 import type { RowIterator, RowIteratorOptions } from '../level/level-store.js';
+import { countClosedIterator } from './closed-iterators.js';
 
 export type NativeLevel = ClassicLevel<Uint8Array, Uint8Array>;
 
@@ -34,10 +35,18 @@ export class ScannedLevel {
     const iterator = this.database.iterator(options);
     const scan = { beganAtMs: performance.now() };
     this.#scans.add(scan);
+    let slots = 0;
+    let lastPage: [Uint8Array, Uint8Array][] = [];
     return {
-      nextv: (rowsMax) => iterator.nextv(rowsMax),
+      nextv: async (rowsMax) => {
+        const rows = await iterator.nextv(rowsMax);
+        slots = Math.max(slots, rowsMax);
+        if (rows.length > 0) lastPage = rows;
+        return rows;
+      },
       close: async () => {
         await iterator.close();
+        countClosedIterator(slots, lastPage);
         if (this.#scans.delete(scan) && this.isIdle) this.#onIdle?.();
       },
     };
