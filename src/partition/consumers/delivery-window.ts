@@ -78,7 +78,7 @@ export class DeliveryWindow {
 
   /** Leaves this window's part of the node's limits to the others. */
   close(): void {
-    this.#readAhead?.update(this, { events: 0, sizeBytes: 0 });
+    this.#readAhead?.delete(this);
     this.#readAhead = undefined;
   }
 

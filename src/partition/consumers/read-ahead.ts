@@ -13,15 +13,16 @@ const NODE_EVENTS_MAX = 8000;
  */
 const NODE_BYTES_MAX = 32 * 1024 * 1024;
 
-export interface Backlog {
+interface Backlog {
   readonly events: number;
   readonly sizeBytes: number;
 }
 
 /**
  * Bounds the events in the delivery windows of a node, whatever its number of partitions and consumers. A window may
- * always fill its equal share, so a consumer that hangs cannot starve another. The node therefore holds up to twice its
- * limits, and one step of each feed.
+ * always fill its equal share, so a consumer that hangs cannot starve another. The node therefore holds about twice its
+ * limits at most, and one step of each feed. Empty windows have a share too: otherwise the first to fill would keep
+ * far larger ones.
  */
 export class ReadAhead {
   readonly #backlogs = new Map<object, Backlog>();
@@ -33,8 +34,12 @@ export class ReadAhead {
     const before = this.#backlogs.get(window);
     this.#events += backlog.events - (before?.events ?? 0);
     this.#sizeBytes += backlog.sizeBytes - (before?.sizeBytes ?? 0);
-    if (backlog.events === 0) this.#backlogs.delete(window);
-    else this.#backlogs.set(window, backlog);
+    this.#backlogs.set(window, backlog);
+  }
+
+  delete(window: object): void {
+    this.update(window, { events: 0, sizeBytes: 0 });
+    this.#backlogs.delete(window);
   }
 
   isFull(window: object): boolean {
