@@ -7,6 +7,7 @@ import { evaluateMetadata } from '../../../../sources/evaluate-mapping.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { MappedEvent } from '../../../../sources/mapping.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
+import { checkOwnAnswers } from '../../../../sources/unknown-consent.js';
 import { type AppendIds, followingId } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { RowTraits } from './trait-columns.js';
@@ -14,11 +15,12 @@ import type { RowTraits } from './trait-columns.js';
 /** Combines a row's events into one append, so that the row is compared with the store as a whole. */
 export function listAppend(
   record: MappedRecord,
-  { name, mapping }: NamedMapping,
+  { name, vendor, mapping }: NamedMapping,
   ids: AppendIds,
   customerId: string,
   appends: readonly ImportedAppend[],
 ): ImportedAppend {
+  if (vendor === undefined) checkOwnAnswers(record, mapping);
   const { aggregate } = mapping;
   const events = appends.flatMap((append) => append.events);
   const appendIds = appends.map(({ appendId }) => appendId);
