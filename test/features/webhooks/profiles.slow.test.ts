@@ -339,6 +339,21 @@ describe("Shopify's tags", () => {
   });
 });
 
+it("an answer that a key's own mapping does not list keeps the consent, and gets no warning", async () => {
+  const data = { purpose: { value: 'email-marketing' } };
+  const events = [{ type: 'consent-given', key: 'id', when: [{ column: 'news', is: ['subscribed'] }], data }];
+  const mapping = JSON.stringify({ customerId: 'reader', events });
+  await store.shop.connect('readers', { vendor: 'shopify', mapping }, 'secret');
+  for (const [id, news] of ['subscribed', 'active'].entries()) {
+    const delivery = signed('shopify', 'readers/update', { id, reader: 'reader-1', news }, 'secret');
+    await store.shop.deliver('readers', delivery);
+  }
+  expect((await store.person('reader-1'))?.state?.consents).toEqual({
+    'email-marketing': { givenAtMs: expect.any(Number) },
+  });
+  expect(JSON.stringify(await store.shop.admin.writeKeys.warnings('readers'))).not.toContain('consent');
+});
+
 it('a model without events for tags gets the rest of a customer, and a warning', async () => {
   const events = { registered: { schema: z.looseObject({}), fold: () => ({}) } };
   const own = defineAggregate({ type: 'customer', stateVersion: 1, initial: {}, mask: [], events });

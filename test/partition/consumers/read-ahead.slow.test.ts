@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ReadAhead } from '../../../src/partition/consumers/read-ahead.js';
 import { ConsumedNode, done, MAIL, nameOf } from '../../support/consumed-node.js';
 
 const PARTITIONS = 32;
@@ -31,4 +32,15 @@ it('a node with many partitions reads only so far ahead, and a consumer that han
     expect(await consumed.finish(taken, done())).toBeUndefined();
     handled += taken.length;
   }
+});
+
+it("windows that fill one after the other hold at most twice the node's limit", () => {
+  const readAhead = new ReadAhead();
+  const windows = Array.from({ length: 200 }, () => ({ events: 0, sizeBytes: 0 }));
+  for (const window of windows) readAhead.update(window, { ...window });
+  for (const window of windows)
+    while (!readAhead.isFull(window)) readAhead.update(window, { events: ++window.events, sizeBytes: 0 });
+
+  expect(Math.min(...windows.map(({ events }) => events))).toBe(NODE_EVENTS_MAX / windows.length);
+  expect(windows.reduce((sum, { events }) => sum + events, 0)).toBeLessThanOrEqual(2 * NODE_EVENTS_MAX);
 });
