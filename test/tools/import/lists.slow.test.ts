@@ -382,6 +382,23 @@ describe('lists of other sources', () => {
       /2 records had an answer in column \S+News\S+ that the mapping does not list.+yes/,
     );
   });
+
+  it.each([
+    ['a column of opt-outs', { is: ['no'] }, ['no', 'yes', 'false', '0'], /2 records had an answer .+false/],
+    ['isNot', { isNot: ['left'] }, ['yes', 'left', 'no', 'cleaned', ''], /3 records gave a consent .+no/],
+    ['isNot of opt-outs', { isNot: ['yes'] }, ['no', 'yes', 'true', ''], /1 record gave a consent .+true/],
+  ])('warn of the answers that may count as their opposite, with %s', async (_, words, answers, warning) => {
+    const path = join(await temporaryDirectory(), 'readers.json');
+    const data = { purpose: { value: 'email-marketing' } };
+    const events = [{ type: 'consent-given', key: 'news', when: [{ column: 'News', ...words }], data }];
+    writeFileSync(path, JSON.stringify({ customerId: 'Reader', events }));
+    const lines = ['Reader,News', ...answers.map((answer, index) => `reader-${index},${answer}`)];
+    const { stdout } = await run(['import', '-', '--mapping', path, '--dry-run', '--json'], {
+      stdin: lines.join('\n'),
+      connect: () => connect({ address }),
+    });
+    expect(stdout).toMatch(warning);
+  });
 });
 
 describe('an account that cannot read everything', () => {
