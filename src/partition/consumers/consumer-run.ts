@@ -37,8 +37,11 @@ const ENTRY_BYTES_MAX = 512 * 1024;
 /** A remote store fetches the rows of this many streams together. */
 const RESUMED_AT_ONCE = 256;
 const REST_MS_MAX = 60_000;
-/** The longest pause while a timer or retry is pending. It is short, because the wall clock may jump forward. */
-const REST_WITH_TIMERS_MS_MAX = 500;
+/**
+ * The longest pause while a timer or retry is pending, because the wall clock may jump forward. It also applies while
+ * the window is full, because other windows make room without waking this run.
+ */
+const SHORT_REST_MS_MAX = 500;
 
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 
@@ -98,7 +101,7 @@ export class ConsumerRun {
       this.adapt();
       stopSaving = holds.onHold(() => this.savePosition().catch(pacer.fail));
       this.resumeAll().catch(pacer.fail);
-      for (pacer.check(); ; await pacer.nextRound(this.restMs(dispatcher)))
+      for (pacer.check(); ; await pacer.nextRound(this.restMs(reader, dispatcher)))
         await this.round(reader, dispatcher);
     } catch (thrown) {
       pacer.fail(thrown);
@@ -266,10 +269,11 @@ export class ConsumerRun {
     return written;
   }
 
-  private restMs({ dueAtMs }: Dispatcher): number {
+  private restMs({ isBehind }: EventReader, { dueAtMs }: Dispatcher): number {
     // Timers and retries wait for a process, whose arrival wakes the run.
     const dueInMs = this.hasProcesses ? dueAtMs - this.context.scope.clock.nowMs() : Number.POSITIVE_INFINITY;
-    const restMsMax = Number.isFinite(dueInMs) ? REST_WITH_TIMERS_MS_MAX : REST_MS_MAX;
+    const isPending = Number.isFinite(dueInMs) || (this.hasProcesses && isBehind);
+    const restMsMax = isPending ? SHORT_REST_MS_MAX : REST_MS_MAX;
     return Math.min(dueInMs, this.saved.dueInMs(this.position), restMsMax);
   }
 

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { ReadAhead } from '../../../src/partition/consumers/read-ahead.js';
 import { ConsumedNode, done, MAIL, nameOf } from '../../support/consumed-node.js';
 
@@ -43,4 +43,37 @@ it("windows that fill one after the other hold at most twice the node's limit", 
 
   expect(Math.min(...windows.map(({ events }) => events))).toBe(NODE_EVENTS_MAX / windows.length);
   expect(windows.reduce((sum, { events }) => sum + events, 0)).toBeLessThanOrEqual(2 * NODE_EVENTS_MAX);
+});
+
+it('a paused consumer reads on when another makes room, although no new entry wakes it', async () => {
+  const events = 1999;
+  const consumed = await ConsumedNode.open();
+  for (let at = 0; at < events; at++) await consumed.append(`customer-${at}`);
+  const taken = new Map<string, Set<string>>();
+  // One process gets only so many events, so two take turns.
+  let calls = 0;
+  const takeMore = (name: string) => async () => {
+    const own = taken.get(name) ?? new Set();
+    const request = { consumer: { ...MAIL, name }, sessionId: `${name}-${calls++ % 2}`, waitMs: 100 };
+    for (const delivery of await consumed.ask(request)) own.add(nameOf(delivery));
+    return taken.set(name, own).get(name)!.size;
+  };
+  await consumed.ask({ capacity: 0, waitMs: 100 });
+  for (const name of ['a', 'b', 'c']) await expect.poll(takeMore(name)).toBe(events);
+  await expect.poll(takeMore('paused')).toBeGreaterThanOrEqual(NODE_EVENTS_MAX / 5);
+  // The filters settle after five seconds, which wakes the consumer.
+  for (let second = 0; second < 6; second++) {
+    consumed.jump(1000);
+    expect(await takeMore('paused')()).toBeLessThan(events);
+  }
+
+  const untilEnd = new Promise<void>((resolve) => onTestFinished(() => resolve()));
+  consumed.onOperation = (operation) => (operation === 'propose' ? untilEnd : undefined);
+  for (let handled = 0; handled < events; ) {
+    const deliveries = await consumed.take(1);
+    await consumed.finish(deliveries, done());
+    handled += deliveries.length;
+  }
+  // An idle consumer wakes after a minute anyway.
+  await expect.poll(takeMore('paused'), { timeout: 30_000 }).toBe(events);
 });
