@@ -46,8 +46,8 @@ export class ScannedLevel {
       },
       close: async () => {
         await iterator.close();
-        countClosedIterator(slots, lastPage);
         if (this.#scans.delete(scan) && this.isIdle) this.#onIdle?.();
+        countClosedIterator(slots, lastPage);
       },
     };
   }
