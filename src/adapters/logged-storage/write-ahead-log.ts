@@ -12,7 +12,7 @@ import { UnreleasedEntries } from './unreleased-entries.js';
  * A generation also ends after this many rows, because a table takes 36 bytes for each row and doubles when it is full.
  * Deletions are so small that the tables of full segments would take over 100 MiB.
  */
-export const ROWS_MAX = 2 ** 18;
+export const ROWS_MAX = 2 ** 17;
 
 export interface WriteAheadLogOptions {
   store: FlushTarget;
