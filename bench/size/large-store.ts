@@ -9,13 +9,13 @@ import type { Measured } from './meter.js';
 
 export const MEMORY_MIB = 512;
 /**
- * The heap's limit, the caches and the allocator that a node has in a container of `MEMORY_MIB`. The young generation
- * keeps its usual size, which is larger than in such a container, so the memory is overstated by about 30 MiB.
+ * The heap, the caches and the allocator that a node has in a container of `MEMORY_MIB`. V8 gives the old generation half
+ * of that memory, and each half of the young one 1 MiB (`Heap::YoungGenerationSizeFromOldGenerationSize`).
  */
 const SMALL_NODE = {
   // As in the Dockerfile.
   environment: { MALLOC_MMAP_THRESHOLD_: '65536' },
-  runtimeArguments: [`--max-old-space-size=${MEMORY_MIB / 2}`],
+  runtimeArguments: [`--max-old-space-size=${MEMORY_MIB / 2}`, '--max-semi-space-size=1'],
   nodeArguments: Object.entries({ fold: 16, customer: 32, store: 32 }).flatMap(([cache, divisor]) => [
     `--${cache}-cache-bytes`,
     `${MEMORY_MIB / divisor}MiB`,
