@@ -25,7 +25,7 @@ import { mappedEvent, withWholeCharacters } from './mapped-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
 import type { NamedMapping } from './ready/index.js';
-import { checkVendorAnswers } from './unknown-consent.js';
+import { checkOwnConsents, checkVendorAnswers } from './unknown-consent.js';
 
 const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';
@@ -48,7 +48,8 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
     return { leftOut: ERASED_BUYER, events: readableEventsOf(scope, chosen) };
   const customerId = customerIdOf(record, chosen);
   if (customerId === '') return { leftOut: NO_CUSTOMER, events: readableEventsOf(scope, chosen) };
-  checkVendorAnswers(record, chosen);
+  if (chosen.vendor === undefined) checkOwnConsents(scope, mapping);
+  else checkVendorAnswers(record, chosen);
   const events = eventsOf(scope, chosen).map((event) => withWholeCharacters(event, record));
   // A list row without events is not left out, because it may refuse every consent.
   const isRowOfList = sales === undefined && isList(mapping);

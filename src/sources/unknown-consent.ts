@@ -4,7 +4,7 @@ import { counted } from '../lib/text/printable.js';
 import { shorten } from '../lib/text/shorten.js';
 import type { Names } from './columns.js';
 import { UNASKED_WORDS } from './customer-list-cells.js';
-import { holds } from './evaluate-mapping.js';
+import { holds, type Scope } from './evaluate-mapping.js';
 import { plainWord, yesOrNo } from './labels-and-booleans.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { Mapping } from './mapping.js';
@@ -25,16 +25,23 @@ export function checkVendorAnswers(record: MappedRecord, { consentWords = {} }: 
   }
 }
 
-/** For a row of an imported list. In a webhook with a user's own mapping, an unlisted answer withdraws nothing. */
-export function checkOwnAnswers(record: MappedRecord, mapping: Mapping): void {
-  for (const { type, when = [] } of mapping.events) {
-    if (type !== 'consent-given') continue;
-    for (const condition of when) {
-      if ('is' in condition) checkWithdrawal(record, mapping, condition.column, condition.is);
-      else if ('isNot' in condition && when.every((each) => holds(each, { record })))
-        checkConsent(record, condition.column, condition.isNot);
-    }
+/** For a row of an imported list. In any other record, an unlisted answer withdraws nothing. */
+export function checkOwnWithdrawals(record: MappedRecord, mapping: Mapping): void {
+  for (const condition of consentConditions(mapping).flat())
+    if ('is' in condition) checkWithdrawal(record, mapping, condition.column, condition.is);
+}
+
+/** For any record of a user's own mapping. */
+export function checkOwnConsents(scope: Scope, mapping: Mapping): void {
+  for (const when of consentConditions(mapping)) {
+    for (const condition of when)
+      if ('isNot' in condition && when.every((each) => holds(each, scope)))
+        checkConsent(scope.record, condition.column, condition.isNot);
   }
+}
+
+function consentConditions({ events }: Mapping) {
+  return events.filter(({ type }) => type === 'consent-given').map(({ when = [] }) => when);
 }
 
 /** Warns if an answer withdraws the consent, although nothing shows that it refuses. */

@@ -354,6 +354,16 @@ it("an answer that a key's own mapping does not list keeps the consent, and gets
   expect(JSON.stringify(await store.shop.admin.writeKeys.warnings('readers'))).not.toContain('consent');
 });
 
+it("an answer that gives a consent only because isNot does not list it gets the key's warning", async () => {
+  const data = { purpose: { value: 'email-marketing' } };
+  const events = [{ type: 'consent-given', key: '{id}', when: [{ column: 'news', isNot: ['left'] }], data }];
+  const mapping = JSON.stringify({ customerId: 'reader', events });
+  await store.shop.connect('assumed', { vendor: 'shopify', mapping }, 'secret');
+  const delivery = signed('shopify', 'readers/update', { id: 1, reader: 'reader-2', news: 'no' }, 'secret');
+  expect((await store.shop.deliver('assumed', delivery)).body.result).toBe('stored');
+  expect(JSON.stringify(await store.shop.admin.writeKeys.warnings('assumed'))).toContain('assumed-consent');
+});
+
 it('a model without events for tags gets the rest of a customer, and a warning', async () => {
   const events = { registered: { schema: z.looseObject({}), fold: () => ({}) } };
   const own = defineAggregate({ type: 'customer', stateVersion: 1, initial: {}, mask: [], events });

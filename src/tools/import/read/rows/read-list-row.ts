@@ -7,7 +7,7 @@ import { evaluateMetadata } from '../../../../sources/evaluate-mapping.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import type { MappedEvent } from '../../../../sources/mapping.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
-import { checkOwnAnswers } from '../../../../sources/unknown-consent.js';
+import { checkOwnWithdrawals } from '../../../../sources/unknown-consent.js';
 import { type AppendIds, followingId } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { RowTraits } from './trait-columns.js';
@@ -20,7 +20,7 @@ export function listAppend(
   customerId: string,
   appends: readonly ImportedAppend[],
 ): ImportedAppend {
-  if (vendor === undefined) checkOwnAnswers(record, mapping);
+  if (vendor === undefined) checkOwnWithdrawals(record, mapping);
   const { aggregate } = mapping;
   const events = appends.flatMap((append) => append.events);
   const appendIds = appends.map(({ appendId }) => appendId);
