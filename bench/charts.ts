@@ -43,7 +43,10 @@ export function drawCharts(report: Report): Chart[] {
   return [
     ...overviewChart(report),
     ...byScenario(comparison.figures).map(throughputChart),
-    ...byScenario(latencies).map(latencyChart),
+    // A single line compares nothing, and its figures are in the table.
+    ...byScenario(latencies)
+      .filter((lines) => lines.length > 1)
+      .map(latencyChart),
     ...growths.map(growthChart),
   ];
 }

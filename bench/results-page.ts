@@ -75,6 +75,7 @@ function compared({ scale, comparison }: Report): string[] {
     '## Compared with other systems',
     '',
     `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
+    'Each append is an order. Of all systems, only Ringfold also keeps an index of the order ids.',
     `Each caller waits for its answer and calls again. Before lookups, every customer is looked up once.`,
     `For each row, the system first warms up ${warmUpText(steady)}. Only the cold row has no warm-up.`,
     `The systems then take turns for ${scale.repetitions} rounds. A turn measures ${durationMs} ms, after ${leadInMs} ms that do not count.`,
@@ -108,12 +109,14 @@ function measured(results: readonly Measurement[]): string[] {
 
 function sized(sizes: readonly SizeFigures[]): string[] {
   if (sizes.length === 0) return [];
-  const commits = [...new Set(sizes.map(({ loadedAt }) => loadedAt))].join(' and ');
+  const commits = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+    new Set(sizes.map(({ loadedAt }) => loadedAt)),
+  );
   return [
     '## Large stores',
     '',
     SIZE_LEGEND,
-    `The stores were loaded with commit ${commits}. [The scenario](scenarios/size.ts) has the method.`,
+    `Each store was loaded with commit ${commits}. [The scenario](scenarios/size.ts) has the method.`,
     '',
     ...sizeTables(sizes).flatMap(({ title, head, rows }) => [
       `### ${title}`,

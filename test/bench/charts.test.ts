@@ -47,6 +47,13 @@ describe('charts of a benchmark', () => {
       expect(chart?.svg, text).toContain(`>${text}<`);
   });
 
+  it('of latency are not drawn for one system at one rate', () => {
+    const latencies = [
+      latencyFigure({ scenario: 'lookups', system: 'Ringfold', how: 'get' }, [aRound(1000)]),
+    ];
+    expect(drawCharts({ ...nothing, latencies })).toEqual([]);
+  });
+
   it('of growth have a line for each curve, and are drawn without a document', () => {
     const points = [1, 10, 100].map((size) => ({ size, value: size * 2 }));
     const growth = { scenario: 'cost of an append', along: 'event size', unit: 'µs' };

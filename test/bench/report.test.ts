@@ -39,6 +39,7 @@ const report: Report = {
     latencyFigure({ scenario: 'lookups', system: 'Ringfold', how: 'get' }, [
       aRound(750, { serversCpuUs: 45 }),
     ]),
+    latencyFigure({ scenario: 'lookups', system: 'Ringfold', how: 'get' }, [aRound(1500)]),
   ],
   growths: [
     {
