@@ -116,5 +116,36 @@ it('gives the consent of the oracle after each statement, link and unlink', () =
       }
     },
   );
-  fc.assert(property, { numRuns: 600 });
+  // One consent ends by a withdrawal, and the other because its source has no answer from a linked customer.
+  const endedInTwoWays: Saying[] = [
+    { customerAt: 0, source: 'shop', word: 'agreed', atMs: 2 },
+    { customerAt: 0, source: 'mailer', word: 'agreed', atMs: 1 },
+    { customerAt: 1, source: 'shop', word: 'still no', atMs: 1 },
+    { customerAt: 2, source: 'shop', word: 'never asked', atMs: 2 },
+  ];
+  fc.assert(property, {
+    numRuns: 600,
+    examples: [
+      [
+        [[0], [1], [2]],
+        [...endedInTwoWays, [[0, 1, 2]]],
+      ],
+    ],
+  });
+});
+
+it('appends nothing for linked customers whose decisions all have their own, distinct times', () => {
+  const anyDecision = fc.record({ customerAt: fc.nat(3), isGiven: fc.boolean() });
+  const property = fc.property(fc.array(anyDecision, { minLength: 3, maxLength: 8 }), (decisions) => {
+    const person = Array.from({ length: 4 }, () => new Profile());
+    for (const [at, { customerAt, isGiven }] of decisions.entries()) {
+      const word = isGiven ? 'agreed' : 'opted out';
+      const statement = statementOf({ customerAt, source: 'shop', word, atMs: 10 * (at + 1) });
+      person[customerAt]!.write(decideConsents(person[customerAt]!, [], statement));
+    }
+    // A repeated decision leaves no event, so the order of the events may differ from that of the decisions.
+    fc.pre(person.flatMap(({ events }) => events).length === decisions.length);
+    expect(restatedConsents(person, () => true, ['news']).flatMap(({ events }) => events)).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 200 });
 });

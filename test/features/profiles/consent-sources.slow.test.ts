@@ -218,6 +218,19 @@ it.for(['before', 'after'])(
   },
 );
 
+it("an old withdrawal keeps its time while a linked customer's later one ends a consent", async () => {
+  const { client } = connected.shop;
+  const [early, agreed, late] = [`early-${number}`, `agreed-${number}`, `late-${number}`];
+  await client.append(early, appended('consent-withdrawn', 1));
+  await client.append(agreed, appended('consent-given', 20));
+  await client.append(late, appended('consent-withdrawn', 25));
+  for (const otherId of [agreed, late]) await client.link(early, otherId);
+  for (const otherId of [late, agreed]) await client.unlink(early, otherId);
+
+  await client.append(early, appended('consent-given', 10));
+  expect((await connected.person(early))!.state!.consents[PURPOSE]).not.toHaveProperty('withdrawnAtMs');
+});
+
 it('a link warns if it lets a plain true override a withdrawal', async () => {
   await report(10, false);
   await report(20, true, { customerId: 'repeater', source: 'app' });

@@ -6,6 +6,7 @@
  * Invariants:
  * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
+ * - A withdrawal is moved only past a yes that it ends without other withdrawals, because its new time outlasts the link.
  */
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -139,20 +140,33 @@ export function restatedConsents<Profile extends StoredProfile>(
   for (const purpose of purposes) {
     const records = profiles.map((profile) => consentRecordOf(profile, purpose));
     const all = records.flatMap(({ answers }) => answers);
+    const unasked = all.filter(({ kind }) => kind === 'unasked');
     const ranked = records.map((record, at) => ({ at, ...placeOf(record, all) }));
-    const overridden: StoredFact[] = [];
+    const overridden: ConsentRecord[] = [];
     for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
       const { fact: known, answers } = records[at]!;
       if (fact.eventAtMs === null) continue;
-      const due = { ...fact, eventAtMs: timeAfter(overridden, fact) ?? fact.eventAtMs };
+      const rivals = overridden.filter(
+        (other) => fact.value || isDefeatedBy(other, [...answers, ...unasked]),
+      );
+      const afterMs = timeAfter(
+        rivals.map((rival) => rival.fact),
+        fact,
+      );
+      const due = { ...fact, eventAtMs: afterMs ?? fact.eventAtMs };
       const isNew = due.value !== known.value || due.eventAtMs !== known.eventAtMs;
-      overridden.push(due);
+      overridden.push({ fact: due, answers });
       if (!isNew || !canRestate(profiles[at]!, due)) continue;
       changes[at]!.facts.push(due);
       Object.assign(changes[at]!.times, consentTimes(profiles[at]!, { fact: due, answers }));
     }
   }
   return changes.map(({ facts, times }) => ({ events: eventsOf(facts), times }));
+}
+
+/** Whether the answers of other customers are enough to end every yes of a record. */
+function isDefeatedBy({ answers }: ConsentRecord, others: readonly Answer[]): boolean {
+  return inForce(answers, [...answers, ...others]).length === 0;
 }
 
 /** Ranks a customer's consent for the person's fold: first a yes that does not count, then a no, then a yes that counts. */
