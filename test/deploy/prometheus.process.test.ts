@@ -23,12 +23,14 @@ const WAIT = { interval: 200 };
 type Labels = Record<string, string>;
 
 /** A healthy node has no series of these metrics, so their definitions stand in. */
-const ONLY_IN_TROUBLE = [NODE_METRICS.lostWebhooks].map(({ name, labels }) => ({
-  __name__: name,
-  job: '',
-  instance: '',
-  ...labels,
-}));
+const ONLY_IN_TROUBLE = [NODE_METRICS.lostWebhooks, NODE_METRICS.retentionHeldSeconds].map(
+  ({ name, labels }) => ({
+    __name__: name,
+    job: '',
+    instance: '',
+    ...labels,
+  }),
+);
 
 interface Dashboard {
   templating: { list: { type: string; query: string }[] };

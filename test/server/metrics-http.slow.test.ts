@@ -20,6 +20,7 @@ import {
   type MetricsServerTimeouts,
   startMetricsServer,
 } from '../../src/server/metrics-server.js';
+import { meter } from '../contract/meter-node.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
@@ -291,10 +292,11 @@ function garbage(prng: Prng): Uint8Array {
 }
 
 describe('a node', () => {
-  it('has a sample of every metric that docs/reference/metrics.md names, from the start', async () => {
+  it('has a sample of every metric that docs/reference/metrics.md names', async () => {
     const intake = [filter({ name: 'all', of: customer, keep: () => true })];
     await using node = await startRealNode({
       intake,
+      aggregates: [meter()],
       trackingListen: '127.0.0.1:0',
       ephemeral: false,
       dataDir: await temporaryDirectory(),
@@ -314,8 +316,15 @@ describe('a node', () => {
     await (await fetch(`${node.trackingUrl}/v1/webhooks/shop`, { method: 'POST', ...deletion })).text();
     await using client = connectClient(node.address);
     await using _consumer = client.consume('mail', () => undefined);
+    // A consumer that fails holds back retention.
+    const options = { from: 'beginning', aggregates: ['meter'], onError: () => undefined } as const;
+    await using _failing = client.consume('billing', options, () => Promise.reject(new Error('it is down')));
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
     await expect.poll(scrape).toContain('consumer="mail"');
+    await expect.poll(scrape).toContain('consumer="billing"');
+    const readings = Array.from({ length: 100 }, () => ({ type: 'measured', data: { value: 1, note: '' } }));
+    for (let count = 0; count < 3; count++) await client.append('ada', readings, { aggregate: 'meter' });
+    await expect.poll(scrape).toContain('aggregate="meter"');
     const shown = parseExposition(await scrape());
     // The metrics of certificates have no samples without TLS.
     const pem = (name: string) => join(import.meta.dirname, `../support/certificates/${name}.pem`);
