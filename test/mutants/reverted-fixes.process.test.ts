@@ -18,7 +18,8 @@ describe('a scenario', () => {
   }
 
   it('passes with other timing', async () => {
-    const names = readdirSync('test/scenarios').filter((name) => name.endsWith('.test.ts'));
+    // A test with processes needs the repository's files, which a bundle cannot find.
+    const names = readdirSync('test/scenarios').filter((name) => /(?<!\.process)\.test\.ts$/.test(name));
     const scenarios = names.map((name) => `test/scenarios/${name}`);
     expect(await errorsOf(scenarios, TIMING_CHANGES)).toEqual([]);
   });
