@@ -83,7 +83,7 @@ class Workload {
     const oracle = this.oracle.copy();
     // A restore would apply a later removal.
     for (let count = 0; count < 3; count++) await this.append(false).then(() => this.check('ordinary'));
-    this.world.jump(5 * DAY_MS);
+    await this.world.jump(5 * DAY_MS);
     await this.world.restore(directory);
     Object.assign(this, { oracle, seen, wereIn });
     await this.checkSegmentsOf();
@@ -103,7 +103,7 @@ class Workload {
     const choice = random.below(100);
     if (choice < 45 || ids.length < 2) return await this.append(choice < 7);
     if (choice < 65) {
-      world.jump((1 + random.below(4)) * DAY_MS);
+      await world.jump((1 + random.below(4)) * DAY_MS);
       return 'ordinary';
     }
     if (choice < 70) return await this.define(random.pick(NAMES));
@@ -200,7 +200,16 @@ class Workload {
       const expected = [...oracle.segments.keys()].filter((name) =>
         oracle.members(name, world.nowMs).flat().includes(id),
       );
-      expect(await this.ask(({ of }) => of(id)), `the segments of ${id}`).toEqual(expected.sort());
+      expect(await this.segmentsOf(id), `the segments of ${id}`).toEqual(expected.sort());
+    }
+  }
+
+  /** While the partition of the definitions has no leader, an answer may use earlier ones, and says so. */
+  private async segmentsOf(customerId: string): Promise<readonly string[]> {
+    for (let attempt = 0; ; attempt++) {
+      expect(attempt, 'answers with stale definitions').toBeLessThan(200);
+      const answer = await this.world.call((store) => store.getPersonSegments({ customerId }, anyCall));
+      if (!answer.hasStaleDefinitions) return answer.names;
     }
   }
 

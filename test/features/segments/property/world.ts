@@ -40,9 +40,13 @@ export class World {
     await this.cluster.settle();
   }
 
-  jump(durationMs: number): void {
+  /** Steps all clocks, and waits, because a node keeps the earlier time until the others have confirmed the step. */
+  async jump(durationMs: number): Promise<void> {
     this.skewMs += durationMs;
-    for (const { clock } of this.running) clock.setSkew(this.skewMs);
+    for (const node of this.cluster.nodes) node.setClock(this.skewMs);
+    await this.cluster.until('all nodes use the new time', () =>
+      this.running.every(({ node, clock }) => node.engine.clock.nowMs() >= Math.floor(clock.nowMs())),
+    );
   }
 
   /** Crashes a node soon, so that it hits a call or its evaluation. The result restarts the node. */
@@ -111,8 +115,7 @@ export class World {
   }
 
   private async start(node: StoryNode): Promise<void> {
-    const started = node.start();
-    node.clock.setSkew(this.skewMs);
-    await this.cluster.run(started);
+    node.setClock(this.skewMs);
+    await this.cluster.run(node.start());
   }
 }
