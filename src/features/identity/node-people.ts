@@ -492,6 +492,11 @@ export class NodePeople implements People {
       links.dropHalves({ customerId, ...state }, context),
       retractContactOf(this.services, { customerId, ...state }, context),
     ]);
+    // A device has no answers from lists, and only those can make another customer's consent count.
+    if (isKnown(state))
+      await Promise.all(
+        state.links.map((half) => this.profiles.restateAfterRemoval(half.customerId, context)),
+      );
   }
 
   /** Whether the cluster's feature level allows reserved aggregates. Below it, no identifiers or links are stored. */

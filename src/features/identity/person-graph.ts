@@ -5,7 +5,7 @@ import { areLinked, type CustomerIdentity, halfOf } from './customer-identities.
 import { CUSTOMER_ID, EMAIL, isAccountKind, PHONE } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
-export function isKnown({ kind }: CustomerIdentity): boolean {
+export function isKnown({ kind }: Pick<CustomerIdentity, 'kind'>): boolean {
   return kind !== 'anonymous';
 }
 

@@ -255,7 +255,6 @@ export class ProfileWriter {
   async weighAppended(appended: AppendedConsents, context: CallContext): Promise<readonly ConsentDoubt[]> {
     const { customerId, isImported, withdrawnAtMs, range } = appended;
     const { streams } = this;
-    const isStated = ({ times }: StoredProfile) => Object.keys(times).length > 0;
     const wanted = streams.wanted(customerId, async (own, reading) => {
       // Read the stored events, because a stage may have changed the request's.
       const mayBeIgnored = isStated(own) && withdrawnAtMs.length > 0;
@@ -272,12 +271,27 @@ export class ProfileWriter {
     const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
     const linked = await this.linkedProfiles(customerId, context);
     const person = linked.length > 0 ? linked : [decision.after];
-    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
-    const ids = person.map((one) => one.customerId);
-    if (purposes.length > 0) await streams.restate(ids, context, isImported, purposes);
+    await this.#endDefeatedConsents(person, context, isImported);
     const doubts = await this.optOuts.applyTo(decision.after, person, isImported, context);
     if (linked.length > 0) await this.optOuts.applyToLinked(linked, isImported, context);
     return doubts;
+  }
+
+  /**
+   * Ends the consents that counted only because of a removed customer's answers. Unlike an unlink, it gives none.
+   * @param customerId a customer that was linked to the removed one
+   */
+  async restateAfterRemoval(customerId: string, context: CallContext): Promise<void> {
+    if (!this.streams.keepsAnswers) return;
+    const { profiledIds } = await this.#parts.personOf({ customerId }, context);
+    const person = await this.streams.readAll(profiledIds.length > 0 ? profiledIds : [customerId], context);
+    await this.#endDefeatedConsents(person, context);
+  }
+
+  async #endDefeatedConsents(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
+    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
+    const ids = person.map(({ customerId }) => customerId);
+    if (purposes.length > 0) await this.streams.restate(ids, context, isImported, purposes);
   }
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
@@ -497,4 +511,8 @@ function withStorableAddress(
 function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
   const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
   return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));
+}
+
+function isStated({ times }: StoredProfile): boolean {
+  return Object.keys(times).length > 0;
 }

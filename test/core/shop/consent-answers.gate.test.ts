@@ -149,3 +149,19 @@ it('appends nothing for linked customers whose decisions all have their own, dis
   });
   fc.assert(property, { numRuns: 200 });
 });
+
+it('keeps a withdrawal in force without another restatement when a linked customer leaves', () => {
+  const sayings: Saying[] = [
+    { customerAt: 0, source: 'shop', word: 'still yes', atMs: 20 },
+    { customerAt: 1, source: 'mailer', word: 'opted out', atMs: 5 },
+    { customerAt: 2, source: 'shop', word: 'never asked', atMs: 10 },
+    { customerAt: 2, source: 'crm', word: 'opted out', atMs: 15 },
+  ];
+  const person = [new Profile(), new Profile(), new Profile()];
+  for (const saying of sayings) {
+    const own = person[saying.customerAt]!;
+    own.write(decideConsents(own, [], statementOf(saying)));
+  }
+  restate(person);
+  expect(isMailed(person.slice(0, 2))).toBe(false);
+});

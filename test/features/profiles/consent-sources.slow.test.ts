@@ -231,6 +231,31 @@ it("an old withdrawal keeps its time while a linked customer's later one ends a 
   expect((await connected.person(early))!.state!.consents[PURPOSE]).not.toHaveProperty('withdrawnAtMs');
 });
 
+it.for([
+  ['counts', true],
+  ['is withdrawn', false],
+] as const)(
+  'a repeated yes that %s loses to an opt-out once the customer with the "never asked" is removed',
+  async ([, counts]) => {
+    const { client } = connected.shop;
+    const [optedOutId, otherEmail] = [`user-${number}`, `other-${email}`];
+    await file(20, 'yes');
+    const rows = `Customer ID,Email,Accepts Email Marketing\n,${otherEmail},not_subscribed\n`;
+    await connected.shop.import(rows, '--identify', '--as-of', day(10));
+    const [buyerId, unaskedId] = [
+      (await connected.idOf({ email }))!,
+      (await connected.idOf({ email: otherEmail }))!,
+    ];
+    await report(5, false, { customerId: optedOutId });
+    if (!counts) await report(15, false, { customerId: unaskedId, source: 'crm' });
+    for (const otherId of [unaskedId, optedOutId]) await client.link(buyerId, otherId);
+    expect(await isMailed()).toBe(counts);
+
+    await client.remove(unaskedId);
+    expect(await isMailed()).toBe(false);
+  },
+);
+
 it('a link warns if it lets a plain true override a withdrawal', async () => {
   await report(10, false);
   await report(20, true, { customerId: 'repeater', source: 'app' });

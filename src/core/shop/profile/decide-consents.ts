@@ -146,8 +146,10 @@ export function restatedConsents<Profile extends StoredProfile>(
     for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
       const { fact: known, answers } = records[at]!;
       if (fact.eventAtMs === null) continue;
+      // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So look with and without them.
       const rivals = overridden.filter(
-        (other) => fact.value || isDefeatedBy(other, [...answers, ...unasked]),
+        (other) =>
+          fact.value || isDefeatedBy(other, answers) || isDefeatedBy(other, [...answers, ...unasked]),
       );
       const afterMs = timeAfter(
         rivals.map((rival) => rival.fact),
