@@ -109,9 +109,8 @@ export class Track {
     const derivedAtIndex = scope.appliedIndex;
     const wasCaughtUp = this.isCaughtUp;
     const cacheUse = this.needsScan ? 'peek' : 'fill';
-    const events = await this.feed.step();
-    // Readers see an append whole or not at all, however many steps it takes.
-    while (isAmidAppend(this.feed.cursor)) events.push(...(await this.feed.step()));
+    const events = await this.readWholeAppends();
+    // A removal may precede later events, and an entry derived at this index would hide it.
     this.putBackAfter(derivedAtIndex, events);
     const newStep = () => new DeriveStep(this.context, this.views, cacheUse);
     const expect: ExpectRows = (hold) => newStep().expectRows(events, hold);
@@ -154,13 +153,26 @@ export class Track {
     this.feed.close();
   }
 
-  /** Leaves later events to the next step. A removal may precede them, and an entry derived at `index` would hide it. */
-  private putBackAfter(index: number, events: FedEvent[]): void {
+  /** Reads one step and the rest of its last append, because readers see an append whole or not at all. */
+  private async readWholeAppends(): Promise<FedEvent[]> {
+    const events = await this.feed.step();
+    const lastIndex = reachedIndex(this.feed.cursor);
+    while (isAmidAppend(this.feed.cursor)) {
+      events.push(...(await this.feed.step()));
+      // With large appends, nearly every step ends inside another one, so reading on would load the whole backlog.
+      if (this.putBackAfter(lastIndex, events)) break;
+    }
+    return events;
+  }
+
+  /** Leaves the events after `index` to the next step, unless they are all that was read. Returns whether it has. */
+  private putBackAfter(index: number, events: FedEvent[]): boolean {
     const isLive = (cursor: Cursor) => cursor.scan === undefined || isAmidAppend(cursor);
     const first = events.findIndex(({ after }) => isLive(after) && reachedIndex(after) > index);
-    if (first < 1) return;
+    if (first < 1) return false;
     this.restartAt(events[first - 1]!.after);
     events.length = first;
+    return true;
   }
 
   /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
