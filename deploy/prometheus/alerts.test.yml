@@ -21,6 +21,8 @@ tests:
       - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="ok"}', values: 0+6000x60 }
       - { series: 'ringfold_calls_total{job="ringfold", instance="a", call="GetPerson", port="grpc", result="NOT_OWNER"}', values: 0+3000x60 }
       - { series: 'ringfold_store_stopped{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_rolled_back_partitions{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_clock_offset_seconds{job="ringfold", instance="a"}', values: 1x60 }
       - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="a"}', values: 0x20 55x20 0x18 }
       - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="a"}', values: 60x60 }
