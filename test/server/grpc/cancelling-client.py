@@ -51,6 +51,12 @@ def one_by_one(channel):
     return calls
 
 
+def end_of(call):
+    """Names a call's status. The message of a success is left out, because it says nothing."""
+    code = call.code()
+    return code.name if code == grpc.StatusCode.OK else f"{code.name} {call.details()}"
+
+
 def burst(channel):
     """Starts 3,000 appends that soon expire, and among them 150 with a long deadline."""
     append = channel.unary_unary(f"{STORE}/Append")
@@ -69,7 +75,7 @@ def main(address, scenario):
     with grpc.insecure_channel(address, [("grpc.enable_http_proxy", 0)]) as channel:
         kept = open_stream(channel)
         calls = {"one-by-one": one_by_one, "burst": burst}[scenario](channel)
-        ends = collections.Counter(f"{call.code().name} {call.details() or ''}".strip() for call in calls)
+        ends = collections.Counter(map(end_of, calls))
         print(json.dumps({"ends": ends, "isStreamOpen": kept.is_active()}))
 
 
