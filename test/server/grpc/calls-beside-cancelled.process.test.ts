@@ -1,4 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -6,12 +7,14 @@ import { reportNotInstalled } from '../../support/not-tested.js';
 import { startRealNode } from '../../support/real-node.js';
 import { TcpProxy } from '../../support/tcp-proxy.js';
 
-const PYTHON = process.env.PYTHON ?? '/usr/bin/python3';
+const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache');
+/** In a burst of expiring calls, Debian's grpcio 1.51 often sends a frame for which Node.js ends the connection. */
+const PYTHON = join(CACHE, 'ringfold/newest-grpcio/bin/python');
 const DELAY_MS = 10;
 
 function lacksGrpcio(): boolean {
   if (spawnSync(PYTHON, ['-c', 'import grpc']).status === 0) return false;
-  reportNotInstalled(`grpc for ${PYTHON} (see clients/python/README.md)`);
+  reportNotInstalled(`grpc for ${PYTHON} (run .ci/install-programs)`);
   return true;
 }
 
