@@ -171,8 +171,9 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       await sql(server.url, "alter user shop password 'changed'");
       await sql(server.url, "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'shop'");
       await waitUntil(() => node.log().includes('Check the password'), 'the error');
+      // The log names the first failed login, and the status follows with the node's next check.
+      await expect.poll(() => status('--json')).toContain('password authentication failed');
       const failing = await status('--json');
-      expect(failing).toContain('password authentication failed');
       const pages = ['metrics', 'readyz'].map(async (page) =>
         (await fetch(`http://${node.metricsAddress}/${page}`)).text(),
       );
