@@ -165,3 +165,16 @@ it('keeps a withdrawal in force without another restatement when a linked custom
   restate(person);
   expect(isMailed(person.slice(0, 2))).toBe(false);
 });
+
+it('moves an older withdrawal if the one that ends a consent cannot be restated', () => {
+  const sayings: Saying[] = [
+    { customerAt: 0, source: 'shop', word: 'opted out', atMs: 90 },
+    { customerAt: 1, source: 'shop', word: 'opted out', atMs: 80 },
+    { customerAt: 2, source: 'shop', word: 'agreed', atMs: 90 },
+  ];
+  const person = sayings.map(() => new Profile());
+  for (const [at, own] of person.entries()) own.write(decideConsents(own, [], statementOf(sayings[at]!)));
+  const changes = restatedConsents(person, (profile) => profile !== person[0], ['news']);
+  for (const [at, change] of changes.entries()) person[at]!.write(change);
+  expect(isMailed(person)).toBe(false);
+});

@@ -6,7 +6,7 @@
  * Invariants:
  * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal is moved only past a yes that it ends without other withdrawals, because its new time outlasts the link.
+ * - A withdrawal is moved only past a yes that it ends or that is the last event, because its new time outlasts the link.
  */
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -142,6 +142,7 @@ export function restatedConsents<Profile extends StoredProfile>(
     const all = records.flatMap(({ answers }) => answers);
     const unasked = all.filter(({ kind }) => kind === 'unasked');
     const ranked = records.map((record, at) => ({ at, ...placeOf(record, all) }));
+    const lastAtMs = Math.max(...records.flatMap(({ fact }) => fact.eventAtMs ?? []));
     const overridden: ConsentRecord[] = [];
     for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
       const { fact: known, answers } = records[at]!;
@@ -149,7 +150,10 @@ export function restatedConsents<Profile extends StoredProfile>(
       // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So look with and without them.
       const rivals = overridden.filter(
         (other) =>
-          fact.value || isDefeatedBy(other, answers) || isDefeatedBy(other, [...answers, ...unasked]),
+          fact.value ||
+          other.fact.eventAtMs! >= lastAtMs ||
+          isDefeatedBy(other, answers) ||
+          isDefeatedBy(other, [...answers, ...unasked]),
       );
       const afterMs = timeAfter(
         rivals.map((rival) => rival.fact),
