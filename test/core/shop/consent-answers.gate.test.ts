@@ -11,7 +11,9 @@ import {
   isConsentRepeat,
   restatedConsents,
 } from '../../../src/core/shop/profile/decide-consents.js';
+import type { StatedTimes } from '../../../src/core/shop/profile/facts.js';
 import { mergedOrder } from '../../../src/features/identity/merge-events.js';
+import { statedTimes } from '../../../src/features/profiles/stated-times.js';
 
 const anySaying = fc.record({
   customerAt: fc.nat(2),
@@ -56,12 +58,16 @@ function fold(events: readonly ProfileEvent[]): CustomerState {
 
 class Profile {
   readonly events: ProfileEvent[] = [];
-  readonly times = {};
+  times: StatedTimes = {};
   state = noCustomer;
 
   write({ events, times }: ProfileChange): void {
     this.events.push(...events);
-    Object.assign(this.times, times);
+    this.times = statedTimes.fold(this.times, {
+      type: 'stated',
+      version: 1,
+      data: times,
+    } as FoldedEvent) as StatedTimes;
     this.state = fold(this.events);
   }
 }
@@ -164,6 +170,47 @@ it('keeps a withdrawal in force without another restatement when a linked custom
   }
   restate(person);
   expect(isMailed(person.slice(0, 2))).toBe(false);
+});
+
+it('gives no new consent if linked customers leave and nothing is restated', () => {
+  const property = fc.property(
+    fc.array(fc.tuple(anySaying, fc.boolean()), { minLength: 3, maxLength: 10 }),
+    (steps) => {
+      const person = [new Profile(), new Profile(), new Profile()];
+      for (const [saying, isLinked] of steps) {
+        const own = person[saying.customerAt]!;
+        own.write(
+          decideConsents(own, isLinked ? person.filter((one) => one !== own) : [], statementOf(saying)),
+        );
+        if (isLinked) restate(person);
+      }
+      restate(person);
+      const said = steps.map(([saying]) => saying);
+      for (const rest of [[0], [1], [2], [0, 1], [0, 2], [1, 2]])
+        if (isMailed(rest.map((at) => person[at]!)))
+          expect(mayMail(said) || mayMail(said.filter(({ customerAt }) => rest.includes(customerAt)))).toBe(
+            true,
+          );
+    },
+  );
+  fc.assert(property, { numRuns: 300 });
+});
+
+it.for([
+  ['a repeated yes loses if later fields fill the profile', 'still yes', 'field', false],
+  ['a real yes wins if later fields fill the profile', 'agreed', 'field', true],
+  ['a repeated yes loses if later answers displace it', 'still yes', 'sms:shop::', false],
+] as const)('against an older withdrawal, %s', ([, word, keyPrefix, counts]) => {
+  const [subscriber, optedOut] = [new Profile(), new Profile()];
+  const say = (own: Profile, saying: Omit<Saying, 'customerAt'>) =>
+    own.write(decideConsents(own, [], statementOf({ customerAt: 0, ...saying })));
+  say(subscriber, { source: 'shop', word, atMs: 50 });
+  const later = Array.from({ length: 600 }, (_, at) => [`${keyPrefix}${at}`, [0, 100]]);
+  subscriber.write({ events: [], times: Object.fromEntries(later) });
+  expect(Object.keys(subscriber.times)).toHaveLength(512);
+  say(optedOut, { source: 'mailer', word: 'opted out', atMs: 20 });
+  restate([subscriber, optedOut]);
+  expect(isMailed([subscriber, optedOut])).toBe(counts);
 });
 
 it('moves an older withdrawal if the one that ends a consent cannot be restated', () => {

@@ -90,13 +90,14 @@ export function consentRecordOf(stored: StoredProfile, purpose: string): Consent
     return { source, account, kind: kind as AnswerKind, atMs };
   });
   const [mark, markedAtMs] = stored.times[markKey] ?? [];
+  const isMarked = markedAtMs === fact.eventAtMs && mark === markOf({ fact, answers });
   // A full `$profile` forgets its oldest answers, so check that one is left to explain the event.
   const isExplained =
-    markedAtMs === fact.eventAtMs &&
-    mark === markOf({ fact, answers }) &&
-    answers.some((answer) => isYes(answer) === fact.value || mark === MARKS.lapsed);
+    isMarked && answers.some((answer) => isYes(answer) === fact.value || mark === MARKS.lapsed);
   if (fact.value === null || isExplained) return { fact, answers };
-  const kind = !fact.value ? 'no' : fact.isStated ? 'plain-yes' : 'yes';
+  // A forgotten yes may have been a repeat, so it must not override a withdrawal.
+  const kindOfYes = isMarked ? 'listed-yes' : fact.isStated ? 'plain-yes' : 'yes';
+  const kind = fact.value ? kindOfYes : 'no';
   // An append without a time also ends a consent that a fast clock has dated in the future.
   const { givenAtMs = fact.statedAtMs } = ownField(stored.state?.consents ?? {}, purpose)!;
   const atMs = Math.max(fact.statedAtMs, givenAtMs);
@@ -127,4 +128,10 @@ function markOf({ fact, answers }: ConsentRecord): number {
 
 function markKeyOf(purpose: string): string {
   return `${hashedKey(purpose)}:`;
+}
+
+/** Returns undefined for a key of `$profile` that is not about a consent. Such a key is a hash, and has no colon. */
+export function consentEntryKind(key: string): 'mark' | 'answer' | undefined {
+  if (!key.includes(':')) return undefined;
+  return key.endsWith(':') ? 'mark' : 'answer';
 }

@@ -199,8 +199,9 @@ function dueFact(
 ): (StoredFact & NewFact) | undefined {
   const unasked = all.filter(({ kind }) => kind === 'unasked');
   const counting = inForce(answers, all);
-  // A yes that only a linked customer's withdrawal defeats stays in its own customer's state.
-  const countingAlone = inForce(answers, [...answers, ...unasked]);
+  // A yes that only a linked customer's withdrawal defeats stays in its own customer's state, unless it needs a linked
+  // customer's `unasked`. That customer may leave together with the withdrawal.
+  const countingAlone = inForce(inForce(answers), [...answers, ...unasked]);
   const grounds = counting.length > 0 ? counting : countingAlone.filter(({ kind }) => kind !== 'listed-yes');
   if (grounds.length > 0) return fact.value ? undefined : factAt(fact, true, latestMs(grounds));
   const withdrawals = answers.filter(isWithdrawal);
