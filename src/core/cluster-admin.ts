@@ -131,7 +131,7 @@ export interface NodeView {
   readonly webhookLosses?: WebhookLosses;
   /** Absent if there are none, or if the node is too old to report them. */
   readonly unfinishedSales?: UnfinishedSales | undefined;
-  /** The same for customers whose appended consent events wait for their check. Each has one mark. */
+  /** The same for customers whose consents wait for the check after an append or a removal. Each has one mark. */
   readonly unfinishedConsents?: UnfinishedSales | undefined;
   /** Absent without TLS, or if the node is too old to report it. */
   readonly tls?: TlsStatus;

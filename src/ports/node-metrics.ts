@@ -62,7 +62,7 @@ export const NODE_METRICS = {
   ),
   unfinishedConsents: gauge(
     'ringfold_unfinished_consents',
-    'Customers in the partitions that this node leads whose appended consent events have long waited for their check. An opt-out may not count yet.',
+    'Customers in the partitions that this node leads whose consents have long waited for a check. An opt-out may not count yet.',
   ),
   memberUp: gauge(
     'ringfold_member_up',

@@ -160,7 +160,7 @@ const UNFINISHED = [
   {
     kind: 'consents_unfinished',
     field: 'unfinishedConsents',
-    text: (count: number) => `appended opt-outs may not count yet for ${counted(count, 'customer')}`,
+    text: (count: number) => `opt-outs may not count yet for ${counted(count, 'customer')}`,
   },
 ] as const;
 

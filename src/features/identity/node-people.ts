@@ -65,7 +65,7 @@ import { isJoined, type JoinOutcome } from './links.js';
 import type { FirstWrite } from './own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
+import { customerIdOf, type LinkedCustomers, type PersonReading, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import {
   endContactLinks,
@@ -107,8 +107,7 @@ export class NodePeople implements People {
     };
     this.profiles = new ProfileWriter({
       ...environment,
-      calls: this.services.readings.calls,
-      catalog,
+      streams: this.services.profiles,
       updates: this.services.updates,
       drops: this.services.drops,
       optOuts: this.services.optOuts,
@@ -130,7 +129,8 @@ export class NodePeople implements People {
     return this.services.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
       reading.readAhead(likelyReads?.());
-      const customers = await this.identitiesOf(customerId, reading);
+      const { person, disproved } = await this.#readPerson(customerId, reading);
+      const { customers } = person;
       const unconfirmedIds = new Set(unconfirmedDeviceIds(customers));
       const confirmed = customers.filter((customer) => !unconfirmedIds.has(customer.customerId));
       const profiledIds = confirmed.length < 2 ? [] : await idsWithProfile(confirmed, reading);
@@ -138,6 +138,9 @@ export class NodePeople implements People {
         customerIds: confirmed.map((customer) => customer.customerId),
         profiledIds,
         lostAddresses: lostAddresses(confirmed),
+        disprovedIds: disproved
+          .flatMap((pair) => pair.map((end) => end.customerId))
+          .filter((id) => !customers.some((customer) => customer.customerId === id)),
       };
     });
   }
@@ -492,11 +495,6 @@ export class NodePeople implements People {
       links.dropHalves({ customerId, ...state }, context),
       retractContactOf(this.services, { customerId, ...state }, context),
     ]);
-    // A device has no answers from lists, and only those can make another customer's consent count.
-    if (isKnown(state))
-      await Promise.all(
-        state.links.map((half) => this.profiles.restateAfterRemoval(half.customerId, context)),
-      );
   }
 
   /** Whether the cluster's feature level allows reserved aggregates. Below it, no identifiers or links are stored. */
@@ -511,8 +509,12 @@ export class NodePeople implements People {
   }
 
   private async identitiesOf(customerId: string, context: CallContext): Promise<readonly CustomerIdentity[]> {
+    return (await this.#readPerson(customerId, context)).person.customers;
+  }
+
+  async #readPerson(customerId: string, context: CallContext): Promise<PersonReading> {
     if (!this.hasLevel) await this.writing(context);
-    return (await readPerson(this.services, customerId, context)).person.customers;
+    return await readPerson(this.services, customerId, context);
   }
 
   private pairOf(

@@ -1,7 +1,8 @@
 /**
  * A fold goes by dates, but the date of a yes may be that of a repeat, and a repeated opt-out has no event. So after a
  * plain write of a dated consent event, the node ends each consent that the sources' answers defeat. It never gives one.
- * It also applies the opt-outs of the customer's addresses, after a consent or a new address.
+ * It also applies the opt-outs of the customer's addresses, after a consent or a new address. A removal gets the same
+ * check, because the removed customer's answers may have made a linked customer's repeated yes count.
  *
  * If that check fails, the node marks the customer before it answers, and the cluster repeats the check. A mark in the
  * write's own entry would need a second entry to clear it, after every such write. So a node that is killed before its
@@ -10,13 +11,14 @@
 import type { CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
+import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import type { IdentityServices } from '../identity/services.js';
 import { isConsentMark, Marks } from '../reports/sale-marks.js';
 import { InnerContext } from '../reserved-streams.js';
 import type { StoredRange, StoredWrite, WriteCheck } from './checked-writes.js';
-import type { ProfileWriter } from './profile-writer.js';
+import type { AppendedConsents, ProfileWriter } from './profile-writer.js';
 import { type PeekState, peekLinks } from './room-check.js';
 import { type FieldWarning, fieldWarning, noticeWarnings } from './warnings.js';
 
@@ -59,9 +61,9 @@ export class ConsentCheck implements WriteCheck {
     if (!this.#profiles.streams.keepsAnswers) return true;
     const hasAnswer = events.some(({ type }) => type === GIVEN || type === WITHDRAWN);
     if (hasAnswer || firstRevision > 0) return false;
-    return (
-      peekLinks(this.#peek, customerId)?.every((link) => link.isAnonymous || isProvisional(link)) === true
-    );
+    const mayDisprove = events.some(mayStateOwnEmail);
+    const links = peekLinks(this.#peek, customerId);
+    return links?.every((link) => link.isAnonymous || (isProvisional(link) && !mayDisprove)) === true;
   }
 
   async run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]> {
@@ -76,18 +78,47 @@ export class ConsentCheck implements WriteCheck {
     );
     const range = { fromRevision: firstRevision, toRevision: lastRevision };
     const mayMeetAnswers = withdrawnAtMs.length > 0 || (!written.beganStream && events.some(isDatedAnswer));
+    const isDue = mayMeetAnswers || this.#mayDisproveLink(written);
+    const appended = { customerId, isImported, withdrawnAtMs, range };
+    return await this.#checkOrMark(appended, context, async (limited) => {
+      // A first import brings a yes for most customers. Without opt-outs by address, none of them needs a read.
+      if (!isDue && !(await this.#profiles.optOuts.mayExist(limited))) return [];
+      return noticeWarnings(await this.#profiles.weighAppended(appended, limited));
+    });
+  }
+
+  /** @param customerId a customer that was linked to the removed one */
+  async afterRemoval(customerId: string, context: CallContext): Promise<void> {
+    if (!this.#profiles.streams.keepsAnswers) return;
+    await this.#checkOrMark(
+      { customerId, isImported: false, withdrawnAtMs: [] },
+      context,
+      async (limited) => {
+        await this.#profiles.weighRemaining(customerId, limited);
+        return [];
+      },
+    );
+  }
+
+  /** An own address can end a provisional link, and a consent may have needed an answer beyond that link. */
+  #mayDisproveLink({ customerId, events }: StoredWrite): boolean {
+    if (!events.some(mayStateOwnEmail)) return false;
+    return peekLinks(this.#peek, customerId)?.every(({ isAnonymous }) => isAnonymous) !== true;
+  }
+
+  async #checkOrMark(
+    { customerId, withdrawnAtMs, isImported }: AppendedConsents & { readonly isImported: boolean },
+    context: CallContext,
+    check: (limited: CallContext) => Promise<FieldWarning[]>,
+  ): Promise<FieldWarning[]> {
     const canMark = this.#marks.areKeptForConsents;
     try {
-      const doubts = await this.#checks.run(async () => {
-        const limited = canMark ? this.#within(CHECK_MS_MAX, context, context.deadlineMs) : context;
-        // A first import brings a yes for most customers. Without opt-outs by address, none of them needs a read.
-        if (!mayMeetAnswers && !(await this.#profiles.optOuts.mayExist(limited))) return [];
-        return await this.#profiles.weighAppended({ customerId, isImported, withdrawnAtMs, range }, limited);
-      });
-      return noticeWarnings(doubts);
+      return await this.#checks.run(() =>
+        check(canMark ? this.#within(CHECK_MS_MAX, context, context.deadlineMs) : context),
+      );
     } catch (thrown) {
       if (!canMark) throw thrown;
-      const mark = this.#marks.create({ kind: 'consents', withdrawnAtMs, isImported });
+      const mark = this.#marks.create({ kind: 'consents', withdrawnAtMs: [...withdrawnAtMs], isImported });
       await this.#marks.add(customerId, mark, this.#within(MARK_MS_MAX, context));
       return fieldWarning('consents-unfinished', ['consents']);
     }
@@ -112,6 +143,11 @@ export class ConsentCheck implements WriteCheck {
       deadlineMs: Math.min(this.#clock.monotonicMs() + durationMs, latestMs),
     });
   }
+}
+
+/** An undated address is only a substitute, such as a sale's contact. */
+function mayStateOwnEmail({ type, occurredAtMs }: ProposedEvent): boolean {
+  return (type === 'registered' || type === 'email-changed') && occurredAtMs !== UNDATED_AT_MS;
 }
 
 function isDatedAnswer({ type, occurredAtMs }: ProposedEvent): boolean {

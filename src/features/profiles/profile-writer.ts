@@ -20,7 +20,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { Identifier } from '../../core/shop/people.js';
-import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
+import { ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
@@ -57,7 +57,7 @@ import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { InheritedOptOuts } from './inherited-opt-outs.js';
-import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
+import { isStated, type ProfileParts, type ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 import { forgetsTimes } from './stated-times.js';
 
@@ -147,9 +147,12 @@ export interface ProfiledPerson {
   readonly profiledIds: readonly string[];
   /** The email addresses that have passed from the person to somebody else. */
   readonly lostAddresses: readonly string[];
+  /** The customers beyond a disproved link whose end is not stored yet. */
+  readonly disprovedIds: readonly string[];
 }
 
-export interface WriterParts extends ProfileParts {
+export interface WriterParts extends Pick<ProfileParts, 'model' | 'updates'> {
+  readonly streams: ProfileStreams;
   readonly clock: Clock;
   readonly drops: LimitDrops;
   readonly optOuts: AddressOptOuts;
@@ -174,7 +177,7 @@ export class ProfileWriter {
   constructor(parts: WriterParts) {
     this.#parts = parts;
     this.#writes = new CustomerLocks(parts.clock);
-    this.streams = new ProfileStreams(parts);
+    this.streams = parts.streams;
     this.optOuts = new InheritedOptOuts(this, parts.optOuts);
   }
 
@@ -269,29 +272,23 @@ export class ProfileWriter {
       return { after, streams: streams.streamsOf(own, { events: [], times }, {}), isImported };
     });
     const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
-    const linked = await this.linkedProfiles(customerId, context);
+    const { profiledIds, disprovedIds } = await this.#parts.personOf({ customerId }, context);
+    const linked = profiledIds.some((id) => id !== customerId)
+      ? await streams.readAll(profiledIds, context)
+      : [];
     const person = linked.length > 0 ? linked : [decision.after];
-    await this.#endDefeatedConsents(person, context, isImported);
+    await streams.endDefeatedConsents(person, context, isImported);
+    for (const id of disprovedIds) await this.weighRemaining(id, context);
     const doubts = await this.optOuts.applyTo(decision.after, person, isImported, context);
     if (linked.length > 0) await this.optOuts.applyToLinked(linked, isImported, context);
     return doubts;
   }
 
-  /**
-   * Ends the consents that counted only because of a removed customer's answers. Unlike an unlink, it gives none.
-   * @param customerId a customer that was linked to the removed one
-   */
-  async restateAfterRemoval(customerId: string, context: CallContext): Promise<void> {
-    if (!this.streams.keepsAnswers) return;
+  /** Ends the consents of a customer's person that counted only because of a former partner's answers. */
+  async weighRemaining(customerId: string, context: CallContext): Promise<void> {
     const { profiledIds } = await this.#parts.personOf({ customerId }, context);
     const person = await this.streams.readAll(profiledIds.length > 0 ? profiledIds : [customerId], context);
-    await this.#endDefeatedConsents(person, context);
-  }
-
-  async #endDefeatedConsents(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
-    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
-    const ids = person.map(({ customerId }) => customerId);
-    if (purposes.length > 0) await this.streams.restate(ids, context, isImported, purposes);
+    await this.streams.endDefeatedConsents(person, context);
   }
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
@@ -511,8 +508,4 @@ function withStorableAddress(
 function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
   const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
   return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));
-}
-
-function isStated({ times }: StoredProfile): boolean {
-  return Object.keys(times).length > 0;
 }

@@ -1,5 +1,5 @@
 /**
- * A mark says that a sale, or the check of appended consents, may have steps left:
+ * A mark says that a sale, or a check of consents, may have steps left:
  * docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. It names no person and holds no payload, so a removal or
  * a redaction elsewhere finds nothing in it.
  */

@@ -1,9 +1,10 @@
-/** Consent events that are appended while a linked customer's partition is down. No sender repeats anything. */
+/** Consent events and removals while a linked customer's partition is down. No sender repeats anything. */
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
+import { InnerContext } from '../../../src/features/reserved-streams.js';
 import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
 import { collect } from '../../support/collect.js';
 import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
@@ -143,6 +144,60 @@ it('removes a customer during the outage, and its mark with it', async () => {
   await shop.node.store.remove({ customerId: up }, shop.context);
   await shop.rest();
   expect(await eventsOf(shop.node.store, up)).toEqual([]);
+});
+
+/** Returns a subscriber whose repeated yes counts only because the shop has listed a linked customer as not subscribed. */
+async function rescuedSubscriber() {
+  const ids = {
+    subscriber: await newSubscriber('up'),
+    unasked: await newUser('up'),
+    optedOut: await newUser('down'),
+  };
+  const statement = {
+    profile: {},
+    consents: [{ purpose: EMAIL, isGiven: false, basis: 'unasked' }],
+    consentSource: { name: 'shopify' },
+    asOfMs: Date.parse(day(3)),
+    isDated: true,
+  } as const;
+  const request = { customerId: ids.unasked, statement, isAccount: false, metadata: {} };
+  await shop.node.features.people.profiles.write(request, new InnerContext(shop.context));
+  await append(ids.optedOut, [no(2)]);
+  for (const otherId of [ids.unasked, ids.optedOut])
+    await shop.node.store.link({ customerId: ids.subscriber, otherId, evidence: '' }, shop.context);
+  expect(await agreedPurposes(ids.subscriber)).toEqual([EMAIL, SMS]);
+  return ids;
+}
+
+it.for([
+  ['a customer', undefined],
+  ['the stream `customer`', 'customer'],
+] as const)(
+  'ends a yes that needed the answers of %s, which is removed during the outage',
+  async ([, aggregateType]) => {
+    const { subscriber, unasked } = await rescuedSubscriber();
+    await shop.takeDown(shop.ordinaryPartition);
+    await shop.node.store.remove(
+      { customerId: unasked, ...(aggregateType && { aggregateType }) },
+      shop.context,
+    );
+    await shop.pass(15_000);
+    await shop.rest();
+    expect(await agreedPurposes(subscriber)).toEqual([SMS]);
+  },
+);
+
+it('answers a removal in time, although the mark for a linked customer is slow', async () => {
+  const { subscriber, unasked } = await rescuedSubscriber();
+  await shop.takeDown(shop.ordinaryPartition);
+  shop.beforeJobWrite = () => shop.pass(3000);
+  const { clock } = shop.cluster;
+  const context = { ...shop.context, deadlineMs: clock.monotonicMs() + 2000 };
+  await shop.node.store.remove({ customerId: unasked, aggregateType: 'customer' }, context);
+  expect(clock.monotonicMs()).toBeLessThan(context.deadlineMs);
+  await shop.pass(5000);
+  await shop.rest();
+  expect(await agreedPurposes(subscriber)).toEqual([SMS]);
 });
 
 it('asks for the event again if the mark cannot be stored either', async () => {
