@@ -14,25 +14,33 @@ describe.runIf(canRunScenes).concurrent('nodes on PostgreSQL', () => {
     'acknowledge nothing whose wait for the standby was cancelled, %s',
     async (route, context) => {
       const scene = await new OutageScene(context).start(route, { server: ['client_min_messages=error'] });
-      await scene.set('synchronous_standby_names', 'gone');
-      await until(
-        async () => (await scene.sessions("wait_event = 'SyncRep'")).length > 0,
-        'a waiting commit',
-      );
-      const appendId = randomUUID();
-      let answerCount = 0;
+      let [customerId, appendId, answerCount] = ['', '', 0];
       const append = () =>
         scene.client
-          .append('ada', { type: 'tagged', data: { tag: 'once' } }, { appendId })
+          .append(customerId, { type: 'tagged', data: { tag: 'once' } }, { appendId })
           .finally(() => answerCount++);
       const cancelWaits = async () => {
         const cancel = "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'";
         return (await scene.operator.query(cancel)).rowCount!;
       };
       const storedCount = async () =>
-        (await scene.operator.query("select from ringfold.events where customer_id = 'ada'")).rowCount;
-      const first = append();
-      await until(async () => (await cancelWaits()) > 0 && (await storedCount()) === 1, 'the visible event');
+        (await scene.operator.query('select from ringfold.events where customer_id = $1', [customerId]))
+          .rowCount;
+      let first: Promise<unknown> | undefined;
+      // A node cannot renew its lease without the standby. If the lease ends before the append is written, begin again.
+      do {
+        await scene.set('synchronous_standby_names', '');
+        await first;
+        [customerId, appendId, answerCount] = [randomUUID(), randomUUID(), 0];
+        await scene.set('synchronous_standby_names', 'gone');
+        await until(
+          async () => (await scene.sessions("wait_event = 'SyncRep'")).length > 0,
+          'a waiting commit',
+        );
+        first = append();
+        for (let round = 0; round < 8 && (await storedCount()) === 0; round++)
+          await until(async () => (await cancelWaits()) > 0, 'a commit');
+      } while ((await storedCount()) === 0);
       const repeated = append();
       for (let round = 0; round < 8; round++)
         await until(async () => (await cancelWaits()) > 0, 'another commit');
