@@ -75,8 +75,12 @@ describe('ringfold cluster', () => {
     expect(await ringfoldJson('get', 'alice', '--address', asked.address)).toMatchObject([
       { status: 'found', state: { tags: ['vip'] } },
     ]);
-    const status = await runRingfold('status', '--control', asked.controlAddress);
-    expect(status).toMatchObject({ exitCode: 7, stdout: expect.stringContaining('only 2 of 3 nodes left') });
+    // The command's finding may be that of the other node, and gossip takes a moment to reach this one.
+    await waitUntil(async () => {
+      const { exitCode, stdout } = await runRingfold('status', '--control', asked.controlAddress);
+      expect(exitCode).toBe(7);
+      return stdout.includes('only 2 of 3 nodes left');
+    }, 'the status with two nodes left');
 
     kill(cluster.child, 'SIGTERM');
     expect((await cluster.ended).exitCode).toBe(0);

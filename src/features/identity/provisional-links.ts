@@ -208,33 +208,17 @@ async function endLink(
   person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<boolean> {
-  const separateProfiles = async () => {
+  const retractContacts = async () => {
     await retractContact(services, sideOf(one, person), other, context);
     await retractContact(services, sideOf(other, person), one, context);
-    await endBorrowedConsents(services, [one, other], person, context);
   };
-  // Do it before the link ends, because a retry finds the other side only through it. Do it again afterwards, because
-  // a concurrent sale or list may have added a contact or a consent.
-  await separateProfiles();
+  // Retract before the link ends, because a retry finds the contacts only through it. Retract again afterwards, because
+  // a concurrent sale may have added one.
+  await retractContacts();
   if (!(await services.links.end(one, other, context))) return false;
-  await separateProfiles();
+  await retractContacts();
   for (const { customerId } of [one, other]) await forgetIfErased(services, customerId, context);
   return true;
-}
-
-/** Ends each consent that counts only because of an answer beyond the link. */
-async function endBorrowedConsents(
-  { profiles }: IdentityServices,
-  pair: Pair,
-  person: readonly CustomerIdentity[],
-  context: CallContext,
-): Promise<void> {
-  if (!profiles.keepsAnswers) return;
-  const staysLinked = (...ends: Pair) => !ends.every((end) => pair.includes(end));
-  for (const end of pair) {
-    const ids = reachableFrom(end, person.filter(isKnown), staysLinked).map(({ customerId }) => customerId);
-    await profiles.endDefeatedConsents(await profiles.readAll(ids, context), context);
-  }
 }
 
 /**

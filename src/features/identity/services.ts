@@ -4,7 +4,6 @@ import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
 import { LimitDrops } from '../limit-drops.js';
 import { Updates } from '../optimistic-updates.js';
-import { ProfileStreams } from '../profiles/profile-streams.js';
 import { Readings, type ReadingsEnvironment } from '../reading/readings.js';
 import { type ReadCopies, ReservedStreams } from '../reserved-streams.js';
 import { AddressOptOuts } from './address-opt-outs.js';
@@ -55,7 +54,6 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
     claims,
     links,
     ownAddresses,
-    profiles: new ProfileStreams({ calls, updates, model, catalog }),
     optOuts: new AddressOptOuts({ streams, hiddenIds, drops, catalog }),
     addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
   };

@@ -1,9 +1,7 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import type { StatedConsent } from '../../../src/core/shop/profile/decide.js';
 import type { NodePeople } from '../../../src/features/identity/node-people.js';
-import { InnerContext } from '../../../src/features/reserved-streams.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
@@ -59,45 +57,6 @@ it.for([
       await end(node.features.people, payer);
       expect([await isApart(), await address()]).toEqual([true, email]);
     }
-  },
-);
-
-it.for([
-  ['identify', 'payer'],
-  ['identify', 'guest'],
-  ['append', 'payer'],
-  ['append', 'guest'],
-  ['release', 'payer'],
-] as const)(
-  "when %s ends a provisional link, the %s's repeated yes no longer counts by the other's answer",
-  async ([how, subscriber]) => {
-    const { node, identify, person, append, change } = await openFeatureNode(builtInModel);
-    const [stripe, contact, email] = ['cus_Bea', 'books@example.com', 'bea@example.com'];
-    const payer = (await identify({ stripe }, { contact })).customerId;
-    const guest = (await person(payer)).ids.find((id) => id !== payer)!;
-    const [subscriberId, otherId] = subscriber === 'payer' ? [payer, guest] : [guest, payer];
-    const state = (
-      customerId: string,
-      name: string,
-      asOfMs: number,
-      answer: Omit<StatedConsent, 'purpose'>,
-    ) => {
-      const consents = [{ purpose: 'news', ...answer }];
-      const statement = { profile: {}, consents, consentSource: { name }, asOfMs, isDated: true };
-      const request = { customerId, statement, isAccount: false, metadata: {} };
-      return node.features.people.profiles.write(request, new InnerContext(anyCall));
-    };
-    const isMailed = async () =>
-      (await person(subscriberId)).state.consents.news!.withdrawnAtMs === undefined;
-    await state(subscriberId, 'mailer', 5000, { isGiven: false });
-    await state(otherId, 'shop', 10_000, { isGiven: false, basis: 'unasked' });
-    await state(subscriberId, 'shop', 20_000, { isGiven: true, basis: 'undated' });
-    expect(await isMailed()).toBe(true);
-
-    if (how === 'identify') await identify({ stripe, email });
-    else if (how === 'append') await append(payer, anEvent('email-changed', { email }));
-    else await change('release', { email: contact });
-    expect([(await person(subscriberId)).ids, await isMailed()]).toEqual([[subscriberId], false]);
   },
 );
 
