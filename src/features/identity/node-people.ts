@@ -47,6 +47,7 @@ import { overfullParts } from '../../core/shop/profile/full-state.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { Catalog } from '../../ports/engine.js';
+import { ConsentMarks } from '../profiles/consent-marks.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
 import { fieldWarning, overfullWarning } from '../profiles/warnings.js';
@@ -91,11 +92,14 @@ export class NodePeople implements People {
   readonly services: IdentityServices;
   readonly histories: PersonHistories;
   readonly profiles: ProfileWriter;
+  readonly consentMarks: ConsentMarks;
   readonly earlyReads: EarlyNameReads;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
-    this.services = identityServices(environment, catalog);
+    this.services = identityServices(environment, catalog, (id, context) =>
+      this.consentMarks.weighRemaining(id, context),
+    );
     this.catalog = catalog;
     this.earlyReads = new EarlyNameReads(this.services);
     this.histories = new PersonHistories(this.services);
@@ -107,7 +111,8 @@ export class NodePeople implements People {
     };
     this.profiles = new ProfileWriter({
       ...environment,
-      streams: this.services.profiles,
+      calls: this.services.readings.calls,
+      catalog,
       updates: this.services.updates,
       drops: this.services.drops,
       optOuts: this.services.optOuts,
@@ -119,6 +124,7 @@ export class NodePeople implements People {
         return isListed || (await isOvertakenAtAddress(this.services, known, context));
       },
     });
+    this.consentMarks = new ConsentMarks(this.profiles, this.services);
   }
 
   /**

@@ -208,15 +208,16 @@ async function endLink(
   person: readonly CustomerIdentity[],
   context: CallContext,
 ): Promise<boolean> {
-  const retractContacts = async () => {
+  const separateProfiles = async () => {
     await retractContact(services, sideOf(one, person), other, context);
     await retractContact(services, sideOf(other, person), one, context);
+    for (const { customerId } of [one, other]) await services.weighRemaining(customerId, context);
   };
-  // Retract before the link ends, because a retry finds the contacts only through it. Retract again afterwards, because
-  // a concurrent sale may have added one.
-  await retractContacts();
+  // Do it before the link ends, because a retry finds the other side only through it. Do it again afterwards, because
+  // a concurrent sale may have added a contact, and because readers follow a link that is not disproved until it ends.
+  await separateProfiles();
   if (!(await services.links.end(one, other, context))) return false;
-  await retractContacts();
+  await separateProfiles();
   for (const { customerId } of [one, other]) await forgetIfErased(services, customerId, context);
   return true;
 }

@@ -1,13 +1,19 @@
 import type { Submitter } from '../../api/call.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { Consistency, CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import { stateOf } from '../../core/model/stored-json.js';
+import { consentEntryKind } from '../../core/shop/profile/consent-answers.js';
+import type { StatedTimes } from '../../core/shop/profile/facts.js';
 import { within } from '../../ports/clock.js';
-import type { ConsentCheck } from '../profiles/appended-consents.js';
+import type { Logger } from '../../ports/logger.js';
+import { statedTimes } from '../profiles/stated-times.js';
 import { InnerContext } from '../reserved-streams.js';
-import { type IdentityState, identity } from './aggregates.js';
+import { identity } from './aggregates.js';
 import type { NodePeople } from './node-people.js';
-import { isKnown } from './person-graph.js';
+
+const UNWEIGHED =
+  "consents were not compared again after a linked customer's removal, so a repeated one may stay until the next report or list";
 
 /**
  * After a customer is removed, also clears its claims on identifiers, and the links to it that other customers store.
@@ -21,7 +27,7 @@ import { isKnown } from './person-graph.js';
 export function withRemovalCleanup(
   local: Pick<CustomerStore, 'get'> & { readonly remove: Submitter<RemoveRequest, RemoveResult> },
   people: NodePeople,
-  consents: Pick<ConsentCheck, 'afterRemoval'>,
+  logger: Logger,
 ): Submitter<RemoveRequest, RemoveResult> {
   return {
     submit(request, context, reply) {
@@ -30,17 +36,21 @@ export function withRemovalCleanup(
       if (!(isWhole || aggregateType === CUSTOMER) || !people.hasLevel)
         return local.remove.submit(request, context, reply);
       const inner = { principal: context.principal, deadlineMs: context.deadlineMs };
-      const lookUp = async (consistency: Consistency) => {
-        const lookup = { customerId, aggregateType: identity.type, consistency, sessionToken: '' };
-        const found = await local.get(lookup, inner);
+      const lookUp = async (type: string, consistency: Consistency) => {
+        const found = await local.get(
+          { customerId, aggregateType: type, consistency, sessionToken: '' },
+          inner,
+        );
         return found.status === 'found' ? found : undefined;
       };
-      // Read the identity twice. The eventual read may miss a write that was just acknowledged, and the linearizable
+      // Read each stream twice. The eventual read may miss a write that was just acknowledged, and the linearizable
       // one may not run until after the removal.
-      const lookups = Promise.all([
-        lookUp('eventual').catch(() => undefined),
-        lookUp('linearizable').catch(() => undefined),
-      ]);
+      const lookUpTwice = (type: string) =>
+        Promise.all([
+          lookUp(type, 'eventual').catch(() => undefined),
+          lookUp(type, 'linearizable').catch(() => undefined),
+        ]);
+      const [lookups, profileLookups] = [lookUpTwice(identity.type), lookUpTwice(statedTimes.type)];
       const forget = async () => {
         const [early, late] = await lookups;
         if (early !== undefined) await people.forget(customerId, stateOf(identity, early), context);
@@ -50,19 +60,27 @@ export function withRemovalCleanup(
           await people.forget(customerId, stateOf(identity, late), context);
       };
       const weighConsents = async () => {
-        const ids = (await lookups).flatMap((found) =>
-          found ? knownPartnerIds(stateOf(identity, found)) : [],
+        const links = (await lookups).flatMap((found) => (found ? stateOf(identity, found).links : []));
+        const isOnlyLink = links.every((half) => half.customerId === links[0]!.customerId);
+        const hasAnswers = (await profileLookups).some(
+          (found) => found && hasConsentAnswers(stateOf(statedTimes, found)),
         );
+        // A customer with several links also takes the answers of one partner away from the others.
+        if (isOnlyLink && !hasAnswers) return;
+        const ids = new Set(links.filter((half) => !half.isAnonymous).map((half) => half.customerId));
         await Promise.all(
-          [...new Set(ids)].map((id) => consents.afterRemoval(id, new InnerContext(context))),
+          [...ids].map((id) => people.consentMarks.weighRemaining(id, new InnerContext(context))),
         );
       };
       const finish = async (result: RemoveResult) => {
         const { clock } = people.services;
         // A node that does not answer must not keep the result from the caller.
         const halfOfTimeLeftMs = (context.deadlineMs - clock.monotonicMs()) / 2;
+        const weighed = weighConsents().catch((thrown) =>
+          logger.warn({ code: RingfoldError.from(thrown).code }, UNWEIGHED),
+        );
         // The removal has succeeded either way. Readers ignore a claim or link that is left, and the next claim clears it.
-        await Promise.allSettled([isWhole && forget(), within(clock, halfOfTimeLeftMs, weighConsents())]);
+        await Promise.allSettled([isWhole && forget(), within(clock, halfOfTimeLeftMs, weighed)]);
         return result;
       };
       local.remove.submit(request, context, {
@@ -73,7 +91,6 @@ export function withRemovalCleanup(
   };
 }
 
-/** Leaves devices out. They have no answers from lists, and only those can make another customer's consent count. */
-function knownPartnerIds(state: IdentityState): string[] {
-  return isKnown(state) ? state.links.filter((half) => !half.isAnonymous).map((half) => half.customerId) : [];
+function hasConsentAnswers(times: StatedTimes): boolean {
+  return Object.keys(times).some((key) => consentEntryKind(key) !== undefined);
 }

@@ -1,3 +1,4 @@
+import type { CallContext } from '../../core/customer-store.js';
 import { newestShape } from '../../core/model/upcast.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
@@ -26,7 +27,12 @@ export interface IdentityEnvironment extends ReadingsEnvironment {
 /** What the calls about people share on one node. */
 export type IdentityServices = ReturnType<typeof identityServices>;
 
-export function identityServices(environment: IdentityEnvironment, catalog: Pick<Catalog, 'featureLevel'>) {
+/** @param weighRemaining as `ConsentMarks.weighRemaining`, which needs these services itself */
+export function identityServices(
+  environment: IdentityEnvironment,
+  catalog: Pick<Catalog, 'featureLevel'>,
+  weighRemaining: (customerId: string, context: CallContext) => Promise<void>,
+) {
   const { readCopies, model, clock, random } = environment;
   const readings = new Readings(environment, catalog);
   const { calls } = readings;
@@ -54,6 +60,7 @@ export function identityServices(environment: IdentityEnvironment, catalog: Pick
     claims,
     links,
     ownAddresses,
+    weighRemaining,
     optOuts: new AddressOptOuts({ streams, hiddenIds, drops, catalog }),
     addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
   };

@@ -8,7 +8,6 @@ import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
-import { defeatedPurposes } from '../../core/shop/profile/appended-answers.js';
 import { isBillingName } from '../../core/shop/profile/billing-names.js';
 import {
   eventsOf,
@@ -276,17 +275,6 @@ export class ProfileStreams {
       return written.size === countBefore ? profiles : undefined;
     });
   }
-
-  /** Ends the consents of a person that none of its answers supports. Unlike `restate`, it gives none. */
-  async endDefeatedConsents(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
-    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
-    const ids = person.map(({ customerId }) => customerId);
-    if (purposes.length > 0) await this.restate(ids, context, isImported, purposes);
-  }
-}
-
-export function isStated({ times }: StoredProfile): boolean {
-  return Object.keys(times).length > 0;
 }
 
 /** Returns the ids of the customers that have a `customer` or a `$profile` stream. */

@@ -20,7 +20,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { Identifier } from '../../core/shop/people.js';
-import { ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
+import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
@@ -57,7 +57,7 @@ import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { InheritedOptOuts } from './inherited-opt-outs.js';
-import { isStated, type ProfileParts, type ProfileStreams, type ReadProfile } from './profile-streams.js';
+import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 import { forgetsTimes } from './stated-times.js';
 
@@ -151,8 +151,7 @@ export interface ProfiledPerson {
   readonly disprovedIds: readonly string[];
 }
 
-export interface WriterParts extends Pick<ProfileParts, 'model' | 'updates'> {
-  readonly streams: ProfileStreams;
+export interface WriterParts extends ProfileParts {
   readonly clock: Clock;
   readonly drops: LimitDrops;
   readonly optOuts: AddressOptOuts;
@@ -177,7 +176,7 @@ export class ProfileWriter {
   constructor(parts: WriterParts) {
     this.#parts = parts;
     this.#writes = new CustomerLocks(parts.clock);
-    this.streams = parts.streams;
+    this.streams = new ProfileStreams(parts);
     this.optOuts = new InheritedOptOuts(this, parts.optOuts);
   }
 
@@ -232,7 +231,10 @@ export class ProfileWriter {
   /** As `ProfileStreams.restate`, for the person of a customer. It returns no profiles if there is only one. */
   async restate(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
     if (!this.streams.keepsTimes) return [];
-    const { customerIds, profiledIds } = await this.#parts.personOf(recipient, context);
+    const { customerIds, profiledIds, disprovedIds } = await this.#parts.personOf(recipient, context);
+    // The statement may have disproved a link, which leaves both sides without the other's answers.
+    if (disprovedIds.length > 0)
+      for (const id of [recipient.customerId, ...disprovedIds]) await this.weighRemaining(id, context);
     // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
     return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
   }
@@ -277,7 +279,7 @@ export class ProfileWriter {
       ? await streams.readAll(profiledIds, context)
       : [];
     const person = linked.length > 0 ? linked : [decision.after];
-    await streams.endDefeatedConsents(person, context, isImported);
+    await this.#endDefeatedConsents(person, context, isImported);
     for (const id of disprovedIds) await this.weighRemaining(id, context);
     const doubts = await this.optOuts.applyTo(decision.after, person, isImported, context);
     if (linked.length > 0) await this.optOuts.applyToLinked(linked, isImported, context);
@@ -286,9 +288,16 @@ export class ProfileWriter {
 
   /** Ends the consents of a customer's person that counted only because of a former partner's answers. */
   async weighRemaining(customerId: string, context: CallContext): Promise<void> {
+    if (!this.streams.keepsAnswers) return;
     const { profiledIds } = await this.#parts.personOf({ customerId }, context);
     const person = await this.streams.readAll(profiledIds.length > 0 ? profiledIds : [customerId], context);
-    await this.streams.endDefeatedConsents(person, context);
+    await this.#endDefeatedConsents(person, context);
+  }
+
+  async #endDefeatedConsents(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
+    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
+    const ids = person.map(({ customerId }) => customerId);
+    if (purposes.length > 0) await this.streams.restate(ids, context, isImported, purposes);
   }
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
@@ -508,4 +517,8 @@ function withStorableAddress(
 function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
   const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
   return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));
+}
+
+function isStated({ times }: StoredProfile): boolean {
+  return Object.keys(times).length > 0;
 }

@@ -5,11 +5,13 @@ import type { StatedTimes } from '../../core/shop/profile/facts.js';
 
 /**
  * @limit shop Fields of a profile whose repeats are remembered. Fields that never had a value are forgotten first.
- * Then the oldest are, and answers about consents last. That is [counted](#counted-drops) as `stated-fields`.
+ * Then the oldest are, which is [counted](#counted-drops) as `stated-fields`. Up to half are reserved for answers about consents.
  */
 const FIELDS_MAX = 512;
+/** No other field displaces this many entries about consents. The other half leaves room for the times of redactions. */
+const CONSENT_ENTRIES_KEPT = FIELDS_MAX / 2;
 
-const PRIORITIES = { withoutValue: 0, withValue: 1, answer: 2, mark: 3 } as const;
+type Entry = [key: string, times: StatedTimes[string]];
 
 /** When each field of a profile was last stated. It holds no values, and is removed with the stream `customer`. */
 export const statedTimes = defineReserved({
@@ -34,13 +36,14 @@ export function forgetsTimes(known: StatedTimes, added: StatedTimes): boolean {
 
 function bounded(times: StatedTimes): StatedTimes {
   if (Object.keys(times).length <= FIELDS_MAX) return times;
-  const ranked = Object.entries(times)
-    .map((entry) => ({ entry, priority: priorityOf(entry), atMs: entry[1][1] }))
-    .sort((one, other) => other.priority - one.priority || other.atMs - one.atMs);
-  return Object.fromEntries(ranked.slice(0, FIELDS_MAX).map(({ entry }) => entry));
+  const entries = Object.entries(times);
+  const ofKind = (kind: 'mark' | 'answer') =>
+    entries.filter(([key]) => consentEntryKind(key) === kind).sort(inOrderOfKeeping);
+  // A consent's mark outlasts its answers, because it shows that they are missing.
+  const kept = new Set([...ofKind('mark'), ...ofKind('answer')].slice(0, CONSENT_ENTRIES_KEPT));
+  return Object.fromEntries([...new Set([...kept, ...entries.sort(inOrderOfKeeping)])].slice(0, FIELDS_MAX));
 }
 
-/** The lowest is forgotten first. A consent's mark outlasts its answers, because it shows that they are missing. */
-function priorityOf([key, [changedAtMs]]: [string, StatedTimes[string]]): number {
-  return PRIORITIES[consentEntryKind(key) ?? (changedAtMs === null ? 'withoutValue' : 'withValue')];
+function inOrderOfKeeping([, one]: Entry, [, other]: Entry): number {
+  return Number(one[0] === null) - Number(other[0] === null) || other[1] - one[1];
 }

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { CallContext, ExpectedRevision, StreamEvents } from '../../core/customer-store.js';
+import type { CallContext, ExpectedRevision, StreamEvents, StreamGuard } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
@@ -15,6 +15,7 @@ import { orderNumber } from '../../core/shop/sales/payment-references.js';
 import { POSSESSIONS } from '../../core/shop/sales/stored-sale.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { uuidText } from '../../lib/uuid/uuid.js';
+import { identity } from '../identity/aggregates.js';
 import type { IdentityServices } from '../identity/services.js';
 import { ANY, STREAM_EXISTS } from '../reserved-streams.js';
 
@@ -145,6 +146,7 @@ export function streamOfMark(added: Mark): StreamEvents {
 
 /** Keeps a mark from bringing a removed customer back. */
 const WHILE_HOLDER_EXISTS = [{ aggregateType: CUSTOMER, expected: STREAM_EXISTS }];
+const WHILE_IDENTITY_EXISTS = [{ aggregateType: identity.type, expected: STREAM_EXISTS }];
 
 /** Reads and writes marks. */
 export class Marks {
@@ -176,9 +178,13 @@ export class Marks {
 
   /** Stores nothing if the customer was removed. */
   async add(customerId: string, data: Mark, context: CallContext): Promise<void> {
-    const guards = data.task.kind === 'account' ? undefined : WHILE_HOLDER_EXISTS;
-    const change = { events: [{ type: 'marked', data }], expected: ANY, guards } as const;
-    await this.#services.streams.append(customerId, saleMarks, change, context);
+    const append = (guards: readonly StreamGuard[] | undefined) => {
+      const change = { events: [{ type: 'marked', data }], expected: ANY, guards } as const;
+      return this.#services.streams.append(customerId, saleMarks, change, context);
+    };
+    const revision = await append(data.task.kind === 'account' ? undefined : WHILE_HOLDER_EXISTS);
+    // A customer without a profile may be the link to those whose consents are meant.
+    if (revision === undefined && isConsentMark(data)) await append(WHILE_IDENTITY_EXISTS);
   }
 
   async clear(customerId: string, marks: readonly Mark[], context: CallContext): Promise<void> {

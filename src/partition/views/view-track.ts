@@ -165,7 +165,7 @@ export class Track {
     return events;
   }
 
-  /** Leaves the events after `index` to the next step, unless they are all that was read. Returns whether it has. */
+  /** Leaves the events after `index` to the next step, unless they are all that was read. Returns whether it left any. */
   private putBackAfter(index: number, events: FedEvent[]): boolean {
     const isLive = (cursor: Cursor) => cursor.scan === undefined || isAmidAppend(cursor);
     const first = events.findIndex(({ after }) => isLive(after) && reachedIndex(after) > index);

@@ -61,7 +61,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
   const removals = new MarkedRemovals({
     local: store,
     peek: services.peek,
-    remove: withRemovalCleanup(store, people, services.consentCheck),
+    remove: withRemovalCleanup(store, people, logger),
     settler,
     services: people.services,
   });

@@ -7,7 +7,7 @@ import { messageForLog } from '../../core/model/failure-for-log.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import { isUnreachable } from '../../features/find-customers-by-index.js';
 import { numbersIndex } from '../../features/identity/vendor-number-lookup.js';
-import type { ConsentCheck } from '../../features/profiles/appended-consents.js';
+import type { ConsentMarks } from '../../features/profiles/consent-marks.js';
 import { type MarksKey, marksIndex, type Subject, saleMarks } from '../../features/reports/sale-marks.js';
 import type { SaleSettler } from '../../features/reports/sale-settler.js';
 import type { BlockedSale } from '../../features/reports/settlement.js';
@@ -63,14 +63,14 @@ export class UnfinishedSalesJob implements Job {
   readonly name = 'sales';
   readonly on = 'leader';
   readonly #settler: SaleSettler;
-  readonly #consents: ConsentCheck;
+  readonly #consents: ConsentMarks;
   readonly #queries: Pick<KeyQueries, 'keysOf'>;
   readonly #catalog: Pick<Catalog, 'featureLevel'>;
   readonly #backlogs = new Set<Backlog>();
 
   constructor(
     settler: SaleSettler,
-    consents: ConsentCheck,
+    consents: ConsentMarks,
     queries: Pick<KeyQueries, 'keysOf'>,
     catalog: Pick<Catalog, 'featureLevel'>,
   ) {

@@ -98,6 +98,7 @@ class Trial {
       random: seededRandom,
     },
     this.catalog,
+    () => Promise.reject(new Error('a reader ends no link')),
   );
   readonly histories = new PersonHistories(this.services);
   readonly random: Prng;

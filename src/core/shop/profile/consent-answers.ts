@@ -130,7 +130,7 @@ function markKeyOf(purpose: string): string {
   return `${hashedKey(purpose)}:`;
 }
 
-/** Returns undefined for a key of `$profile` that is not about a consent. Such a key is a hash, and has no colon. */
+/** Returns undefined for a key of `$profile` that is not about a consent. Keys of other fields are hashes without a colon. */
 export function consentEntryKind(key: string): 'mark' | 'answer' | undefined {
   if (!key.includes(':')) return undefined;
   return key.endsWith(':') ? 'mark' : 'answer';

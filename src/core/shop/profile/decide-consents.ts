@@ -6,7 +6,8 @@
  * Invariants:
  * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal is moved only past a yes that it ends or that is the last event, because its new time outlasts the link.
+ * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if the yes is the
+ *   person's last event.
  */
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -147,7 +148,8 @@ export function restatedConsents<Profile extends StoredProfile>(
     for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
       const { fact: known, answers } = records[at]!;
       if (fact.eventAtMs === null) continue;
-      // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So look with and without them.
+      // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So check both with and
+      // without the `unasked` answers.
       const rivals = overridden.filter(
         (other) =>
           fact.value ||
