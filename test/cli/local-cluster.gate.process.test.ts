@@ -75,7 +75,7 @@ describe('ringfold cluster', () => {
     expect(await ringfoldJson('get', 'alice', '--address', asked.address)).toMatchObject([
       { status: 'found', state: { tags: ['vip'] } },
     ]);
-    // The command's finding may be that of the other node, and gossip takes a moment to reach this one.
+    // The asked node may not have learned of the death yet.
     await waitUntil(async () => {
       const { exitCode, stdout } = await runRingfold('status', '--control', asked.controlAddress);
       expect(exitCode).toBe(7);
