@@ -213,6 +213,14 @@ it.for([
   expect(isMailed([subscriber, optedOut])).toBe(counts);
 });
 
+it('leaves room for a newer field in a profile that is full of answers', () => {
+  const profile = new Profile();
+  const answers = Array.from({ length: 600 }, (_, at) => [`news:shop:${at}:no`, [0, 100]]);
+  profile.write({ events: [], times: Object.fromEntries(answers) });
+  profile.write({ events: [], times: { redaction: [0, 200] } });
+  expect(profile.times.redaction).toEqual([0, 200]);
+});
+
 it('moves an older withdrawal if the one that ends a consent cannot be restated', () => {
   const sayings: Saying[] = [
     { customerAt: 0, source: 'shop', word: 'opted out', atMs: 90 },
