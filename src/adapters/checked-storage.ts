@@ -110,10 +110,6 @@ export class CheckedStorage implements RecoverableStorage {
     return this.#scans.ended;
   }
 
-  get owesCompaction(): boolean {
-    return this.#store.owesCompaction === true;
-  }
-
   get overgrownManifestBytes(): number | undefined {
     return this.#store.overgrownManifestBytes;
   }

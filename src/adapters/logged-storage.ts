@@ -166,10 +166,6 @@ export class LoggedStorage implements Storage, EntryLog {
     return this.#store.scansEnded;
   }
 
-  get owesCompaction(): boolean {
-    return this.#store.owesCompaction === true;
-  }
-
   get overgrownManifestBytes(): number | undefined {
     return this.#store.overgrownManifestBytes;
   }

@@ -364,10 +364,6 @@ export class PartitionScope implements RowReader {
     );
   }
 
-  get owesCompaction(): boolean {
-    return this.copy.storage.owesCompaction === true;
-  }
-
   /** The number of scans begun since the store was opened. */
   get scansBegun(): number {
     return this.copy.storage.scansBegun;

@@ -17,10 +17,11 @@ export interface KeyValueStore {
   scan(range: ByteRange, options?: ScanOptions): RowScan;
   /** A new, empty batch. Rows put into it are not visible before `write`. */
   batch(): WriteBatch;
-  /** Rewrites the ranges so that overwritten and deleted rows are gone from disk when it resolves. */
+  /**
+   * Rewrites the ranges without their overwritten and deleted rows, and deletes the files that are no longer needed. A
+   * file that an open scan reads is left to the first call after that scan.
+   */
   compact(ranges: ByteRanges): Promise<void>;
-  /** Whether a deleted key may still be on disk because of a scan. Call `compact` again after the open scans have ended. */
-  readonly owesCompaction?: boolean;
   /** The range's approximate size on disk, without the latest writes. Absent for a store without a disk. */
   sizeBytes?(range: ByteRange): Promise<number>;
   /** The size of LevelDB's MANIFEST, while it is past its bound and the store cannot be reopened to shrink it. */

@@ -28,15 +28,13 @@ export interface PartitionStorage {
   scan(range: ByteRange, options?: ScanOptions): RowScan;
   /** The number of scans begun since the store was opened. */
   readonly scansBegun: number;
-  /** The number of scans before the oldest open one. `compact` keeps the rows that an open scan can see. */
+  /** The number of scans before the oldest open one. An open scan keeps the files that `compact` has replaced. */
   readonly scansEnded: number;
   /**
    * Gets the overwritten and deleted rows of the ranges off the disk, and all of them out of the write-ahead log.
    * @param skipsLog for rows that an earlier call has cleared from the log. Each clearing flushes and zeroes all of it.
    */
   compact(ranges: ByteRanges, skipsLog?: boolean): Promise<void>;
-  /** As KeyValueStore.owesCompaction. */
-  readonly owesCompaction?: boolean;
 }
 
 /**

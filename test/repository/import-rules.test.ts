@@ -92,6 +92,8 @@ describe('the import rules', () => {
     ['server/service.ts', "import { Level } from '../adapters/level.js'", 'server may import from service,'],
     ['server/service.ts', "import { ClassicLevel } from 'classic-level'", 'server may use @grpc/grpc-js,'],
     ['client/connect.ts', "import { ClassicLevel } from 'classic-level'", 'client has no native code in it'],
+    ['adapters/level.ts', "import { ClassicLevel } from 'classic-level'", 'native-level.ts uses LevelDB'],
+    ['wiring/recovery.ts', "import { ClassicLevel } from 'classic-level'", 'native-level.ts uses LevelDB'],
     ['client/connect.ts', "import { status } from '../server/status.js'", 'client may import from api,'],
     [
       'cli/program.ts',
@@ -138,7 +140,7 @@ describe('the import rules', () => {
     ['core/shop/vendors.ts', 'Object.keys(data); isObject(data); // Object(data)'],
     ['service/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],
     ['codec/rows.ts', "import { ringfold } from './generated/messages.js';"],
-    ['adapters/level.ts', "import { ClassicLevel } from 'classic-level';"],
+    ['adapters/leveldb/native-level.ts', "import { ClassicLevel } from 'classic-level';"],
     ['service/shop/shop.ts', "import '../../features/sale-event.js'; import '../node.js';"],
     ['main.ts', "import { startNode } from './embedded.js';"],
     ['main.ts', "import { Loop } from './service/loop.js'; import pino from 'pino';"],

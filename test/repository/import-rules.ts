@@ -92,6 +92,9 @@ const TABLE_OF_CALLS = /^api\/([a-z-]+-)?calls\.ts$/;
 
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
+/** It releases LevelDB's snapshots. An iterator from any other file would keep one, and could bring old rows back. */
+const LEVELDB_FILE = 'adapters/leveldb/native-level.ts';
+
 const TIME_AND_CHANCE = [
   'performance',
   'setTimeout',
@@ -226,11 +229,11 @@ function brokenByImport(path: string, { specifier, line }: FoundImport): string[
     const broken = brokenByTarget(path, layer, specifier, targetOf(path, specifier));
     return broken === undefined ? [] : complain(broken);
   }
-  if (COMPOSITION_ROOTS.includes(layer)) return [];
   const rule = LAYER_RULES[layer];
-  if (rule === undefined) return [];
-  const broken = brokenByPackage(layer, rule, specifier);
-  return broken === undefined ? [] : complain(broken);
+  const broken = rule && brokenByPackage(layer, rule, specifier);
+  if (broken !== undefined) return complain(broken);
+  const isLevelDb = /^classic-level($|\/)/.test(specifier);
+  return isLevelDb && path !== LEVELDB_FILE ? complain(`only src/${LEVELDB_FILE} uses LevelDB`) : [];
 }
 
 function brokenByTarget(path: string, layer: string, specifier: string, target: string): string | undefined {

@@ -18,6 +18,7 @@ export const LAWS: Files = {
     'adapters/storage/logged-storage',
     'adapters/storage/manifest-bound',
     'adapters/storage/scrubbed-keys',
+    'adapters/storage/snapshots',
     'adapters/storage/verify-files',
     'engines/raft/recovery/rescue',
   ],

@@ -188,3 +188,13 @@ export async function filesHolding(directory: string, secrets: readonly string[]
   }
   return holding;
 }
+
+/** The keys that end one table and begin another of the same level. LevelDB 1.20 can lose their newer versions. */
+export async function splitKeysOf(directory: string): Promise<string[]> {
+  const tables = (await liveTablesOf(directory)).filter(({ level }) => level > 0);
+  const continues = (table: LiveTable) => (other: LiveTable) =>
+    other !== table && other.level === table.level && Buffer.compare(other.keys.last, table.keys.first) === 0;
+  return tables
+    .filter((table) => tables.some(continues(table)))
+    .map(({ keys }) => Buffer.from(keys.first).toString('latin1'));
+}

@@ -38,7 +38,6 @@ export interface LevelDatabase extends BatchTarget {
   /** Any write that the compaction makes must go through the gate. */
   compact?(ranges: readonly ByteRange[]): Promise<void>;
   sizeBytes?(range: ByteRange): Promise<number>;
-  readonly owesCompaction?: boolean;
   readonly overgrownManifestBytes?: number | undefined;
   /** Called before each write, which waits for the returned promise. */
   untilWriteIsSafe?(): Promise<void>;
@@ -85,10 +84,6 @@ export class LevelStore<Database extends LevelDatabase> implements KeyValueStore
 
   close(): Promise<void> {
     return this.#lifecycle.close();
-  }
-
-  get owesCompaction(): boolean {
-    return this.#lifecycle.resourceIfOpen?.database.owesCompaction === true;
   }
 
   get overgrownManifestBytes(): number | undefined {
@@ -144,7 +139,7 @@ export class LevelStore<Database extends LevelDatabase> implements KeyValueStore
  */
 const PAGE_SIZE_BYTES_MAX = 256 * 1024;
 
-/** One scan over an abstract-level iterator, which holds a snapshot from its creation. */
+/** One scan over an abstract-level iterator, which sees the rows as they were at its creation. */
 class LevelScan implements RowScan {
   readonly #iterator: RowIterator;
   readonly #toStoreError: (thrown: unknown) => StoreError;

@@ -1,25 +1,24 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
 import { StoreError } from '../../ports/key-value-store.js';
 import type { WriteGate } from '../level/write-gate.js';
 import { Compactions } from './compaction.js';
 import { KeyScrubber } from './key-scrubber.js';
 import type { LevelDbSettings } from './leveldb-options.js';
-import { type NativeLevel, ScannedLevel } from './scanned-level.js';
+import { NativeLevel } from './native-level.js';
 import { manifestName } from './verify/file-names.js';
 import { type LiveFiles, ManifestReader } from './verify/manifest.js';
 
 /** LevelDB from one open to the next close, with the MANIFEST that it has begun. Its calls must not overlap. */
 export class LevelDbInstance {
-  readonly level: ScannedLevel;
+  readonly level: NativeLevel;
   readonly compactions: Compactions;
   readonly #manifest: ManifestReader;
   readonly #scrubber: KeyScrubber;
   #manifestBytesAtOpen = 0;
 
-  private constructor(database: NativeLevel, manifestPath: string, gate: WriteGate) {
-    this.level = new ScannedLevel(database);
+  private constructor(level: NativeLevel, manifestPath: string, gate: WriteGate) {
+    this.level = level;
     this.compactions = new Compactions(this.level, gate, () => this.liveFiles());
     this.#scrubber = new KeyScrubber(manifestPath);
     this.#manifest = new ManifestReader(manifestPath, (edit) => this.#scrubber.record(edit));
@@ -27,25 +26,22 @@ export class LevelDbInstance {
 
   static async open(settings: LevelDbSettings, gate: WriteGate): Promise<LevelDbInstance> {
     const { directory } = settings;
-    const database: NativeLevel = new ClassicLevel(directory, {
-      keyEncoding: 'view',
-      valueEncoding: 'view',
+    const level = await NativeLevel.open(directory, {
       writeBufferSize: settings.writeBufferSizeBytes,
       cacheSize: settings.cacheSizeBytes,
       maxOpenFiles: settings.openFilesMax,
       maxFileSize: settings.tableSizeBytesMax,
     });
-    await database.open();
     try {
       const name = manifestName(await readFile(join(directory, 'CURRENT'), 'latin1'));
       if (name === undefined) throw new StoreError('damaged', 'CURRENT names no MANIFEST');
-      const instance = new LevelDbInstance(database, join(directory, name), gate);
+      const instance = new LevelDbInstance(level, join(directory, name), gate);
       // A crash, or an earlier version, may have left keys behind.
       await instance.scrub();
       instance.#manifestBytesAtOpen = await instance.manifestBytes();
       return instance;
     } catch (thrown) {
-      await database.close();
+      await level.close();
       throw thrown;
     }
   }

@@ -7,7 +7,7 @@ import type { LevelDatabase, RowIterator, RowIteratorOptions } from '../level/le
 import type { WriteGate } from '../level/write-gate.js';
 import { LevelDbInstance } from './leveldb-instance.js';
 import type { LevelDbSettings } from './leveldb-options.js';
-import type { ScannedLevel } from './scanned-level.js';
+import type { NativeLevel } from './native-level.js';
 import { StandIn } from './stand-in.js';
 
 /** MANIFEST grows by less than 1 KB for each batch, so its size is checked only this often. */
@@ -31,15 +31,10 @@ export class ReopeningLevelDb implements LevelDatabase {
   readonly #turns = new Semaphore(1);
   #instance: LevelDbInstance;
   /** The instance's database, or the stand-in. */
-  #reader: ScannedLevel;
+  #reader: NativeLevel;
   #standIn: StandIn | undefined;
   /** The compaction that waits for its turn. Further calls add their ranges to it. */
   #next: { ranges: ByteRange[]; done: Promise<void> } | undefined;
-  /**
-   * Work that earlier compactions have left until some scans end: ranges to compact again, or just files to delete. The
-   * next compaction after those scans does it.
-   */
-  #owed: { ranges: readonly ByteRange[]; isDue: () => boolean }[] = [];
   #writeCount = 0;
 
   private constructor(settings: LevelDbSettings, gate: WriteGate, instance: LevelDbInstance) {
@@ -54,18 +49,14 @@ export class ReopeningLevelDb implements LevelDatabase {
     try {
       await new StandIn(settings.directory).remove();
     } catch (thrown) {
-      await instance.level.database.close();
+      await instance.level.close();
       throw thrown;
     }
     return new ReopeningLevelDb(settings, gate, instance);
   }
 
-  get owesCompaction(): boolean {
-    return this.#owed.length > 0;
-  }
-
   getSync(key: Uint8Array): Uint8Array | undefined {
-    return this.#reader.database.getSync(key);
+    return this.#reader.getSync(key);
   }
 
   preload(keys: Uint8Array[]): Promise<void> {
@@ -76,8 +67,8 @@ export class ReopeningLevelDb implements LevelDatabase {
     return this.#reader.iterator(options);
   }
 
-  sizeBytes({ start, end }: ByteRange): Promise<number> {
-    return this.#reader.database.approximateSize(start, end);
+  sizeBytes(range: ByteRange): Promise<number> {
+    return this.#reader.sizeBytes(range);
   }
 
   /** Call it inside the gate. */
@@ -85,7 +76,7 @@ export class ReopeningLevelDb implements LevelDatabase {
     // A compaction ends with a check of its own. The gate keeps a failure that matters, and fails the next write.
     if (++this.#writeCount % WRITES_PER_CHECK === 0 && this.#turns.isIdle)
       this.#turns.run(() => this.#boundManifest()).catch(() => undefined);
-    return this.#instance.level.database.batch();
+    return this.#instance.level.batch();
   }
 
   untilWriteIsSafe(): Promise<void> {
@@ -104,7 +95,7 @@ export class ReopeningLevelDb implements LevelDatabase {
   /** Call it after the gate is closed. A compaction then fails at its next step. */
   async close(): Promise<void> {
     try {
-      await this.#instance.level.database.close();
+      await this.#instance.level.close();
     } finally {
       // If this fails, the next open removes the stand-in.
       await this.#turns.run(async () => await this.#standIn?.remove()).catch(() => undefined);
@@ -117,17 +108,8 @@ export class ReopeningLevelDb implements LevelDatabase {
     // After a failed write or reopen, this fails with the same error.
     await this.#gate.run(async () => undefined);
     await this.#removeIdleStandIn();
-    const { compactions, level } = this.#instance;
-    const due = this.#owed.filter(({ isDue }) => isDue());
-    const repeated = due.flatMap((owed) => owed.ranges);
-    const left = await compactions.compact(ranges.concat(repeated));
-    // A scan may hold on to the tables that the repeat has replaced, so their files are owed next.
-    const isOwed = left.length > 0 || repeated.length > 0;
-    const isDue = level.watchOpenScans();
+    await this.#instance.compactions.compact(ranges);
     await this.#instance.scrub();
-    this.#owed = this.#owed
-      .filter((owed) => !due.includes(owed))
-      .concat(isOwed ? [{ ranges: left, isDue }] : []);
     await this.#boundManifest();
   }
 
@@ -179,12 +161,12 @@ export class ReopeningLevelDb implements LevelDatabase {
   }
 
   /** If LevelDB does not open again, reads stay with the stand-in, as they go on after any failed write. */
-  async #reopenBehind(standIn: ScannedLevel): Promise<void> {
+  async #reopenBehind(standIn: NativeLevel): Promise<void> {
     const { level } = this.#instance;
     this.#reader = standIn;
     await Promise.race([level.untilIdle(), sleep(SCAN_WAIT_MS_MAX, undefined, { ref: false })]);
     if (level.isIdle) {
-      await level.database.close();
+      await level.close();
       this.#instance = await LevelDbInstance.open(this.#settings, this.#gate);
     }
     this.#reader = this.#instance.level;

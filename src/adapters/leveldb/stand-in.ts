@@ -1,7 +1,6 @@
 import { link, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
-import { type NativeLevel, ScannedLevel } from './scanned-level.js';
+import { NativeLevel } from './native-level.js';
 import { dataFiles } from './verify/file-names.js';
 import type { LiveFiles } from './verify/manifest.js';
 import { writeManifest } from './write-manifest.js';
@@ -19,7 +18,7 @@ export class StandIn {
   readonly #store: string;
   readonly #directory: string;
   readonly #linked = new Set<number>();
-  #level: ScannedLevel | undefined;
+  #level: NativeLevel | undefined;
   #removal: Promise<void> | undefined;
 
   constructor(store: string) {
@@ -45,16 +44,12 @@ export class StandIn {
   }
 
   /** Opens it on linked tables. It has none of the rows that are still in the store's memory. */
-  async open(live: LiveFiles): Promise<ScannedLevel> {
+  async open(live: LiveFiles): Promise<NativeLevel> {
     await writeManifest(this.#directory, live);
-    const database: NativeLevel = new ClassicLevel(this.#directory, {
-      keyEncoding: 'view',
-      valueEncoding: 'view',
+    this.#level = await NativeLevel.open(this.#directory, {
       createIfMissing: false,
       maxOpenFiles: OPEN_FILES_MAX,
     });
-    await database.open();
-    this.#level = new ScannedLevel(database);
     return this.#level;
   }
 
@@ -67,7 +62,7 @@ export class StandIn {
 
   /** Closes it and deletes its directory, also one that a crash has left. The links would keep erased rows on disk. */
   remove(): Promise<void> {
-    this.#removal ??= Promise.resolve(this.#level?.database.close())
+    this.#removal ??= Promise.resolve(this.#level?.close())
       .then(() => rm(this.#directory, { recursive: true, force: true }))
       .catch((thrown) => {
         this.#removal = undefined;

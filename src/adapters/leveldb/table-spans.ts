@@ -54,16 +54,12 @@ export function overlaps({ keys }: LiveTable, { start, end }: ByteRange): boolea
 }
 
 /** Returns the part of a range that lies within the bounds of a table that overlaps it. */
-export function partIn(table: LiveTable, { start, end }: ByteRange): ByteRange {
-  const bounds = boundsOf(table);
+export function partIn({ keys }: LiveTable, { start, end }: ByteRange): ByteRange {
+  const afterLast = Buffer.concat([keys.last, Buffer.of(0)]);
   return {
-    start: isAtMost(start, bounds.start) ? bounds.start : start,
-    end: isAtMost(end, bounds.end) ? end : bounds.end,
+    start: isAtMost(start, keys.first) ? keys.first : start,
+    end: isAtMost(end, afterLast) ? end : afterLast,
   };
-}
-
-export function boundsOf({ keys }: LiveTable): ByteRange {
-  return { start: keys.first, end: Buffer.concat([keys.last, Buffer.of(0)]) };
 }
 
 export function isEmpty({ start, end }: ByteRange): boolean {

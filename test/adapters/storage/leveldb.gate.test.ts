@@ -7,7 +7,7 @@ import { toStoreError } from '../../../src/adapters/level/level-errors.js';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import { AssertionError } from '../../../src/lib/assert.js';
 import { StoreError } from '../../../src/ports/key-value-store.js';
-import { bytes, scanTexts, write } from '../../support/rows.js';
+import { bytes, drain, scanTexts, write } from '../../support/rows.js';
 import { seededPrng } from '../../support/seeds.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -118,7 +118,7 @@ describe('compaction', () => {
     await store.close();
   });
 
-  test('leaves nothing in the tables that a compaction made while a scan could see the rows', async () => {
+  test('keeps the files of a scan that can see the rows, and deletes them with the next call after it', async () => {
     const { store, directory } = await opened();
     const random = seededPrng(1);
     const secrets = Array.from({ length: 40 }, (_, at) => `m${at}-customer`);
@@ -130,10 +130,9 @@ describe('compaction', () => {
     const scan = store.scan(RANGE);
     await write(store, Object.fromEntries(secrets.map((secret) => [secret, undefined])));
     await store.compact(RANGE);
-    await scan.close();
+    expect(await filesHolding(directory, SECRET)).not.toEqual([]);
+    expect(await drain(scan)).toHaveLength(2 * secrets.length);
     await store.compact([]);
-    expect((await filesHolding(directory, SECRET)).length).toBeGreaterThan(2);
-    await store.compact(secrets.map((secret) => ({ start: bytes(secret), end: bytes(`${secret}a`) })));
     expect(await filesHolding(directory, SECRET)).toEqual([]);
     expect(await scanTexts(store, RANGE)).toHaveLength(secrets.length);
     await store.close();
@@ -148,10 +147,8 @@ describe('compaction', () => {
       await write(store, { [`m-${SECRET}`]: undefined });
       const scan = store.scan({ start: bytes('a'), end: bytes('b') });
       await store.compact(RANGE);
-      expect(store.owesCompaction).toBe(!staysOne);
       await scan.close();
-      do await store.compact([]);
-      while (store.owesCompaction);
+      await store.compact([]);
       expect(await filesHolding(directory, SECRET)).toEqual([]);
       await store.close();
     },

@@ -30,42 +30,27 @@ beforeEach(() => {
 describe('rows that were deleted', () => {
   it('leave the files at once when nobody reads: the files that were replaced go last', async () => {
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
+    expect(compacted).toEqual([1, 2, 0xff]);
   });
 
-  it('stay while a scan is open that began before the deletions had left the write-ahead log', async () => {
-    begunMeanwhile = 1;
-    expect(await clearing.goOn(storage, going)).toBe(false);
-    expect(compacted).toEqual([0xff]);
-  });
-
-  it('stay while a scan is open that had begun before, and no longer', async () => {
+  it('stay while a scan is open that began before the compaction ended, and no longer', async () => {
     storage.scansEnded = 6;
-    expect(await clearing.goOn(storage, going)).toBe(false);
-    expect(compacted).toEqual([0xff]);
-    storage.scansBegun = 9;
-    storage.scansEnded = 7;
     begunMeanwhile = 1;
     expect(await clearing.goOn(storage, going)).toBe(false);
-    expect(compacted).toEqual([0xff, 1, 2]);
-    // Two of them have begun during the compaction, and may have files open that are needed by nobody else.
-    storage.scansEnded = 10;
+    expect(compacted).toEqual([1, 2]);
+    // Two scans have begun during the compaction, and may have files open that nobody else needs.
+    storage.scansBegun = 12;
+    storage.scansEnded = 8;
     expect(await clearing.goOn(storage, going)).toBe(false);
-    storage.scansEnded = 11;
+    storage.scansEnded = 9;
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
+    expect(compacted).toEqual([1, 2, 0xff]);
   });
 
-  it('stay while the store owes a compaction', async () => {
-    expect(await clearing.goOn({ ...storage, owesCompaction: true }, going)).toBe(false);
-    expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([0xff, 1, 2, 0xff, 0xff]);
-  });
-
-  it('are compacted by the next call if the first one was stopped', async () => {
+  it('leave with the next call if the first one was stopped', async () => {
     expect(await clearing.goOn(storage, () => true)).toBe(false);
-    expect(compacted).toEqual([0xff]);
+    expect(compacted).toEqual([1, 2]);
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
+    expect(compacted).toEqual([1, 2, 0xff]);
   });
 });

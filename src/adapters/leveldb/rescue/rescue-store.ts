@@ -8,8 +8,8 @@
 
 import { link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
 import { writeDurably } from '../../../lib/system/directories.js';
+import { NativeLevel } from '../native-level.js';
 import { dataFiles } from '../verify/file-names.js';
 import { type Finding, isReadFailure } from '../verify/finding.js';
 import type { LiveTable } from '../verify/manifest.js';
@@ -62,7 +62,7 @@ export async function rescueStore(from: string, to: string): Promise<RescuedStor
       tables.set(number, { ...known, sizeBytes: rescued.length });
   }
   if (live === undefined && files.tables.size + files.logs.size > 0) {
-    await ClassicLevel.repair(to);
+    await NativeLevel.relistTables(to);
     // The repair puts unusable files here. The original store still has all of them.
     await rm(join(to, 'lost'), { recursive: true, force: true });
     return { findings, isRepaired: true };

@@ -107,10 +107,6 @@ export class StorageSupervisor implements Storage {
     return this.current.scansEnded;
   }
 
-  get owesCompaction(): boolean {
-    return this.current.owesCompaction === true;
-  }
-
   get overgrownManifestBytes(): number | undefined {
     return this.current.overgrownManifestBytes;
   }
