@@ -106,7 +106,7 @@ class DirectoryRecovery {
 
   private async recoverCopy(): Promise<RecoveryReport> {
     const { acceptLoss, forceNewCluster = false, signal, logger = pinoLogger() } = this.options;
-    const { findings, isRepaired } = await rescueStore(this.layout.store, this.layout.recovering);
+    const { findings, isRelisted } = await rescueStore(this.layout.store, this.layout.recovering);
     for (const { file, offset, what } of findings)
       this.log.damage(`store/${file}`, offset === 0 ? what : `${what}, at byte ${offset}`);
     const damaged = [...new Set(findings.map(({ file }) => file))];
@@ -132,7 +132,7 @@ class DirectoryRecovery {
         random: systemRandom,
         digest: sha256Digest,
       });
-      if (acceptLoss && isRepaired) await storage.compact(ALL_ROWS);
+      if (acceptLoss && isRelisted) await storage.compact(ALL_ROWS);
       return report;
     } finally {
       await storage.close();

@@ -19,6 +19,7 @@ export const GUARANTEES: Guards = {
     ['adapters/storage/syncs', 'syncs the log before it answers an append'],
     ['adapters/storage/syncs', 'syncs LevelDB before it overwrites'],
     ['adapters/storage/write-ahead-log', 'serves the appends that only its log has'],
+    ['adapters/storage/storage-against-map', 'the real storage agrees with a map'],
     ['engines/raft/commit/power-loss', 'lose nothing that was acknowledged'],
     ['engines/raft/cluster/old-copies', 'elects nobody with a node that lacks acknowledged writes'],
     ['engines/postgres/tenures', 'is not acknowledged unless it is stored'],
@@ -105,6 +106,7 @@ export const OTHER_PROMISES: Guards = {
   'The stores, backups and programs of earlier releases keep working': [
     ['compat/first-release-stores', 'is served as it was'],
     ['compat/import-after-upgrade', 'files that commit 4faa682 has imported'],
+    ['compat/split-keys', 'has every row right after a start'],
     ['compat/fourth-release', "testReleasedShop('fourth')"],
     ['compat/fifth-release', "testReleasedShop('fifth')"],
     ['compat/sixth-release', "testReleasedShop('sixth')"],

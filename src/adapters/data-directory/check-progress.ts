@@ -1,5 +1,6 @@
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
+import type { RepairListener } from '../leveldb/repair/repair-store.js';
 import type { CheckProgress } from '../leveldb/verify-files.js';
 
 const INTERVAL_MS = 2000;
@@ -13,5 +14,18 @@ export function loggedProgress(logger: Logger, clock: Pick<Clock, 'monotonicMs'>
     loggedAtMs = nowMs;
     const percent = Math.floor((100 * checkedBytes) / totalBytes);
     logger.info({ checkedBytes, totalBytes }, `checking the store's ${part}: ${percent} %`);
+  };
+}
+
+/** Logs the progress of the checks before a start, and what the repair has found. */
+export function loggedCheck(logger: Logger, clock: Pick<Clock, 'monotonicMs'>, root: string): RepairListener {
+  return {
+    onProgress: loggedProgress(logger, clock),
+    onOutdatedRows: (rowCount) =>
+      logger.warn(
+        { rowCount },
+        'an earlier release has read outdated rows from this store. They are repaired, but it may have ' +
+          `overwritten events: stop the node, and run \`ringfold recover --data-dir ${root}\``,
+      ),
   };
 }

@@ -19,11 +19,12 @@ import { openError } from '../checked-storage/storage-errors.js';
 import { CheckedStorage } from '../checked-storage.js';
 import { toStoreError } from '../level/level-errors.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
-import { type CheckProgress, verifyFiles } from '../leveldb/verify-files.js';
+import type { RepairListener } from '../leveldb/repair/repair-store.js';
+import { verifyFiles } from '../leveldb/verify-files.js';
 import { shrinkManifest } from '../leveldb/write-manifest.js';
 import { LoggedStorage } from '../logged-storage.js';
 import { systemClock } from '../system-clock.js';
-import { loggedProgress } from './check-progress.js';
+import { loggedCheck } from './check-progress.js';
 import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
@@ -73,7 +74,7 @@ export async function openDataDirectory(
   logger?: Logger,
 ): Promise<OpenDataDirectory> {
   try {
-    return await open(root, storeCacheBytes, logger && loggedProgress(logger, systemClock));
+    return await open(root, storeCacheBytes, logger && loggedCheck(logger, systemClock, root));
   } catch (thrown) {
     throw directoryError(root, thrown);
   }
@@ -82,7 +83,7 @@ export async function openDataDirectory(
 async function open(
   root: string,
   storeCacheBytes: number,
-  onProgress?: CheckProgress,
+  listener?: RepairListener,
 ): Promise<OpenDataDirectory> {
   const layout = layoutOf(root);
   await ensureIdentity(layout);
@@ -90,13 +91,13 @@ async function open(
   try {
     await finishStoreReplacement(layout, Date.now());
     await refuseSuspect(layout);
-    await shrinkManifest(layout.store, onProgress);
-    const [damage] = await verifyFiles(layout.store, onProgress);
+    await shrinkManifest(layout.store, listener?.onProgress);
+    const [damage] = await verifyFiles(layout.store, listener?.onProgress);
     // Any damage prevents the open. An open LevelDB merges tables by itself, and a damaged block makes it abort the
     // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
-    const openStore = () => openStorage(layout, storeCacheBytes);
+    const openStore = () => openStorage(layout, storeCacheBytes, listener);
     const markSuspect = (reason: string) =>
       writeDurably(layout.suspectFile, `${JSON.stringify({ reason })}\n`);
     const hasRoom = () => hasRoomToReopen(layout.store);
@@ -120,8 +121,12 @@ async function open(
   }
 }
 
-async function openStorage({ store, root }: DataDirectoryLayout, cacheSizeBytes: number): Promise<Storage> {
-  const backend = new LevelDbStore({ directory: store, cacheSizeBytes });
+async function openStorage(
+  { store, root }: DataDirectoryLayout,
+  cacheSizeBytes: number,
+  repairListener?: RepairListener,
+): Promise<Storage> {
+  const backend = new LevelDbStore({ directory: store, cacheSizeBytes, repairListener });
   const { unmergedSizeBytesMax } = backend;
   const checked = await CheckedStorage.open(backend, { unmergedSizeBytesMax });
   if (checked.suspicion !== undefined) {

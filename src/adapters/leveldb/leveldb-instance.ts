@@ -6,6 +6,7 @@ import { Compactions } from './compaction.js';
 import { KeyScrubber } from './key-scrubber.js';
 import type { LevelDbSettings } from './leveldb-options.js';
 import { NativeLevel } from './native-level.js';
+import { markRepaired } from './repair/repair-mark.js';
 import { manifestName } from './verify/file-names.js';
 import { type LiveFiles, ManifestReader } from './verify/manifest.js';
 
@@ -24,6 +25,7 @@ export class LevelDbInstance {
     this.#manifest = new ManifestReader(manifestPath, (edit) => this.#scrubber.record(edit));
   }
 
+  /** The store must be repaired, because this marks it so. */
   static async open(settings: LevelDbSettings, gate: WriteGate): Promise<LevelDbInstance> {
     const { directory } = settings;
     const level = await NativeLevel.open(directory, {
@@ -36,6 +38,7 @@ export class LevelDbInstance {
       const name = manifestName(await readFile(join(directory, 'CURRENT'), 'latin1'));
       if (name === undefined) throw new StoreError('damaged', 'CURRENT names no MANIFEST');
       const instance = new LevelDbInstance(level, join(directory, name), gate);
+      await markRepaired(directory);
       // A crash, or an earlier version, may have left keys behind.
       await instance.scrub();
       instance.#manifestBytesAtOpen = await instance.manifestBytes();

@@ -1,3 +1,5 @@
+import type { RepairListener } from './repair/repair-store.js';
+
 /** How LevelDB is set up. Every size is in bytes. */
 export interface LevelDbOptions {
   /** Where the files are. Created, with its parents, when it does not exist. */
@@ -15,9 +17,10 @@ export interface LevelDbOptions {
   tableSizeBytesMax?: number;
   /** LevelDB is reopened when MANIFEST has twice its first size, and this much more. */
   manifestGrowthBytesMax?: number;
+  repairListener?: RepairListener | undefined;
 }
 
-export type LevelDbSettings = Readonly<Required<LevelDbOptions>>;
+export type LevelDbSettings = Readonly<Required<Omit<LevelDbOptions, 'repairListener'>>>;
 
 const MIB = 1024 * 1024;
 

@@ -22,7 +22,11 @@ import { verifyTables } from './verify/verify-tables.js';
 export type { Finding, KeySpan } from './verify/finding.js';
 
 /** Is called after each record or file that was checked. */
-export type CheckProgress = (part: 'MANIFEST' | 'tables', checkedBytes: number, totalBytes: number) => void;
+export type CheckProgress = (
+  part: 'MANIFEST' | 'tables' | 'rows',
+  checkedBytes: number,
+  totalBytes: number,
+) => void;
 
 /**
  * Checks all of LevelDB's files in a directory that no store has open. LevelDB itself checks no block when it reads,

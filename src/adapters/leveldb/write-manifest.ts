@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { batchesOf } from '../../lib/async/batches.js';
 import { writeDurably } from '../../lib/system/directories.js';
 import { logOf, varint } from './encodings.js';
+import { isMarkedRepaired, markRepaired } from './repair/repair-mark.js';
 import { fileNumberAfter } from './verify/file-names.js';
 import { type LiveFiles, TAG } from './verify/manifest.js';
 import { type CheckProgress, namesIn, readLiveFiles } from './verify-files.js';
@@ -23,7 +24,10 @@ export async function shrinkManifest(directory: string, onProgress?: CheckProgre
   const files = await Promise.all(names.map((name) => stat(join(directory, name))));
   if (files.every(({ size }) => size <= REPLAYED_SIZE_BYTES_MAX)) return;
   const live = await readLiveFiles(directory, onProgress);
-  if (live !== undefined && !('what' in live)) await writeManifest(directory, live);
+  if (live === undefined || 'what' in live) return;
+  const wasRepaired = await isMarkedRepaired(directory);
+  await writeManifest(directory, live);
+  if (wasRepaired) await markRepaired(directory);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** LevelDB 1.20 can bring old rows back if a snapshot is open during writes (src/adapters/leveldb/native-level.ts). */
 import { ClassicLevel } from 'classic-level';
 import { expect, onTestFinished, test } from 'vitest';
+import type { LevelDbOptions } from '../../../src/adapters/leveldb/leveldb-options.js';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import { NativeLevel } from '../../../src/adapters/leveldb/native-level.js';
 import { Prng } from '../../../src/lib/numbers/prng.js';
@@ -22,12 +23,12 @@ interface Rows {
 }
 
 /** A value begins with its round, and cannot be compressed. */
-function valueOf(round: number): Buffer {
+function rowOf(round: number): Buffer {
   return Buffer.concat([Buffer.of(round), Prng.seeded(round).bytes(30_000)]);
 }
 
 async function overwriteAndDelete(rows: Rows): Promise<void> {
-  for (let round = 1; round <= ROUND_COUNT; round++) await rows.write(KEYS, valueOf(round));
+  for (let round = 1; round <= ROUND_COUNT; round++) await rows.write(KEYS, rowOf(round));
   await rows.write(DELETED);
   await rows.compact('a', 'z');
 }
@@ -35,14 +36,16 @@ async function overwriteAndDelete(rows: Rows): Promise<void> {
 /** A new row between two others makes LevelDB rewrite one table without its neighbours. */
 async function rewriteSingleTables(rows: Rows): Promise<void> {
   for (const key of DELETED) {
-    await rows.write([`${key}-new`], valueOf(0));
+    await rows.write([`${key}-new`], rowOf(0));
     await rows.compact(`${key}-new`, `${key}-nex`);
   }
 }
 
-async function filledStore(): Promise<Rows & { store: LevelDbStore; directory: string }> {
+async function filledStore(
+  sizes: Partial<LevelDbOptions> = SMALL_LEVELDB,
+): Promise<Rows & { store: LevelDbStore; directory: string }> {
   const directory = await temporaryDirectory();
-  const store = new LevelDbStore({ directory, ...SMALL_LEVELDB });
+  const store = new LevelDbStore({ directory, ...sizes });
   await store.open();
   onTestFinished(() => store.close());
   const write: Rows['write'] = (keys, value) => {
@@ -53,7 +56,7 @@ async function filledStore(): Promise<Rows & { store: LevelDbStore; directory: s
     }
     return batch.write();
   };
-  await write(KEYS, valueOf(0));
+  await write(KEYS, rowOf(0));
   return {
     store,
     directory,
@@ -72,7 +75,7 @@ test('classic-level alone brings deleted rows back, so the store still has to re
       database.batch(keys.map((key) => (value ? { type: 'put', key, value } : { type: 'del', key }))),
     compact: (from, to) => database.compactRange(from, to),
   };
-  await rows.write(KEYS, valueOf(0));
+  await rows.write(KEYS, rowOf(0));
   const iterator = database.iterator();
   await overwriteAndDelete(rows);
   await iterator.close();
@@ -110,7 +113,7 @@ test('a preload that begins during a manual compaction keeps no old version of a
   const level = await NativeLevel.open(directory, { maxFileSize: SMALL_LEVELDB.tableSizeBytesMax });
   onTestFinished(() => level.close());
   const write = (round: number) =>
-    KEYS.reduce((batch, key) => batch.put(bytes(key), valueOf(round)), level.batch()).write();
+    KEYS.reduce((batch, key) => batch.put(bytes(key), rowOf(round)), level.batch()).write();
   const sizeAfter = async (compaction: Promise<void>) => {
     await compaction;
     return (await liveTablesOf(directory)).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -127,13 +130,17 @@ test('a preload that begins during a manual compaction keeps no old version of a
 });
 
 test('a compaction beside writes that wait for room does not report a full disk', async () => {
-  const { write, compact } = await filledStore();
+  // With a small buffer, the writes would cause the flush that they drop.
+  const { store, write } = await filledStore({});
+  // Each merge of level 0 rewrites these rows. The flushes pile up there meanwhile, and LevelDB delays the writes.
+  const keys = Array.from({ length: 300 }, (_, at) => `row-${at}`);
+  for (const round of [1, 2]) await write(keys, rowOf(round)).then(() => store.compact([]));
   let isWriting = true;
   const writing = (async () => {
-    while (isWriting) await write(KEYS.slice(0, 13), valueOf(1));
+    while (isWriting) await write(['a', 'z'], Buffer.of(1));
   })();
   try {
-    for (let count = 0; count < 25; count++) await expect(compact('a', 'b')).resolves.toBeUndefined();
+    for (let count = 0; count < 100; count++) await expect(store.compact([])).resolves.toBeUndefined();
   } finally {
     isWriting = false;
     await writing;

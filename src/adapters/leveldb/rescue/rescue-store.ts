@@ -10,6 +10,7 @@ import { link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeDurably } from '../../../lib/system/directories.js';
 import { NativeLevel } from '../native-level.js';
+import { isMarkedRepaired, markRepaired } from '../repair/repair-mark.js';
 import { dataFiles } from '../verify/file-names.js';
 import { type Finding, isReadFailure } from '../verify/finding.js';
 import type { LiveTable } from '../verify/manifest.js';
@@ -23,7 +24,7 @@ export interface RescuedStore {
   /** What is damaged in the store. */
   findings: readonly Finding[];
   /** LevelDB's repair listed the tables, so `compact` must run before any lookup by key. */
-  isRepaired: boolean;
+  isRelisted: boolean;
 }
 
 /**
@@ -65,10 +66,13 @@ export async function rescueStore(from: string, to: string): Promise<RescuedStor
     await NativeLevel.relistTables(to);
     // The repair puts unusable files here. The original store still has all of them.
     await rm(join(to, 'lost'), { recursive: true, force: true });
-    return { findings, isRepaired: true };
+    return { findings, isRelisted: true };
   }
-  if (live !== undefined) await writeManifest(to, { ...live, tables });
-  return { findings, isRepaired: false };
+  if (live !== undefined) {
+    await writeManifest(to, { ...live, tables });
+    if (await isMarkedRepaired(from)) await markRepaired(to);
+  }
+  return { findings, isRelisted: false };
 }
 
 /** Returns undefined for an unreadable file, so that the rescue continues without it. */

@@ -81,7 +81,7 @@ function problemsOf(
  * A batch begins with its first row's sequence number (8 bytes) and its row count (4 bytes). See LevelDB's
  * db/write_batch.cc.
  */
-const BATCH_HEADER_SIZE_BYTES = 12;
+export const BATCH_HEADER_SIZE_BYTES = 12;
 
 /** What a write-ahead file holds, as far as it was read. */
 interface WriteAheadLog {

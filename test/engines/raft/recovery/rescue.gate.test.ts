@@ -109,8 +109,8 @@ describe('a write-ahead file', () => {
 describe('a store', () => {
   it('that is intact has the same rows', async () => {
     const directory = await filledLevelDb(2, 400);
-    const { to, isRepaired } = await rescue(directory);
-    expect(isRepaired).toBe(false);
+    const { to, isRelisted } = await rescue(directory);
+    expect(isRelisted).toBe(false);
     expect(await verifyFiles(to)).toEqual([]);
     expect(await rowsDigest(to)).toBe(await rowsDigest(directory));
   });
@@ -119,8 +119,8 @@ describe('a store', () => {
     const directory = await filledLevelDb(3, 400);
     const expected = await rowsDigest(await copyOfDirectory(directory));
     await rm(join(directory, 'CURRENT'));
-    const { to, isRepaired } = await rescue(directory);
-    expect(isRepaired).toBe(true);
+    const { to, isRelisted } = await rescue(directory);
+    expect(isRelisted).toBe(true);
     expect(await rowsDigest(to)).toBe(expected);
   });
 
@@ -133,13 +133,13 @@ describe('a store', () => {
       await damageSomewhere(directory, random);
       const findings = await verifyFiles(directory);
       const before = await digestsOf(directory);
-      const { to, isRepaired } = await rescue(directory);
+      const { to, isRelisted } = await rescue(directory);
       const rows = await rowsOf(to);
       expect(await verifyFiles(to)).toEqual([]);
       expect(await digestsOf(directory)).toEqual(before);
       expect(rows.map(([key]) => key)).toEqual(rows.map(([key]) => key).sort(byteOrder));
       expect(rows.every(([, value]) => value.startsWith('{"value":'))).toBe(true);
-      if (isRepaired || findings.some(({ keys }) => keys === undefined)) continue;
+      if (isRelisted || findings.some(({ keys }) => keys === undefined)) continue;
       const found = new Map(rows);
       const isDamaged = (key: string) =>
         findings.some(
@@ -175,9 +175,9 @@ describe('a store', () => {
   });
 });
 
-async function rescue(directory: string): Promise<{ to: string; isRepaired: boolean }> {
+async function rescue(directory: string): Promise<{ to: string; isRelisted: boolean }> {
   const to = await temporaryDirectory();
-  return { to, isRepaired: (await rescueStore(directory, to)).isRepaired };
+  return { to, isRelisted: (await rescueStore(directory, to)).isRelisted };
 }
 
 async function rowsOf(directory: string): Promise<[string, string][]> {
