@@ -58,6 +58,8 @@ export interface LoggedStorageOptions {
   clock?: Clock;
   /** For a store on a disk. */
   slowReads?: SlowReadsOptions | undefined;
+  /** Called before each write. It throws if a restart would not find the write, which stops the storage. */
+  checkFiles?: () => void;
 }
 
 export interface OpenedLoggedStorage {
@@ -72,6 +74,7 @@ export class LoggedStorage implements Storage, EntryLog {
   readonly #logOptions: WriteAheadLogOptions;
   readonly #newLogId: () => number;
   readonly #slowReads: SlowReads | undefined;
+  readonly #checkFiles: (() => void) | undefined;
   #log: WriteAheadLog | undefined;
   /** The last write in the queue, for which the next one must wait. It never rejects. */
   #turn: Promise<unknown> | undefined;
@@ -93,6 +96,7 @@ export class LoggedStorage implements Storage, EntryLog {
       segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES,
     };
     this.#newLogId = options.newLogId;
+    this.#checkFiles = options.checkFiles;
     this.#slowReads = options.slowReads && new SlowReads(options.slowReads, (key) => this.#isInMemory(key));
     this.#log = found && new WriteAheadLog(this.#logOptions, found);
   }
@@ -206,7 +210,7 @@ export class LoggedStorage implements Storage, EntryLog {
       await this.#erase(this.#log);
     if (this.#closing !== undefined) throw closedError();
     try {
-      this.#refuseAfterFailure();
+      this.#checkWritable();
       await this.#store.compact(ranges);
     } catch (thrown) {
       throw this.#stop(thrown);
@@ -269,7 +273,7 @@ export class LoggedStorage implements Storage, EntryLog {
     if (this.#closing !== undefined) throw closedError();
     const { store } = this.#logOptions;
     try {
-      this.#refuseAfterFailure();
+      this.#checkWritable();
       const batch = store.batch();
       for (const { key, value } of rows) batch.put(key, value);
       await store.commit(batch);
@@ -334,7 +338,7 @@ export class LoggedStorage implements Storage, EntryLog {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const run = async () => {
       try {
-        this.#refuseAfterFailure();
+        this.#checkWritable();
         return await write();
       } catch (thrown) {
         throw this.#stop(thrown);
@@ -355,7 +359,8 @@ export class LoggedStorage implements Storage, EntryLog {
     return this.#failure;
   }
 
-  #refuseAfterFailure(): void {
+  #checkWritable(): void {
+    this.#checkFiles?.();
     const failure = this.#failure ?? this.#log?.failure;
     if (failure !== undefined) throw failure;
   }

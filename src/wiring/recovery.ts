@@ -72,6 +72,13 @@ async function recoverLocked(options: Options): Promise<RecoveryReport> {
   }
 }
 
+function missingStore({ root, store }: DataDirectoryLayout): RingfoldError {
+  const message =
+    `${store} is missing, so there is nothing to recover. Put it back, and run this command again. ` +
+    `If it is gone, delete ${root}, and then replace the node or restore a backup`;
+  return new RingfoldError('DATA_DIRECTORY_UNSUPPORTED', message, { details: { directory: root } });
+}
+
 /** One recovery of a locked directory. */
 class DirectoryRecovery {
   private readonly layout: DataDirectoryLayout;
@@ -90,8 +97,11 @@ class DirectoryRecovery {
 
   async run(): Promise<RecoveryReport> {
     try {
-      if (!(await exists(this.layout.store))) return NO_STORE_YET;
       const suspicion = await readOrUndefined(this.layout.suspectFile);
+      if (!(await exists(this.layout.store))) {
+        if (suspicion === undefined) return NO_STORE_YET;
+        throw missingStore(this.layout);
+      }
       if (suspicion !== undefined)
         this.log.warning('suspect.json', `the disk failed while the node was running: ${suspicion.trim()}`);
       const report = await this.recoverCopy();

@@ -141,6 +141,9 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   const onFatal = async (error: RingfoldError): Promise<void> => {
     if (servers !== undefined) setServing(servers, false);
     await backend.recordFailure?.(error);
+    // A node without peers goes on after losing its files. It may hold the last copy of them, and whatever restarts it
+    // would begin an empty store in their place.
+    if (error.details.lostPath !== undefined && servers !== undefined && !hasPeers()) return;
     hasFailed(error);
     if (error.code !== 'NODE_REMOVED') return;
     // A node that the cluster has removed stops itself, even when it is embedded in another program.
@@ -161,11 +164,12 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   };
   const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
   const { node } = opened;
+  const hasPeers = () =>
+    node.record?.members.some(({ nodeId, status }) => nodeId !== node.nodeId && status !== 'removed') ??
+    config.join.length > 0;
   security.tls?.start(logger, {
     host: parseHostPort(advertisedAddress(config, options.addresses.peer))!.host,
-    exist: () =>
-      node.record?.members.some(({ nodeId, status }) => nodeId !== node.nodeId && status !== 'removed') ??
-      config.join.length > 0,
+    exist: hasPeers,
   });
   const running = await startServers(node, options);
   servers = running;

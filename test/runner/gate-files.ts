@@ -80,6 +80,7 @@ export const FURTHER_GUARDS: Files = {
     'adapters/storage/flush-in-steps',
     'adapters/storage/segment-change-crashes',
     'engines/raft/commit/disk-faults',
+    'engines/raft/commit/lost-directory',
     'engines/raft/recovery/in-process-recovery',
     'engines/raft/recovery/raft-rows',
     'engines/raft/recovery/segments',

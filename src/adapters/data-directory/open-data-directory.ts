@@ -27,6 +27,7 @@ import { systemClock } from '../system-clock.js';
 import { loggedCheck } from './check-progress.js';
 import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
+import { HeldFiles } from './held-files.js';
 import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
 import { finishStoreReplacement } from './replace-store.js';
@@ -40,6 +41,8 @@ export interface OpenDataDirectory {
   hasRoom: () => Promise<boolean>;
   /** The free space on the store's disk. Absent for a store in memory. */
   freeBytes?: () => number;
+  /** Throws STORAGE_FAILED if the store's files are no longer in their place. Absent for a store in memory. */
+  checkFiles?: () => void;
   /** Records a disk failure, so that the next start does not trust the store. */
   markSuspect: (reason: string) => Promise<void>;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
@@ -97,13 +100,14 @@ async function open(
     // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
-    const openStore = () => openStorage(layout, storeCacheBytes, listener);
+    const held = new HeldFiles(root);
+    const openStore = () => openStorage(layout, storeCacheBytes, held, listener);
     const markSuspect = (reason: string) =>
       writeDurably(layout.suspectFile, `${JSON.stringify({ reason })}\n`);
     const hasRoom = () => hasRoomToReopen(layout.store);
     const freeBytes = () => freeBytesOf(layout.root);
     const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
-    return {
+    return guarded(held, {
       storage: await openStore(),
       reopen: () =>
         shrinkManifest(layout.store).then(openStore, (thrown) =>
@@ -114,7 +118,7 @@ async function open(
       markSuspect,
       keepOlderSoftwareOut,
       release,
-    };
+    });
   } catch (error) {
     await release();
     throw error;
@@ -124,6 +128,7 @@ async function open(
 async function openStorage(
   { store, root }: DataDirectoryLayout,
   cacheSizeBytes: number,
+  held: HeldFiles,
   repairListener?: RepairListener,
 ): Promise<Storage> {
   const backend = new LevelDbStore({ directory: store, cacheSizeBytes, repairListener });
@@ -133,9 +138,13 @@ async function openStorage(
     await checked.storage.close();
     throw untrusted(root, checked.suspicion);
   }
+  held.use(store);
+  // LevelDB keeps this file open. It stands for the store until the write-ahead log is in use.
+  held.use(join(store, 'LOCK'));
   const newLogId = () => randomBytes(4).readUInt32BE();
-  const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store), {
+  const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store, held), {
     newLogId,
+    checkFiles: () => held.checkCurrent(),
     clock: systemClock,
     slowReads: {
       clock: systemClock,
@@ -145,6 +154,25 @@ async function openStorage(
   });
   if (logged.suspicion !== undefined) throw untrusted(root, logged.suspicion);
   return logged.storage;
+}
+
+/** Keeps a node that has lost its files from opening, creating or marking another store at their path. */
+function guarded(held: HeldFiles, opened: OpenDataDirectory): OpenDataDirectory {
+  const afterCheck =
+    <Result>(work: () => Promise<Result>) =>
+    async () => {
+      held.checkAll();
+      return await work();
+    };
+  return {
+    ...opened,
+    reopen: afterCheck(opened.reopen),
+    hasRoom: afterCheck(opened.hasRoom),
+    checkFiles: () => held.checkAll(),
+    markSuspect: async (reason) => {
+      if (held.isRootInPlace) await opened.markSuspect(reason);
+    },
+  };
 }
 
 async function refuseSuspect({ suspectFile, root }: DataDirectoryLayout): Promise<void> {

@@ -5,6 +5,7 @@ import { syncDirectory } from '../../lib/system/directories.js';
 import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import { toStoreError } from '../level/level-errors.js';
 import { SEGMENT_SIZE_BYTES } from '../logged-storage.js';
+import type { HeldFiles } from './held-files.js';
 
 /** A file starts with this size and doubles up to a whole segment, so that a small store stays small. */
 const FIRST_SIZE_BYTES = 256 * 1024;
@@ -34,9 +35,11 @@ export function segmentFileName(segment: Segment): string {
  */
 export class SegmentFiles implements LogFiles {
   readonly #files: readonly [SegmentFile, SegmentFile];
+  readonly #held: HeldFiles | undefined;
   #syncMs = 0;
 
-  constructor(directory: string) {
+  constructor(directory: string, held?: HeldFiles) {
+    this.#held = held;
     const fileOf = (segment: Segment) => new SegmentFile(join(directory, segmentFileName(segment)));
     this.#files = [fileOf(0), fileOf(1)];
   }
@@ -50,12 +53,15 @@ export class SegmentFiles implements LogFiles {
     try {
       const neededBytes = position + bytes.length + SPARE_BYTES;
       if (neededBytes > file.sizeBytes) await file.extend(neededBytes);
+      this.#held?.use(file.path);
       if (mustNotBlock || bytes.length > SMALL_RECORD_BYTES) return await file.write(position, bytes);
       const startedAtMs = performance.now();
       if (this.#syncMs < FAST_SYNC_MS) file.writeAtOnce(position, bytes);
       else await file.write(position, bytes);
       this.#syncMs += (performance.now() - startedAtMs - this.#syncMs) / 8;
     } catch (thrown) {
+      // A missing directory is no fault of the disk.
+      this.#held?.checkAll();
       throw toStoreError(thrown);
     }
   }
@@ -70,13 +76,13 @@ export class SegmentFiles implements LogFiles {
 }
 
 class SegmentFile {
-  readonly #path: string;
+  readonly path: string;
   #handle: FileHandle | undefined;
   /** The file's size, or 0 until `extend` has opened the file. */
   sizeBytes = 0;
 
   constructor(path: string) {
-    this.#path = path;
+    this.path = path;
   }
 
   async read(): Promise<Uint8Array> {
@@ -96,12 +102,12 @@ class SegmentFile {
 
   /** Opens the file for records, and gives it at least this size. */
   async extend(sizeBytesMin: number): Promise<void> {
-    this.#handle ??= await open(this.#path, constants.O_RDWR | constants.O_CREAT | SYNCED_WRITES);
+    this.#handle ??= await open(this.path, constants.O_RDWR | constants.O_CREAT | SYNCED_WRITES);
     const { size } = await this.#handle.stat();
     const doubled = Math.min(Math.max(FIRST_SIZE_BYTES, 2 * size), SEGMENT_SIZE_BYTES);
     const sizeBytes = sizeBytesMin <= size ? size : Math.max(doubled, sizeBytesMin + FIRST_SIZE_BYTES);
     if (sizeBytes > size) await this.#withFile((handle) => writeZeros(handle, size, sizeBytes));
-    if (this.sizeBytes === 0) await syncDirectory(dirname(this.#path));
+    if (this.sizeBytes === 0) await syncDirectory(dirname(this.path));
     this.sizeBytes = sizeBytes;
   }
 
@@ -130,7 +136,7 @@ class SegmentFile {
 
   /** Uses a handle that does not sync each write. Returns undefined if there is no file. */
   async #withFile<Result>(work: (handle: FileHandle) => Promise<Result>): Promise<Result | undefined> {
-    const handle = await open(this.#path, 'r+').catch((error: NodeJS.ErrnoException) => {
+    const handle = await open(this.path, 'r+').catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw error;
     });
     if (handle === undefined) return undefined;

@@ -43,6 +43,8 @@ export interface RaftParts {
   hasRoom: () => Promise<boolean>;
   /** Returns the free space on the store's disk. Absent for a store in memory. */
   freeBytes?: () => number;
+  /** Throws if the store's files are no longer in their place. Absent for a store in memory. */
+  checkFiles?: () => void;
   /** Marks the data directory so that software without this feature level refuses it. Absent for a store in memory. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
   model: Model;

@@ -13,7 +13,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { summaryOf } from '../../core/model/model-summary.js';
 import { assert } from '../../lib/assert.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import { SlotKeys } from '../../partition/rows/keys.js';
+import { SlotKeys, UNUSED_KEY } from '../../partition/rows/keys.js';
 import { sleep } from '../../ports/clock.js';
 import type { Engine, ServiceAddresses } from '../../ports/engine.js';
 import type { Membership } from '../../ports/membership.js';
@@ -272,7 +272,10 @@ export class RaftEngine implements Engine<LocalPartitions> {
         this.readiness.poll();
         this.callGate.poll();
       }),
-      new Ticker(clock, WATCH_INTERVAL_MS, () => this.checkCluster()),
+      new Ticker(clock, WATCH_INTERVAL_MS, () => {
+        this.checkCluster();
+        this.checkFiles();
+      }),
       new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.member.askMembers()),
     ];
     this.eraseSchedule = new EraseSchedule({
@@ -424,6 +427,15 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.groupCommit.resume();
     this.oldCopy.tick();
     this.opening.reopenAll();
+  }
+
+  /** Lets an idle node notice that its files are gone. A write then fails too, and the group commit handles that. */
+  private checkFiles(): void {
+    try {
+      this.parts.checkFiles?.();
+    } catch {
+      this.writes.write((batch) => batch.delete(UNUSED_KEY)).catch(() => undefined);
+    }
   }
 
   // ---- replicas

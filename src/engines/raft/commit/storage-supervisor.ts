@@ -51,7 +51,7 @@ export class StorageSupervisor implements Storage {
   handleFailure(error: RingfoldError): void {
     const { logger, onFatal } = this.options;
     if (error.code !== 'STORAGE_FULL') {
-      logger.error({ code: error.code }, `writing failed, the node stops: ${error.message}`);
+      logger.error({ code: error.code }, `writing failed: ${error.message}`);
       onFatal(error);
       return;
     }
