@@ -1,13 +1,12 @@
 import { isatty } from 'node:tty';
 import picocolors from 'picocolors';
-import { type DestinationStream, destination, type Level, pino } from 'pino';
+import { type DestinationStream, type Level, pino } from 'pino';
+import { gapMessage, LogOutput } from '../lib/system/log-output.js';
 import type { Logger } from '../ports/logger.js';
 import { readableLogLine } from './log-line-format.js';
 
 const STANDARD_ERROR = 2;
 const DEFAULT_COLUMNS = 80;
-/** Lines kept while they cannot be written, as on a full disk. Further ones are dropped. */
-const UNWRITTEN_BYTES_MAX = 1024 * 1024;
 
 export type LogLevel = Level | 'silent';
 
@@ -38,13 +37,19 @@ export function pinoLogger(options: PinoLoggerOptions = {}): Logger {
 }
 
 function standardError(format: LogFormat): DestinationStream {
-  // Written at once: a line that explains why a process ended must not wait in a buffer.
-  const lines = destination({ fd: STANDARD_ERROR, sync: true, maxLength: UNWRITTEN_BYTES_MAX });
-  // A node keeps serving when its log cannot be written.
-  lines.on('error', () => undefined);
+  const output = LogOutput.of('stderr');
+  const lineOf = formatterOf(format);
+  output.describeGap = (droppedLines) =>
+    lineOf(
+      `${JSON.stringify({ level: 'warn', time: new Date(), droppedLines, msg: gapMessage(droppedLines) })}\n`,
+    );
+  return { write: (json) => output.write(lineOf(json)) };
+}
+
+function formatterOf(format: LogFormat): (json: string) => string {
   const isTerminal = isatty(STANDARD_ERROR);
-  if (format === 'json' || (format === 'auto' && !isTerminal)) return lines;
+  if (format === 'json' || (format === 'auto' && !isTerminal)) return (json) => json;
   const colours = picocolors.createColors(isTerminal && picocolors.isColorSupported);
   const columns = () => (isTerminal ? process.stderr.columns || DEFAULT_COLUMNS : Number.POSITIVE_INFINITY);
-  return { write: (json) => lines.write(readableLogLine(json, columns(), colours)) };
+  return (json) => readableLogLine(json, columns(), colours);
 }

@@ -98,6 +98,7 @@ async function start(
 ): Promise<ExitCode> {
   const { interrupted, stdin } = session.terminal;
   session.terminal.ignoreReloadSignal?.();
+  session.terminal.neverWaitForOutput?.();
   if (untilStdinEnds !== true) return serve(session, flags, parts, interrupted);
   try {
     // Watch stdin from the start: it may end before the node is up.

@@ -1,4 +1,5 @@
 import { isatty } from 'node:tty';
+import { LogOutput } from '../../lib/system/log-output.js';
 
 /** A command's streams, environment and signals. Tests supply their own. */
 export interface Terminal {
@@ -14,6 +15,8 @@ export interface Terminal {
   readonly monotonicMs: () => number;
   /** From now on SIGHUP ends the process only if its terminal has closed. Tools send it to a server to reload it. */
   readonly ignoreReloadSignal?: () => void;
+  /** From now on no write to `stdout` or `stderr` waits or fails. Past a limit, unwritten lines are dropped. */
+  readonly neverWaitForOutput?: () => void;
   /** From now on SIGHUP aborts `interrupted`, and does not end the process at once. */
   readonly interruptOnHangUp?: () => void;
   /** Aborts `interrupted`, as the first Ctrl-C does. */
@@ -52,6 +55,9 @@ export function processTerminal(): Terminal {
     outputFailed: watchOutput(),
     monotonicMs: () => performance.now(),
     ignoreReloadSignal,
+    neverWaitForOutput: () => {
+      for (const name of ['stdout', 'stderr'] as const) LogOutput.of(name).capture();
+    },
     interruptOnHangUp: () => process.on('SIGHUP', interrupt),
     interrupt,
     isBackgroundJob: async () => (await import('./background-job.js')).isBackgroundJob(),
