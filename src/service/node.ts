@@ -369,7 +369,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       consumers: this.consumers,
       features: features.handlers,
       restores: this.restores,
-      erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
+      erasure: new ErasureReports({ engine, partitions: local, moments, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
     });

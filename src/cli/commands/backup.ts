@@ -49,11 +49,9 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--rate <size>', 'read at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
-  setAction<BackupCommandOptions, [string]>(backup, parts, (session, options, directory) => {
-    // A node on this machine needs the CPU to answer requests.
-    parts.lowerPriority();
-    return withAdmin(session, parts, options, (admin) => backUp(session, options, admin, directory));
-  });
+  setAction<BackupCommandOptions, [string]>(backup, parts, (session, options, directory) =>
+    withAdmin(session, parts, options, (admin) => backUp(session, options, admin, directory)),
+  );
 
   addListCommand(backup, parts);
   addScrubCommand(backup, parts);

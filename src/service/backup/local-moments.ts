@@ -39,6 +39,7 @@ interface HeldPartition {
 
 /** This node's share of one moment. */
 interface Moment {
+  beganAtMs: number;
   digestsOnly: boolean;
   held: HeldPartition[];
   /** The open snapshots, by partition. Each is dropped once it has been read. */
@@ -56,6 +57,12 @@ export class LocalMoments {
     options.stopping.addEventListener('abort', () => {
       for (const momentId of [...this.moments.keys()]) void this.end(momentId);
     });
+  }
+
+  /** When the oldest running backup began, in ms since 1970. */
+  get oldestBeganAtMs(): number | undefined {
+    const [oldest] = this.moments.values();
+    return oldest?.beganAtMs;
   }
 
   /** Returns the parts after `open`, and none after other steps. */
@@ -112,7 +119,13 @@ export class LocalMoments {
       const message = `a node serves at most ${MOMENTS_MAX} backups at a time; wait until one has ended`;
       throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: RETRY_AFTER_MS });
     }
-    const moment: Moment = { digestsOnly, held: [], parts: new Map(), cancelExpiry: () => undefined };
+    const moment: Moment = {
+      beganAtMs: this.options.clock.nowMs(),
+      digestsOnly,
+      held: [],
+      parts: new Map(),
+      cancelExpiry: () => undefined,
+    };
     this.moments.set(momentId, moment);
     this.keep(momentId);
     for (const number of partitions) {

@@ -11,6 +11,7 @@ import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../../ports/call-checks.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
+import type { LocalMoments } from '../backup/local-moments.js';
 import { hasAny, LocalErasure } from './local-erasure.js';
 
 const METHODS = { marks: 'ErasureMarks', check: 'CheckErasure' } as const;
@@ -23,6 +24,7 @@ const ANSWER_MS_MAX = 2000;
 interface ErasureReportsOptions {
   engine: Engine<LocalPartitions>;
   partitions: LocalPartitions;
+  moments: LocalMoments;
   clock: Clock;
   stopping: AbortSignal;
 }
@@ -37,7 +39,7 @@ export class ErasureReports {
 
   constructor(options: ErasureReportsOptions) {
     this.options = options;
-    this.local = new LocalErasure(options.engine, options.partitions);
+    this.local = new LocalErasure(options.engine, options.partitions, options.moments);
     for (const question of ['marks', 'check'] as const) {
       options.engine.peers.handle(METHODS[question], async (bytes) =>
         erasureAnswerCoding.encode(await this.local[question](erasureQuestionCoding.decode(bytes))),

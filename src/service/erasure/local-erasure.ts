@@ -6,15 +6,18 @@ import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
 import type { Engine } from '../../ports/engine.js';
+import type { LocalMoments } from '../backup/local-moments.js';
 
 /** One node's answers to the question whether its files still hold removed data of some customers. */
 export class LocalErasure {
   private readonly engine: Pick<Engine, 'admin'>;
   private readonly partitions: LocalPartitions;
+  private readonly moments: LocalMoments;
 
-  constructor(engine: Pick<Engine, 'admin'>, partitions: LocalPartitions) {
+  constructor(engine: Pick<Engine, 'admin'>, partitions: LocalPartitions, moments: LocalMoments) {
     this.engine = engine;
     this.partitions = partitions;
+    this.moments = moments;
   }
 
   /** Returns how far the customers' partitions are committed. It covers only partitions that this node leads. */
@@ -63,7 +66,14 @@ export class LocalErasure {
       this.engine.admin.hurryClearing?.();
       obstacles.push('it is copying replicas, or clearing old ones');
     }
-    return { copies, obstacle: obstacles[0] ?? '' };
+    return { copies, obstacle: obstacles.length === 0 ? '' : obstacles[0] + this.backupNote() };
+  }
+
+  /** The scans of a backup keep the replaced files of all partitions on the disk. On PostgreSQL, they delay nothing. */
+  private backupNote(): string {
+    const beganAtMs = this.moments.oldestBeganAtMs;
+    if (beganAtMs === undefined || this.engine.admin.database !== undefined) return '';
+    return `; erasure waits for the backup that began at ${new Date(beganAtMs).toISOString()}`;
   }
 }
 
