@@ -1,8 +1,7 @@
-import { access, constants, mkdir, readdir, readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
-import { isSystemEntry, writeDurably } from '../../lib/system/directories.js';
+import { isSystemEntry, makeDirectoryDurably, writeDurably } from '../../lib/system/directories.js';
 import { printable } from '../../lib/text/printable.js';
 import type { DataDirectoryLayout } from './layout.js';
 
@@ -16,7 +15,8 @@ const DIRECTORY_FORMAT = 1;
  * @throws DATA_DIRECTORY_UNSUPPORTED
  */
 export async function ensureIdentity(layout: DataDirectoryLayout): Promise<void> {
-  await makeDirectory(layout.root);
+  await makeDirectoryDurably(layout.root);
+  await access(layout.root, constants.R_OK | constants.W_OK | constants.X_OK);
   const text = await readOrUndefined(layout.identityFile);
   if (text !== undefined) return checkIdentity(text, layout);
   const other = (await readdir(layout.root)).find((name) => name !== LEFT_BY_A_CRASH && !isSystemEntry(name));
@@ -66,26 +66,6 @@ export async function readOrUndefined(file: string): Promise<string | undefined>
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
-  }
-}
-
-/** Creates a directory and its parents if needed, and checks that it is writable. */
-async function makeDirectory(root: string): Promise<void> {
-  await makeWithParents(resolve(root));
-  // The trailing slash makes the check fail for anything but a directory.
-  await access(`${root}/`, constants.R_OK | constants.W_OK | constants.X_OK);
-}
-
-/** Works level by level, because Node's recursive mkdir never ends under a parent such as /proc. */
-async function makeWithParents(path: string): Promise<void> {
-  try {
-    await mkdir(path);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') return;
-    if (code !== 'ENOENT' || dirname(path) === path) throw error;
-    await makeWithParents(dirname(path));
-    await mkdir(path);
   }
 }
 

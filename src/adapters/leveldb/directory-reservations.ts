@@ -1,4 +1,5 @@
-import { mkdir, realpath } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
+import { makeDirectoryDurably } from '../../lib/system/directories.js';
 import { StoreError } from '../../ports/key-value-store.js';
 
 /** Directories that are open in this process, by their real path. */
@@ -12,7 +13,7 @@ const reserved = new Set<string>();
  * the directory. For the same reason, nothing in this process may open and close LOCK while a store is open.
  */
 export async function reserveDirectory(directory: string): Promise<DirectoryReservation> {
-  await mkdir(directory, { recursive: true });
+  await makeDirectoryDurably(directory);
   const path = await realpath(directory);
   if (reserved.has(path)) throw new StoreError('locked', `${path} is open in this process already`);
   reserved.add(path);

@@ -9,6 +9,7 @@ import { ClusterLog } from '../local-cluster/cluster-log.js';
 import type { ClusterDisplay } from '../local-cluster/cluster-report.js';
 import { ClusterScreen } from '../local-cluster/cluster-screen.js';
 import { LocalCluster } from '../local-cluster/local-cluster.js';
+import { makeDirectory } from '../local-cluster/node-directory.js';
 import { environmentOfNodes, NODES_MAX } from '../local-cluster/node-plan.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
@@ -86,6 +87,7 @@ async function runCluster(
     environment: environmentOfNodes(terminal.environment),
     onChange: (node) => display.showNode(node),
   });
+  await makeDirectory(directory);
   const control = new ClusterControl(session, parts.connectAdmin, cluster);
   terminal.interruptOnHangUp?.();
   const display: ClusterDisplay =

@@ -142,7 +142,7 @@ export class LocalCluster {
       throw new RingfoldError('UNAVAILABLE', 'it needs a running node to join. Restart one first');
     const plan = await planAnother(this.#options, this.#options.parts.areFree);
     // The directory makes the next run start this node, also on PostgreSQL.
-    makeDirectory(plan.dataDirectory);
+    await makeDirectory(plan.dataDirectory);
     const starting = await this.#launch(plan);
     starting.served.catch((thrown) => {
       // The node's own error would stop the next run too. A node that was killed stays, because it may have joined.

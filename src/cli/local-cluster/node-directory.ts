@@ -3,8 +3,9 @@
  * They lie inside it, so that deleting the subdirectory forgets the node completely.
  */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { makeDirectoryDurably } from '../../lib/system/directories.js';
 import { fileError } from '../../tools/input/text-file.js';
 
 interface NodePlace {
@@ -30,9 +31,9 @@ export function nodeNumbersIn(directory: string): number[] {
   }
 }
 
-export function makeDirectory(path: string): void {
+export async function makeDirectory(path: string): Promise<void> {
   try {
-    mkdirSync(path, { recursive: true });
+    await makeDirectoryDurably(path);
   } catch (thrown) {
     throw fileError(path, thrown);
   }

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort, HOST_PORT_RANGE, PORT_MAX, parseHostPort } from '../../lib/network/host-port.js';
 import { PORT_RANGES_TRIED_MAX, PORTS_APART, PORTS_OF_A_NODE } from '../output/node-banner.js';
 import type { ProgramParts } from '../program-dependencies.js';
-import { hasStore, isRemoved, makeDirectory, memberIdOf, nodeNumbersIn } from './node-directory.js';
+import { hasStore, isRemoved, memberIdOf, nodeNumbersIn } from './node-directory.js';
 
 /** Nodes of `ringfold cluster`. Past this limit, the option or the key is refused. */
 export const NODES_MAX = 12;
@@ -46,7 +46,7 @@ export function planNodes({ nodeCount, directory, listen }: ClusterPlanOptions):
 }
 
 /**
- * Returns the requested nodes and the others of earlier runs, without the removed ones. Creates the directory.
+ * Returns the requested nodes and the others of earlier runs, without the removed ones.
  * @throws INVALID_ARGUMENT for an unusable address or directory
  */
 export function plansToStart(options: ClusterPlanOptions): NodePlan[] {
@@ -60,7 +60,6 @@ export function plansToStart(options: ClusterPlanOptions): NodePlan[] {
       'INVALID_ARGUMENT',
       `all nodes in ${directory} were drained. Choose another --data-dir`,
     );
-  makeDirectory(directory);
   return plans;
 }
 

@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { mkdir, open, rename, stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 
 /** Entries that file systems, storage appliances and file managers create by themselves, and git's placeholders. */
 const SYSTEM_ENTRIES = new Set([
@@ -39,6 +39,30 @@ export async function syncDirectory(path: string): Promise<void> {
   } finally {
     await directory.close();
   }
+}
+
+/**
+ * Creates a directory and its missing parents, so that a power loss keeps them. Returns whether the directory is new.
+ * It works level by level, also because Node's recursive mkdir never ends under a parent such as /proc.
+ */
+export async function makeDirectoryDurably(path: string): Promise<boolean> {
+  const parent = dirname(resolve(path));
+  try {
+    await mkdir(path).catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT' || parent === resolve(path)) throw error;
+      await makeDirectoryDurably(parent);
+      await mkdir(path);
+    });
+  } catch (error) {
+    // Some systems report a read-only disk or a missing right even for a directory that exists.
+    if ((await stat(path).catch(() => undefined))?.isDirectory()) return false;
+    throw error;
+  }
+  await syncDirectory(parent).catch((error: NodeJS.ErrnoException) => {
+    // A parent may allow writes but no reads, and then cannot be synced.
+    if (error.code !== 'EACCES') throw error;
+  });
+  return true;
 }
 
 /** Writes or replaces a file, so that a crash leaves the old content or the new one. */

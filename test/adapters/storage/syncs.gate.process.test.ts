@@ -4,7 +4,7 @@
  * The node runs under strace. An append's record must be synced before the answer is sent. LevelDB must have synced a
  * row before its segment of the write-ahead log is overwritten.
  */
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';
 import { filesHolding } from '../../support/leveldb-files.js';
@@ -22,8 +22,8 @@ const LEVELDB_LOG = /\/\d+\.log$/;
 /** Starts a node, does the work, and returns the node's system calls. */
 async function traceOf(work: (client: Client, store: string) => Promise<void>): Promise<SystemCall[]> {
   const directory = await temporaryDirectory();
-  const [trace, store] = [join(directory, 'trace'), join(directory, 'data', 'store')];
-  const node = await startRingfold(join(directory, 'data'), {
+  const [trace, store] = [join(directory, 'trace'), join(directory, 'new', 'data', 'store')];
+  const node = await startRingfold(dirname(store), {
     args: ['--partitions', '1', '--erase-within-ms', '1000'],
     wrapper: tracedInto(trace),
   });
@@ -63,6 +63,17 @@ describe.runIf(hasProgram('strace'))('a node', () => {
       expect(durableAt(record, calls), `append ${at} is durable before its answer`).toBeLessThan(
         answer.beganAt,
       );
+    }
+  });
+
+  it('syncs the parent of each directory that it creates, before it syncs anything else', async () => {
+    const calls = await traceOf(async () => undefined);
+    const creations = calls.filter(({ name }) => name.startsWith('mkdir'));
+    const pathOf = ({ text }: SystemCall) => /"(.*)"/.exec(text)![1]!;
+    expect(creations.map((call) => basename(pathOf(call)))).toEqual(['new', 'data', 'lock', 'store']);
+    for (const creation of creations) {
+      const sync = calls.find(({ name, beganAt }) => name.endsWith('sync') && beganAt > creation.returnedAt);
+      expect(fileOf(sync!)).toBe(dirname(pathOf(creation)));
     }
   });
 

@@ -11,7 +11,7 @@ export interface SystemCall {
   readonly returnedAt: number;
 }
 
-const TRACED = 'openat,pwrite64,write,writev,sendto,sendmsg,fsync,fdatasync';
+const TRACED = 'openat,?mkdir,mkdirat,pwrite64,write,writev,sendto,sendmsg,fsync,fdatasync';
 const UNFINISHED = ' <unfinished ...>';
 
 /** Returns a wrapper for a command, which records the command's writes and syncs in a file. */

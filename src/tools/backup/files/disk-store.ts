@@ -1,6 +1,6 @@
-import { type FileHandle, mkdir, open, readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
+import { type FileHandle, open, readdir, readFile, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { syncDirectory } from '../../../lib/system/directories.js';
+import { makeDirectoryDurably, syncDirectory } from '../../../lib/system/directories.js';
 import { AtomicFile, isDraft } from '../../atomic-file.js';
 import { fileError } from '../../input/text-file.js';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from './file-store.js';
@@ -30,11 +30,7 @@ export const diskStore: FileStore = {
     await syncDirectory(dirname(path)).catch(unlessMissing(dirname(path)));
   },
 
-  async makeDirectory(directory) {
-    const isNew = (await mkdir(directory, { recursive: true }).catch(failAt(directory))) !== undefined;
-    if (isNew) await syncDirectory(dirname(directory)).catch(ignoring(dirname(directory), 'EACCES'));
-    return isNew;
-  },
+  makeDirectory: (directory) => makeDirectoryDurably(directory).catch(failAt(directory)),
 
   async deleteDrafts(directory) {
     for (const { name } of await this.list(directory))
