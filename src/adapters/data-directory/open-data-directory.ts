@@ -8,7 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readdir, stat, statfs } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { freeBytesOf, writeDurably } from '../../lib/system/directories.js';
@@ -194,10 +194,9 @@ function untrusted(root: string, reason: string): RingfoldError {
  */
 async function hasRoomToReopen(store: string): Promise<boolean> {
   try {
-    const { bavail, bsize } = await statfs(store);
     const levelLogBytes = await sizeOfFiles(store, (name) => name.endsWith('.log'));
     const segmentBytes = await sizeOfFiles(store, (name) => SEGMENT_NAMES.includes(name));
-    return bavail * bsize >= 2 * levelLogBytes + segmentBytes + ROOM_RESERVE_BYTES;
+    return freeBytesOf(store) >= 2 * levelLogBytes + segmentBytes + ROOM_RESERVE_BYTES;
   } catch (thrown) {
     // The check itself needs a file descriptor.
     if (systemFailureOf(thrown)?.kind === 'outOfFiles') return false;

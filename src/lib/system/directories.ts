@@ -82,7 +82,10 @@ export async function writeDurably(
   await syncDirectory(dirname(file));
 }
 
-/** Returns 0 if the disk is gone. */
+/**
+ * Returns 0 if the disk is gone. The system counts blocks in `frsize`, which Node.js 20 does not report. Where `bsize`
+ * is larger, as in a bind mount of Docker Desktop, the result is too large (docs/reference/operations.md#docker).
+ */
 export function freeBytesOf(directory: string): number {
   try {
     const { bavail, bsize } = statfsSync(directory);

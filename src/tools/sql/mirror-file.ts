@@ -1,20 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
-import {
-  chmod,
-  constants,
-  copyFile,
-  open,
-  readdir,
-  realpath,
-  rename,
-  rm,
-  stat,
-  statfs,
-} from 'node:fs/promises';
+import { chmod, constants, copyFile, open, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { RingfoldError } from '../../core/errors.js';
-import { syncDirectory } from '../../lib/system/directories.js';
+import { freeBytesOf, syncDirectory } from '../../lib/system/directories.js';
 import { fileError } from '../input/text-file.js';
 import { quoted } from './parse-sql.js';
 
@@ -58,13 +47,13 @@ export class MirrorFile {
   static async at(name: string, connection: DuckDBConnection): Promise<MirrorFile> {
     // A rewrite must replace the file itself, not a symbolic link to it.
     const path = await realpath(name).catch(() => resolve(name));
-    const { bavail, bsize } = await statfs(dirname(path)).catch((cause: unknown) => {
+    await stat(dirname(path)).catch((cause: unknown) => {
       throw new RingfoldError('INVALID_ARGUMENT', `${name}: there is no such directory`, { cause });
     });
     const file = new MirrorFile(name, path, connection);
     await connection.run(`
       set temp_directory = ${quoted(file.spillPath)};
-      set max_temp_directory_size = '${Math.floor((bavail * bsize * SPILL_PERCENT_MAX) / 100)}B'`);
+      set max_temp_directory_size = '${Math.floor((freeBytesOf(dirname(path)) * SPILL_PERCENT_MAX) / 100)}B'`);
     return file;
   }
 
