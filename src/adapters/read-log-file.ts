@@ -1,7 +1,7 @@
-import { appendFile } from 'node:fs/promises';
+import { appendFile, constants, open } from 'node:fs/promises';
 import { parsePrincipal } from '../core/access/principal.js';
 import { RingfoldError } from '../core/errors.js';
-import type { Cancel, Clock } from '../ports/clock.js';
+import { type Cancel, type Clock, sleep } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { ReadLog } from '../ports/read-log.js';
 
@@ -9,6 +9,12 @@ import type { ReadLog } from '../ports/read-log.js';
 export const READ_LOG_WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
 const OWNER_ONLY = { mode: 0o600 };
+/** The path may be a pipe or a terminal, and a process cannot exit while one of its threads waits for the reader. */
+const APPEND_WITHOUT_WAITING =
+  constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK;
+const READER_POLL_MS = 5;
+/** A stopping node gives up on a reader that has taken nothing for this long. */
+const READER_SILENCE_MS_MAX = 1000;
 
 /** One line of JSON for each read. The file is opened for each write, so renaming it is all that a rotation takes. */
 export class ReadLogFile implements ReadLog {
@@ -70,7 +76,7 @@ export class ReadLogFile implements ReadLog {
     const { waiting, path } = this;
     try {
       // After a failure, start a new line, because the failed write may have left half a line.
-      await appendFile(path, this.isFailing ? `\n${waiting}` : waiting, OWNER_ONLY);
+      await this.append(Buffer.from(this.isFailing ? `\n${waiting}` : waiting));
       this.waiting = this.waiting.slice(waiting.length);
       this.isFailing = false;
     } catch (error) {
@@ -80,6 +86,26 @@ export class ReadLogFile implements ReadLog {
     }
     this.cancel = undefined;
     if (this.waiting !== '') this.writeSoon();
+  }
+
+  private async append(bytes: Buffer): Promise<void> {
+    const { clock } = this;
+    const file = await open(this.path, APPEND_WITHOUT_WAITING, OWNER_ONLY.mode);
+    try {
+      let writtenAtMs = clock.monotonicMs();
+      for (let done = 0; done < bytes.length; ) {
+        try {
+          done += (await file.write(bytes, done)).bytesWritten;
+          writtenAtMs = clock.monotonicMs();
+        } catch (error) {
+          const isSilent = clock.monotonicMs() - writtenAtMs > READER_SILENCE_MS_MAX;
+          if ((error as NodeJS.ErrnoException).code !== 'EAGAIN' || (this.isClosed && isSilent)) throw error;
+          await sleep(clock, READER_POLL_MS);
+        }
+      }
+    } finally {
+      await file.close();
+    }
   }
 }
 

@@ -65,7 +65,7 @@ function untilItWouldBlock(step: () => void): void {
   }
 }
 
-/** Starts a node. `served` resolves when it has acknowledged an append. */
+/** Starts a node. `served` resolves when it has answered an append and a lookup. */
 async function startNode(wrapper: readonly string[], ...args: string[]) {
   const address = await freeAddress(8);
   const child = spawnRingfold(
@@ -77,6 +77,7 @@ async function startNode(wrapper: readonly string[], ...args: string[]) {
   const served = (async () => {
     await using client = connect({ address, deadlineMs: 60_000 });
     await client.append('ada', { type: 'tagged', data: { tag: 'vip' } });
+    await client.get('ada');
   })();
   return { child, ended, served };
 }
@@ -84,6 +85,14 @@ async function startNode(wrapper: readonly string[], ...args: string[]) {
 describe('a node whose output goes into a pipe', () => {
   it('serves and ends on SIGTERM while nobody reads', async () => {
     const { child, ended, served } = await startNode(new FullPipe(await temporaryDirectory()).wrapper);
+    await served;
+    child.kill('SIGTERM');
+    expect(await ended).toMatchObject({ exitCode: 0, signal: null });
+  });
+
+  it('ends on SIGTERM while nobody reads its read log', async () => {
+    const pipe = new FullPipe(await temporaryDirectory());
+    const { child, ended, served } = await startNode([], '--read-log', pipe.path);
     await served;
     child.kill('SIGTERM');
     expect(await ended).toMatchObject({ exitCode: 0, signal: null });
