@@ -262,7 +262,10 @@ export interface Explanation<Value = unknown> {
 }
 
 export interface SubscribeOptions extends CallOptions {
-  /** Default `now`. */
+  /**
+   * Default `now`. A subscription from now gets every event that this client writes after the call, because its writes
+   * wait until the subscription has begun. Other clients must wait for the item `caughtUp`.
+   */
   from?: 'beginning' | 'now' | { checkpoint: string } | undefined;
   /** The partitions to follow. Default: all. After a split, the subscription still covers the same customers. */
   partitions?: readonly number[] | undefined;

@@ -96,6 +96,7 @@ export const FURTHER_GUARDS: Files = {
     'ports/membership-swim',
   ],
   'Subscribers and consumers miss no event': [
+    'client/subscribe-then-write',
     'client/typed-calls',
     'contract/consumer-timers',
     'contract/consumers',

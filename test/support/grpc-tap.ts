@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import type { status } from '@grpc/grpc-js';
 import { onTestFinished } from 'vitest';
 
 export interface GrpcTap {
@@ -8,6 +9,14 @@ export interface GrpcTap {
   readonly address: string;
   /** Returns the methods that were called since the last time, without the streams that a client keeps open. */
   take(): string[];
+  /** Keeps the next call of this method from the node. Resolves when that call has arrived. */
+  hold(method: string): Promise<HeldCall>;
+}
+
+export interface HeldCall {
+  pass(): void;
+  /** Ends the call with a gRPC status, as a proxy does. */
+  fail(code: status): void;
 }
 
 const KEPT_OPEN = ['Exchange', 'WatchRoutes', 'Check'];
@@ -17,8 +26,8 @@ export async function grpcTap(target: string): Promise<GrpcTap> {
   const methods: string[] = [];
   const ignore = () => undefined;
   const node = connect(`http://${target}`).on('error', ignore);
-  const server = createServer().on('stream', (near: ServerHttp2Stream, headers) => {
-    methods.push(headers[':path']!.split('/').at(-1)!);
+  const holds = new Map<string, (call: HeldCall) => void>();
+  const pass = (near: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
     const far = node.request(headers).on('error', ignore);
     let trailers: IncomingHttpHeaders | undefined;
     far.on('trailers', (received) => {
@@ -31,8 +40,21 @@ export async function grpcTap(target: string): Promise<GrpcTap> {
       if (!isWhole) far.pipe(near);
     });
     near.on('wantTrailers', () => near.sendTrailers(trailers ?? {}));
-    near.on('error', ignore).on('close', () => far.destroy());
+    near.on('close', () => far.destroy());
     near.pipe(far);
+  };
+  const server = createServer().on('stream', (near: ServerHttp2Stream, headers) => {
+    const method = headers[':path']!.split('/').at(-1)!;
+    methods.push(method);
+    near.on('error', ignore);
+    const onHeld = holds.get(method);
+    holds.delete(method);
+    if (onHeld === undefined) return pass(near, headers);
+    onHeld({
+      pass: () => pass(near, headers),
+      fail: (code) =>
+        near.respond({ 'content-type': 'application/grpc', 'grpc-status': code }, { endStream: true }),
+    });
   });
   await once(server.listen({ host: '127.0.0.1', port: 0 }), 'listening');
   onTestFinished(() => {
@@ -42,5 +64,6 @@ export async function grpcTap(target: string): Promise<GrpcTap> {
   return {
     address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
     take: () => methods.splice(0).filter((method) => !KEPT_OPEN.includes(method)),
+    hold: (method) => new Promise((resolve) => holds.set(method, resolve)),
   };
 }

@@ -6,6 +6,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { checkArray, checkOptionNames, invalid, shown } from '../check-arguments.js';
 import { tracedStream } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
+import { withCallerStack } from '../transport/call-origin.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import type { Connection } from '../transport/connection.js';
 import type { ResponseStream } from '../transport/response-stream.js';
@@ -24,10 +25,12 @@ import { type EncodedItem, itemsOf } from './subscription-items.js';
 type Item = SubscriptionItem | RemovalItem | RedactionItem;
 type EncodedSubscription = Subscription<Exclude<Item, { kind: 'event' }> | EncodedItem>;
 
+const ignore = () => undefined;
+
 /**
  * Follows events, and resumes after the last received step when the connection breaks. Once started it retries for
- * ever, unless it has a deadline or a signal. It subscribes at once, so the next append is not missed, and reads only
- * as fast as items are consumed.
+ * ever, unless it has a deadline or a signal. It begins at once, even if it is never iterated, because writes may wait for
+ * that (starting-subscriptions.ts). After its first step it reads only as fast as items are consumed.
  */
 export class GrpcSubscription implements Subscription<Item> {
   private readonly nodes: ClusterConnections;
@@ -65,7 +68,12 @@ export class GrpcSubscription implements Subscription<Item> {
     this.breaks = new StreamBreaks(nodes, this.bounds);
     this.received = request.start.kind === 'checkpoint' ? request.start.checkpoint : '';
     this.responses = this.ask();
-    this.items = tracedStream(CUSTOMER_STORE_SERVICE.subscribe, bounds, this.follow());
+    const steps = this.#steps();
+    const first = steps.next();
+    // The iteration reports a failure.
+    const settled = first.then(ignore, ignore);
+    if (request.start.kind === 'now') nodes.starting.add(settled);
+    this.items = tracedStream(CUSTOMER_STORE_SERVICE.subscribe, bounds, this.#follow(first, steps));
   }
 
   get checkpoint(): string {
@@ -82,7 +90,25 @@ export class GrpcSubscription implements Subscription<Item> {
     return this.items;
   }
 
-  private async *follow(): AsyncGenerator<Item, void, undefined> {
+  async *#follow(
+    first: Promise<IteratorResult<SubscriptionStep>>,
+    rest: AsyncGenerator<SubscriptionStep, void, undefined>,
+  ): AsyncGenerator<Item, void, undefined> {
+    const { signal } = this.closing;
+    try {
+      if (signal.aborted) return;
+      for (let step = await first; !step.done && !signal.aborted; step = await rest.next()) {
+        // `yield*` would wrap each item in further promises.
+        for (const item of this.take(step.value)) yield item;
+      }
+    } catch (thrown) {
+      throw withCallerStack(RingfoldError.from(thrown));
+    } finally {
+      await rest.return();
+    }
+  }
+
+  async *#steps(): AsyncGenerator<SubscriptionStep, void, undefined> {
     while (!this.closing.signal.aborted) {
       try {
         const { address } = this.connection;
@@ -90,8 +116,7 @@ export class GrpcSubscription implements Subscription<Item> {
           this.checkRemovals(step, address);
           this.hasBegun = true;
           this.breaks.progressed();
-          // `yield*` would wrap each item in further promises.
-          for (const item of this.take(step)) yield item;
+          yield step;
           if (this.closing.signal.aborted) return;
         }
         // A node only ends a subscription with an error, so treat a clean end as a break.
@@ -138,6 +163,7 @@ export class GrpcSubscription implements Subscription<Item> {
     const patienceMs = error instanceof SilentNode ? 0 : this.silenceMsMax;
     try {
       this.nodes.recordFailure(this.connection, error);
+      if (!this.hasBegun && this.request.start.kind === 'now') this.nodes.starting.recordFailure(error);
       await this.breaks.wait(error, patienceMs);
       this.connection = this.nodes.any(this.connection);
       this.responses = this.ask();

@@ -15,6 +15,7 @@ import { ContactCheck } from './contact-check.js';
 import { HungNodes, PATIENCE_MS_MAX, PROBE_AFTER_MS } from './hung-nodes.js';
 import { RouteTable } from './route-table.js';
 import { RouteWatch } from './route-watch.js';
+import { StartingSubscriptions } from './starting-subscriptions.js';
 import type { Target } from './target.js';
 
 /** How often connections are checked while the client is in use. */
@@ -42,6 +43,7 @@ export interface Route {
  * addresses that it has seen, so it outlives the nodes that it began with.
  */
 export class ClusterConnections implements Pauses {
+  readonly starting = new StartingSubscriptions();
   private readonly underWay = new CallsUnderWay();
   private readonly table = new RouteTable();
   private readonly hung = new HungNodes();
@@ -69,7 +71,15 @@ export class ClusterConnections implements Pauses {
     const choice = new ClusterChoice(target, this.table, (made) => this.applyChoice(made));
     this.choice = choice;
     this.pool = new ConnectionPool(
-      (address) => new Connection(parseHostPort(address)!, credentials, cache, () => choice.headers, choice),
+      (address) =>
+        new Connection(
+          parseHostPort(address)!,
+          credentials,
+          cache,
+          () => choice.headers,
+          choice,
+          this.starting,
+        ),
     );
     this.contact = new ContactCheck(this.pool, (cutOff, better) => this.leaveCutOff(cutOff, better));
     this.discovers = discover;

@@ -20,12 +20,13 @@ import { promised, type Reply } from '../../lib/async/reply.js';
 import { formatHostPort, type HostPort } from '../../lib/network/host-port.js';
 import { withoutSpans } from '../tracing/open-telemetry.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
-import { callName, withRequestId } from './call-origin.js';
+import { type Called, callName, withRequestId } from './call-origin.js';
 import { CallsUnderWay, closedError, type Pauses } from './calls-under-way.js';
 import { CHANNEL_OPTIONS } from './channel-options.js';
 import { atAnnouncedAddress, errorFromStatus } from './error-mapping.js';
 import { type ExchangeRequest, ExchangeStream } from './exchange-stream.js';
 import { ResponseStream } from './response-stream.js';
+import type { StartingSubscriptions } from './starting-subscriptions.js';
 
 /** The parts of a method that a call needs. Requests come already encoded, because their size was checked. */
 export type CalledMethod<Response> = Pick<Method<never, unknown, Response>, 'path' | 'responseDeserialize'>;
@@ -75,6 +76,7 @@ export class Connection implements Pauses {
   private readonly credentials: ChannelCredentials;
   private readonly headers: () => Metadata;
   private readonly guard: ClusterGuard | undefined;
+  readonly #starting: StartingSubscriptions | undefined;
   private readonly client: Client;
   /** For calls outside the multiplexed stream. It is `client` until many of them were cancelled. */
   private callClient: Client;
@@ -92,6 +94,7 @@ export class Connection implements Pauses {
   /**
    * @param cache holds states that come from this node
    * @param headers makes the headers of each call
+   * @param starting the subscriptions that writes wait for
    */
   constructor(
     node: HostPort,
@@ -99,7 +102,9 @@ export class Connection implements Pauses {
     cache?: StateCache,
     headers = () => new Metadata(),
     guard?: ClusterGuard,
+    starting?: StartingSubscriptions,
   ) {
+    this.#starting = starting;
     this.guard = guard;
     this.credentials = credentials;
     this.headers = headers;
@@ -151,6 +156,16 @@ export class Connection implements Pauses {
     bounds: CallBounds,
     customerId?: string,
   ): Promise<Response> {
+    const send = () => this.#unaryNow(method, request, bounds, customerId);
+    return this.#awaitSubscriptions(method, bounds)?.then(send) ?? send();
+  }
+
+  #unaryNow<Response>(
+    method: CalledMethod<Response>,
+    request: Buffer,
+    bounds: CallBounds,
+    customerId: string | undefined,
+  ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const origin = this.#newRequest(method, bounds);
       const headers = withRequestId(this.headers(), origin.requestId);
@@ -189,6 +204,20 @@ export class Connection implements Pauses {
     bounds: CallBounds,
     reply: Reply<ExchangeResults[Kind]>,
   ): void {
+    const waiting = this.#awaitSubscriptions(request.kind, bounds);
+    if (waiting === undefined) this.#sendNow(request, bounds, reply);
+    else
+      waiting.then(
+        () => this.#sendNow(request, bounds, reply),
+        (error) => reply.reject(error),
+      );
+  }
+
+  #sendNow<Kind extends ExchangeKind>(
+    request: ExchangeRequest<Kind>,
+    bounds: CallBounds,
+    reply: Reply<ExchangeResults[Kind]>,
+  ): void {
     const { closedBy } = this.underWay;
     if (closedBy !== undefined) {
       reply.reject(withOrigin(closedBy, { call: callName(request.kind), node: this.address }));
@@ -222,6 +251,14 @@ export class Connection implements Pauses {
       this.trackCall(call, bounds, customerId),
       (error) => bounds.trace?.span?.recordRequest(origin, error?.code),
     );
+  }
+
+  /** Returns undefined if the call can be sent at once. */
+  #awaitSubscriptions(called: Called, bounds: CallBounds): Promise<void> | undefined {
+    if (!this.#starting?.holdsBack(called)) return undefined;
+    return this.#starting.wait(this.underWay, bounds).catch((error: RingfoldError) => {
+      throw withOrigin(error, { call: callName(called), node: this.address });
+    });
   }
 
   /** Names a request outside the multiplexed stream. @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED */

@@ -120,8 +120,8 @@ function isAnswer({ details }: RingfoldError): boolean {
  * and a newer node might.
  */
 export function provesNotExecuted(error: RingfoldError): boolean {
-  if (!isAnswer(error)) return error.details.neverSent === true;
-  return PROOF_OF_REFUSAL.has(error.code) && error.details.unknownCode === undefined;
+  if (error.details.neverSent === true) return true;
+  return isAnswer(error) && PROOF_OF_REFUSAL.has(error.code) && error.details.unknownCode === undefined;
 }
 
 function transportCode({ code, details }: StatusObject): ErrorCode {

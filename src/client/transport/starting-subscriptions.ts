@@ -1,0 +1,69 @@
+/**
+ * A subscription from now begins when the leaders of its partitions answer, so a write that is sent right after it can
+ * arrive first and be missed. A client's writes therefore wait until each such subscription has its first answer, has
+ * failed or is closed. All writes pass through `Connection`, which asks here. Reads do not wait.
+ */
+import { rowsOf } from '../../api/call.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { DATA_CALLS } from '../../api/data-calls.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { CallBounds } from './call-bounds.js';
+import { type Called, callName } from './call-origin.js';
+import type { Pauses } from './calls-under-way.js';
+
+const COMMANDS = rowsOf(DATA_CALLS).flatMap(([, call]) => (call.kind === 'command' ? [call] : []));
+const WRITES: ReadonlySet<string> = new Set([...COMMANDS, CUSTOMER_STORE_SERVICE.appendBatch].map(callName));
+
+/** The subscriptions from now of one client that have not begun yet. */
+export class StartingSubscriptions {
+  #allSettled: Promise<void> | undefined;
+  #lastFailure: RingfoldError | undefined;
+
+  /** @param settled resolves when the subscription has begun or ended */
+  add(settled: Promise<void>): void {
+    const allSettled = Promise.all([this.#allSettled, settled]).then(() => {
+      // The waiting writes leave first, so that a new one cannot overtake them.
+      setImmediate(() => {
+        if (this.#allSettled !== allSettled) return;
+        this.#allSettled = undefined;
+        this.#lastFailure = undefined;
+      });
+    });
+    this.#allSettled = allSettled;
+  }
+
+  /** Records why an attempt to begin has failed, for the error of a write that cannot wait any longer. */
+  recordFailure(error: RingfoldError): void {
+    this.#lastFailure = error;
+  }
+
+  holdsBack(called: Called): boolean {
+    return this.#allSettled !== undefined && WRITES.has(callName(called));
+  }
+
+  /**
+   * Waits for the subscriptions so far, and not for later ones.
+   * @throws why the call has ended. The error says that this attempt was never sent
+   */
+  async wait(pauses: Pauses, bounds: CallBounds): Promise<void> {
+    let isSettled = false;
+    const settled = Promise.resolve(this.#allSettled).then(() => {
+      isSettled = true;
+    });
+    try {
+      while (!isSettled) await pauses.pause(Number.POSITIVE_INFINITY, bounds, settled);
+    } catch (thrown) {
+      const end = RingfoldError.from(thrown);
+      const { code, message, details, cause } = end.code === 'DEADLINE_EXCEEDED' ? this.#notBegun() : end;
+      throw new RingfoldError(code, message, { details: { ...details, neverSent: true }, cause });
+    }
+  }
+
+  #notBegun(): RingfoldError {
+    const cause = this.#lastFailure;
+    const waited = "the write has waited until its deadline for this client's subscription from now to begin";
+    if (cause !== undefined)
+      return new RingfoldError('UNAVAILABLE', `${waited}: ${cause.message}`, { cause });
+    return new RingfoldError('DEADLINE_EXCEEDED', `${waited}; try again, or close the subscription`);
+  }
+}
