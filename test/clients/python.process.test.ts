@@ -2,10 +2,12 @@ import { execFile, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect, customer, defineProjection } from '../../src/client/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
+import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { startRealNode } from '../support/real-node.js';
@@ -107,6 +109,19 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
   it('makes every call', async () => {
     const { address, controlAddress } = await node({ aggregates: [tagCount] });
     await passes('calls', { NODE_ADDRESS: address, CONTROL_ADDRESS: controlAddress });
+  });
+
+  it('makes writes wait for a subscription from now', async () => {
+    const { address } = await node();
+    const [breaking, holding] = [await grpcTap(address), await grpcTap(address)];
+    void breaking.hold('Subscribe').then((call) => call.fail(status.UNAVAILABLE));
+    const holdAll = (): Promise<never> => holding.hold('Subscribe').then(holdAll);
+    void holdAll();
+    await passes('subscribe_then_write', {
+      NODE_ADDRESS: address,
+      BREAKING_ADDRESS: breaking.address,
+      HOLDING_ADDRESS: holding.address,
+    });
   });
 
   it('identifies persons', async () => {

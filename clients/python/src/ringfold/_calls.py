@@ -11,11 +11,15 @@ from ._cluster import Cluster, backoff_seconds
 from ._connection import Connection
 from ._errors import Origin, RingfoldError, is_transient, proves_not_executed, unavailable, with_origin
 from ._requests import encode
+from ._subscription import StartingSubscriptions
 from ._target import checked_timeout
 
 CALLS_UNDER_WAY_MAX = 512
 # A node that is cut off from its cluster can hold a call although the others could answer it.
 FIRST_ATTEMPT_SECONDS_MAX = 3.0
+
+_WRITES = {"Append", "Write", "Remove", "Redact", "Identify", "Report", "DefineSegment", "DeleteSegment"}
+_NOT_BEGUN = "the write has waited for this client's subscription from now to begin; try again, or close it"
 
 _Result = TypeVar("_Result")
 _Responses = AsyncGenerator[bytes, None]
@@ -25,6 +29,7 @@ _Attempt = Callable[[Connection, float], Awaitable[_Result]]
 class Calls:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
+        self.starting = StartingSubscriptions()
         self._places = asyncio.Semaphore(CALLS_UNDER_WAY_MAX)
 
     def seconds(self, timeout: float | None) -> float:
@@ -112,7 +117,10 @@ class Calls:
         failures = 0
         may_abandon = is_idempotent and not is_long_poll
         try:
-            async with asyncio.timeout(seconds), self._places:
+            # A waiting write must not hold a place, because the subscription needs one.
+            if origin.call in _WRITES and not await self.starting.wait(seconds):
+                raise self._gave_up(RingfoldError("DEADLINE_EXCEEDED", _NOT_BEGUN, retryable=True), seconds)
+            async with asyncio.timeout(deadline - monotonic()), self._places:
                 while True:
                     node = await self._cluster.choose(customer_id, avoided=node)
                     origin.node, origin.request_id = node.address, None

@@ -399,7 +399,7 @@ class Client:
                     request.from_revision = following
                     request.limit = max(request.limit - 1, 0)
 
-    async def subscribe(
+    def subscribe(
         self,
         *,
         start: Literal["beginning", "now"] = "now",
@@ -414,7 +414,23 @@ class Client:
 
         It begins when you iterate, and `timeout` applies until the first batch. From then on it outlasts
         any outage, and neither skips nor repeats an event.
+
+        From "now", it gets every event that this client writes after the call: a write begins the
+        subscription, and waits for it. Other clients must wait for a batch with `caught_up`.
         """
+        batches = self._batches(start, checkpoint, aggregates, event_types, removals, as_stored, timeout)
+        return self._calls.starting.add(batches) if start == "now" and not checkpoint else batches
+
+    async def _batches(
+        self,
+        start: str,
+        checkpoint: str | None,
+        aggregates: Sequence[str],
+        event_types: Sequence[str],
+        removals: bool,
+        as_stored: bool,
+        timeout: float | None,
+    ) -> AsyncGenerator[Batch, None]:
         if start not in ("beginning", "now"):
             raise invalid("start is 'beginning' or 'now'; to resume, pass checkpoint")
         request = pb.SubscribeRequest(
