@@ -96,3 +96,14 @@ it('an unknown certificate is reported with its remedy', () => {
     message: expect.stringContaining('NODE_EXTRA_CA_CERTS'),
   });
 });
+
+it.each(['shop--eun1-az1--x-s3', 'shop--eun1-az1--xa-s3'])(
+  'the directory bucket %s is refused',
+  async (bucket) => {
+    const store = await storeWith([NO_OBJECTS, NO_OBJECTS]);
+    await expect(store.kindOf(`s3://${bucket}/shop/file`)).rejects.toMatchObject({
+      code: 'INVALID_ARGUMENT',
+      message: expect.stringMatching(/is a directory bucket.*general purpose bucket/),
+    });
+  },
+);
