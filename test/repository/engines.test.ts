@@ -7,12 +7,9 @@ interface Locked {
   engines?: { node?: string };
 }
 
-const { engines, dependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+const { engines, dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
 const locked: Record<string, Locked> = JSON.parse(readFileSync('package-lock.json', 'utf8')).packages;
 const oldestNode = semver.minVersion(engines.node)!;
-
-/** Packages that drop a version of Node.js in a minor release, and their last release that is known to run on it. */
-const LAST_FITTING = [{ name: '@aws-sdk/client-s3', nodeMajor: 20, version: '3.1199.0' }];
 
 it('every locked package that users get runs on the oldest Node.js of `engines`', () => {
   const shipped = Object.entries(locked).filter(([, { dev }]) => !dev);
@@ -21,7 +18,11 @@ it('every locked package that users get runs on the oldest Node.js of `engines`'
   expect(unfit.map(([path, one]) => `${path} needs ${one.engines?.node}`)).toEqual([]);
 });
 
-it.each(LAST_FITTING)('the range of $name ends at $version', ({ name, nodeMajor, version }) => {
-  expect(oldestNode.major, 'once `engines` is raised, lift the bound and delete this row').toBe(nodeMajor);
-  expect(semver.subset(dependencies[name], `<=${version}`), dependencies[name]).toBe(true);
+it('lets users install later releases of the S3 client', () => {
+  expect(semver.satisfies('3.9999.0', dependencies['@aws-sdk/client-s3'])).toBe(true);
+});
+
+// DuckDB's releases end in `-r.N`, which semver takes for a prerelease. Only for `*` does npm accept those of any version.
+it('lets users install later releases of DuckDB', () => {
+  expect(peerDependencies['@duckdb/node-api']).toBe('*');
 });

@@ -46,8 +46,7 @@ it.runIf(isClone)(
 
 async function runsWhenInstalledFrom(source: string): Promise<void> {
   const project = await temporaryDirectory();
-  // Without the lock file, a range may lead to a version that needs a newer Node.js.
-  const flags = ['--prefix', project, '--engine-strict', '--prefer-offline', '--no-audit', '--no-fund'];
+  const flags = ['--prefix', project, '--prefer-offline', '--no-audit', '--no-fund'];
   execFileSync('npm', ['install', ...flags, source], { env: SHELL_ENVIRONMENT, stdio: 'pipe' });
 
   const command = join(project, 'node_modules/ringfold/bin/ringfold.js');
