@@ -1,7 +1,10 @@
 /** LevelDB 1.20 can bring old rows back if a snapshot is open during writes (src/adapters/leveldb/native-level.ts). */
+import { setImmediate } from 'node:timers/promises';
 import { ClassicLevel } from 'classic-level';
-import { expect, onTestFinished, test } from 'vitest';
-import type { LevelDbOptions } from '../../../src/adapters/leveldb/leveldb-options.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { WriteGate } from '../../../src/adapters/level/write-gate.js';
+import { LevelDbInstance } from '../../../src/adapters/leveldb/leveldb-instance.js';
+import { settingsOf } from '../../../src/adapters/leveldb/leveldb-options.js';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import { NativeLevel } from '../../../src/adapters/leveldb/native-level.js';
 import { Prng } from '../../../src/lib/numbers/prng.js';
@@ -41,11 +44,9 @@ async function rewriteSingleTables(rows: Rows): Promise<void> {
   }
 }
 
-async function filledStore(
-  sizes: Partial<LevelDbOptions> = SMALL_LEVELDB,
-): Promise<Rows & { store: LevelDbStore; directory: string }> {
+async function filledStore(): Promise<Rows & { store: LevelDbStore; directory: string }> {
   const directory = await temporaryDirectory();
-  const store = new LevelDbStore({ directory, ...sizes });
+  const store = new LevelDbStore({ directory, ...SMALL_LEVELDB });
   await store.open();
   onTestFinished(() => store.close());
   const write: Rows['write'] = (keys, value) => {
@@ -129,20 +130,17 @@ test('a preload that begins during a manual compaction keeps no old version of a
   await Promise.all([first, second]);
 });
 
-test('a compaction beside writes that wait for room does not report a full disk', async () => {
-  // With a small buffer, the writes would cause the flush that they drop.
-  const { store, write } = await filledStore({});
-  // Each merge of level 0 rewrites these rows. The flushes pile up there meanwhile, and LevelDB delays the writes.
-  const keys = Array.from({ length: 300 }, (_, at) => `row-${at}`);
-  for (const round of [1, 2]) await write(keys, rowOf(round)).then(() => store.compact([]));
-  let isWriting = true;
-  const writing = (async () => {
-    while (isWriting) await write(['a', 'z'], Buffer.of(1));
-  })();
-  try {
-    for (let count = 0; count < 100; count++) await expect(store.compact([])).resolves.toBeUndefined();
-  } finally {
-    isWriting = false;
-    await writing;
-  }
+test('a flush that writes keep dropping is not reported as a full disk', async () => {
+  const gate = new WriteGate();
+  const settings = settingsOf({ directory: await temporaryDirectory() });
+  const { level, compactions } = await LevelDbInstance.open(settings, gate);
+  onTestFinished(() => level.close());
+  // LevelDB drops a flush if a write is waiting for room, which takes many seconds of writing to bring about. So drop
+  // it whenever a write can get through.
+  const flush = level.compactRange.bind(level);
+  vi.spyOn(level, 'compactRange').mockImplementation(async (range) => {
+    const isWritten = await Promise.race([gate.run(async () => {}).then(() => true), setImmediate(false)]);
+    if (!isWritten) await flush(range);
+  });
+  await expect(compactions.compact([])).resolves.toBeUndefined();
 });

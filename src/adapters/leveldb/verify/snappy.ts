@@ -5,7 +5,7 @@ const UNPACKED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
  * Unpacks a Snappy block (google/snappy, format_description.txt): its length, then literals and copies of earlier
- * output. It is not tuned for speed, because only index blocks and the rescue of damaged tables need it.
+ * output. It is not tuned for speed: only a repair or a rescue unpacks more than the index blocks.
  */
 export function unpackSnappy(packed: Buffer): Buffer {
   const reader = new ByteReader(packed);
