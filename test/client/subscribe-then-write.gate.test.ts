@@ -170,6 +170,16 @@ it('tells a waiting write that the node is down', async () => {
   });
 });
 
+it('makes no write wait that was called before it', async () => {
+  const { tap, client } = await start();
+  await client.append('ana', tagged('a'));
+  void tap.hold('Subscribe');
+  // A removal checks its connection first, so it is sent after the subscription.
+  const removal = client.remove('ana');
+  client.subscribe();
+  expect(await removal).toMatchObject({ removedStreams: 1 });
+});
+
 it('makes no write wait if it begins at the beginning', async () => {
   const { tap, client } = await start();
   const held = tap.hold('Subscribe');

@@ -14,6 +14,8 @@ export interface CallBounds {
   signal?: AbortSignal;
   /** On the scale of `performance.now()`; Infinity for none. */
   deadlineAtMs: number;
+  /** When the application made the call, on the same scale. Absent for the client's own calls. */
+  calledAtMs?: number;
   /** Called before the call, or a part of it, is sent again. */
   onRetry?: () => void;
   /** Set if the application has made the call and records traces. */
@@ -28,9 +30,11 @@ export function callBounds(options: WatchedOptions, defaultDeadlineMs: number): 
     throw invalid(`signal must be an AbortSignal, not ${shown(signal)}`);
   }
   const boundedMs = deadlineMs > DEADLINE_MS_MAX ? Number.POSITIVE_INFINITY : deadlineMs;
+  const calledAtMs = performance.now();
   return {
     signal,
-    deadlineAtMs: performance.now() + boundedMs,
+    deadlineAtMs: calledAtMs + boundedMs,
+    calledAtMs,
     onRetry: options[ON_RETRY],
     trace: activeTrace(),
   };

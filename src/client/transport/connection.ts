@@ -255,8 +255,7 @@ export class Connection implements Pauses {
 
   /** Returns undefined if the call can be sent at once. */
   #awaitSubscriptions(called: Called, bounds: CallBounds): Promise<void> | undefined {
-    if (!this.#starting?.holdsBack(called)) return undefined;
-    return this.#starting.wait(this.underWay, bounds).catch((error: RingfoldError) => {
+    return this.#starting?.hold(called, bounds, this.underWay)?.catch((error: RingfoldError) => {
       throw withOrigin(error, { call: callName(called), node: this.address });
     });
   }

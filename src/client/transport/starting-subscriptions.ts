@@ -14,22 +14,26 @@ import type { Pauses } from './calls-under-way.js';
 const COMMANDS = rowsOf(DATA_CALLS).flatMap(([, call]) => (call.kind === 'command' ? [call] : []));
 const WRITES: ReadonlySet<string> = new Set([...COMMANDS, CUSTOMER_STORE_SERVICE.appendBatch].map(callName));
 
+interface Start {
+  readonly calledAtMs: number;
+  /** Resolves when the subscription has begun or ended. */
+  readonly settled: Promise<void>;
+}
+
 /** The subscriptions from now of one client that have not begun yet. */
 export class StartingSubscriptions {
-  #allSettled: Promise<void> | undefined;
+  readonly #starts = new Set<Start>();
   #lastFailure: RingfoldError | undefined;
 
-  /** @param settled resolves when the subscription has begun or ended */
   add(settled: Promise<void>): void {
-    const allSettled = Promise.all([this.#allSettled, settled]).then(() => {
-      // The waiting writes leave first, so that a new one cannot overtake them.
-      setImmediate(() => {
-        if (this.#allSettled !== allSettled) return;
-        this.#allSettled = undefined;
-        this.#lastFailure = undefined;
-      });
-    });
-    this.#allSettled = allSettled;
+    const start = { calledAtMs: performance.now(), settled };
+    this.#starts.add(start);
+    const forget = () => {
+      this.#starts.delete(start);
+      if (this.#starts.size === 0) this.#lastFailure = undefined;
+    };
+    // The waiting writes leave first, so that a new one cannot overtake them.
+    void settled.then(() => setImmediate(forget));
   }
 
   /** Records why an attempt to begin has failed, for the error of a write that cannot wait any longer. */
@@ -37,17 +41,20 @@ export class StartingSubscriptions {
     this.#lastFailure = error;
   }
 
-  holdsBack(called: Called): boolean {
-    return this.#allSettled !== undefined && WRITES.has(callName(called));
+  /**
+   * Makes a write wait for the subscriptions that were called before it. Returns undefined if it can be sent at once.
+   * The promise is rejected if the call ends first, with an error that says that this attempt was never sent.
+   */
+  hold(called: Called, bounds: CallBounds, pauses: Pauses): Promise<void> | undefined {
+    if (this.#starts.size === 0 || !WRITES.has(callName(called))) return undefined;
+    const { calledAtMs = Number.POSITIVE_INFINITY } = bounds;
+    const earlier = [...this.#starts].filter((start) => start.calledAtMs <= calledAtMs);
+    return earlier.length === 0 ? undefined : this.#wait(earlier, bounds, pauses);
   }
 
-  /**
-   * Waits for the subscriptions so far, and not for later ones.
-   * @throws why the call has ended. The error says that this attempt was never sent
-   */
-  async wait(pauses: Pauses, bounds: CallBounds): Promise<void> {
+  async #wait(starts: readonly Start[], bounds: CallBounds, pauses: Pauses): Promise<void> {
     let isSettled = false;
-    const settled = Promise.resolve(this.#allSettled).then(() => {
+    const settled = Promise.all(starts.map((start) => start.settled)).then(() => {
       isSettled = true;
     });
     try {
