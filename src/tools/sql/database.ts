@@ -102,14 +102,19 @@ export class Database {
 
 const OUT_OF_MEMORY = /Out of Memory Error|failed to (allocate|pin|offload)|could not allocate/i;
 
+const REMEDIES = {
+  load: 'Raise the limit with `set memory_limit`',
+  query: 'Select fewer rows or columns',
+};
+
 /** Turns DuckDB's errors about memory and disk into ours, and returns others unchanged. */
-export function resourceError(cause: unknown, hasMirror: boolean): unknown {
+export function resourceError(cause: unknown, step: keyof typeof REMEDIES, hasMirror: boolean): unknown {
   if (cause instanceof RingfoldError && cause.cause === undefined) return cause;
   if (systemFailureOf(cause)?.kind === 'full')
     return new RingfoldError('STORAGE_FULL', 'the disk is full: free some space on it', { cause });
   if (!(cause instanceof Error) || !OUT_OF_MEMORY.test(cause.message)) return cause;
   const remedy = hasMirror ? '' : ', or add --mirror FILE, which lets DuckDB use the disk';
   const detail = /\(([^()]* used)\)/.exec(cause.message)?.[0] ?? '';
-  const message = `${`the query needs more memory than DuckDB may use ${detail}`.trim()}\nSelect fewer rows or columns${remedy}`;
+  const message = `${`the ${step} needs more memory than DuckDB may use ${detail}`.trim()}\n${REMEDIES[step]}${remedy}`;
   return new RingfoldError('REQUEST_TOO_LARGE', message, { cause });
 }

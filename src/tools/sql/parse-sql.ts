@@ -43,6 +43,15 @@ function endOfComment(text: string, start: number): number | undefined {
   return undefined;
 }
 
+const SETTING = /^(set|reset|pragma)\b/i;
+const MEMORY_LIMIT = /^\w+\s+(global\s+)?"?(memory_limit|max_memory)\b/i;
+
+/** Returns the statements that change the memory limit, among the settings that a query begins with. */
+export function leadingMemoryLimits(statements: readonly string[]): string[] {
+  const end = statements.findIndex((statement) => !SETTING.test(statement));
+  return statements.slice(0, end === -1 ? undefined : end).filter((setting) => MEMORY_LIMIT.test(setting));
+}
+
 /** These functions take the name of a table from an expression. */
 const COMPUTED_NAMES = /\b(query|query_table|json_execute_serialized_sql)\b"?\s*\(/i;
 

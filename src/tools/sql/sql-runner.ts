@@ -26,7 +26,13 @@ import type { Session } from '../terminal/session.js';
 import { Database, resourceError } from './database.js';
 import { LocalCopy } from './local-copy.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
-import { quoted, splitSqlStatements, tablesNamedIn, tablesToLoadFor } from './parse-sql.js';
+import {
+  leadingMemoryLimits,
+  quoted,
+  splitSqlStatements,
+  tablesNamedIn,
+  tablesToLoadFor,
+} from './parse-sql.js';
 import { type ResultColumn, resultColumn } from './result-values.js';
 import {
   CUSTOMER_TABLES,
@@ -116,11 +122,16 @@ export class SqlRunner {
     try {
       await this.database.interruptible(signal, beforeKill, async () => {
         await this.check(statements).catch(throwQueryError);
-        await this.update(client, text, signal);
+        // The limit is the whole database's, so the load on the other connection obeys it too.
+        for (const limit of leadingMemoryLimits(statements))
+          await this.queries.run(limit).catch(throwQueryError);
+        await this.update(client, text, signal).catch((thrown: unknown) => {
+          throw resourceError(thrown, 'load', this.file !== undefined);
+        });
         await this.execute(statements, printer, signal).catch(throwQueryError);
       });
     } catch (thrown) {
-      throw resourceError(thrown, this.file !== undefined);
+      throw resourceError(thrown, 'query', this.file !== undefined);
     } finally {
       this.deleteDraft();
       if (this.file !== undefined) await this.queries.run('use memory');

@@ -288,6 +288,26 @@ describe('with accounts', () => {
   });
 });
 
+it('applies a memory limit at the start of a query to the load', async () => {
+  const { client, command, rows } = await startSqlNode();
+  const events = { type: 'note-added', data: { text: 'text '.repeat(200) } };
+  await client.appendMany(Array.from({ length: 10_000 }, (_, at) => ({ customerId: `c${at}`, events })));
+  const count = 'select count(*) from events';
+  for (const limit of [
+    "set memory_limit = '8MB'",
+    "SET threads = 1; /* small */ PRAGMA max_memory = '8MB'",
+  ]) {
+    const { exitCode, stderr } = await command([`${limit}; ${count}`]);
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringMatching(/load.* needs more memory.*\n.*memory_limit/),
+    ]);
+  }
+  // Other settings may read the tables, so they must not run before the load.
+  const query = `set memory_limit = '1GB'; set variable n = (${count}); select getvariable('n')`;
+  expect(await rows(query)).toEqual([[10_000]]);
+});
+
 it.each([
   ['select \';\' ; select "a;b" -- c;\n', ["select ';' ", 'select "a;b" -- c;\n'], false],
   ["select $x$;$x$, e'\\';' /* ; */;;", ["select $x$;$x$, e'\\';' /* ; */"], true],
