@@ -6,6 +6,7 @@ import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { hasOnlyContact } from '../../core/shop/provisional-link-evidence.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import { counted } from '../../lib/text/printable.js';
+import { quoted } from './parse-sql.js';
 import { jsonText, type Workspace } from './update-context.js';
 
 /** A node merges only a few histories at once, and further lookups wait. */
@@ -28,9 +29,10 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
   const linked = `
     select customer_id from changed where aggregate = '${IDENTITY_AGGREGATE}'
     union select customer_id from ringfold_sync.links where customer_id in (from touched)`;
-  const found = new Set<string>();
+  let count = 0;
   for await (const page of work.pages<[string]>(linked)) {
-    const rows: (string | null)[][] = [];
+    const found = await membersAmong(work, page);
+    const rows: [customerId: string, ...(string | null)[]][] = [];
     for (const batch of batchesOf(page, LOOKUPS_AT_ONCE_MAX)) {
       const ids = batch.flatMap(([id]) => (found.has(id) ? [] : id));
       for (const person of await Promise.all(ids.map((id) => lookUp(work, model, id)))) {
@@ -51,14 +53,33 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
         }
       }
     }
-    await work.insert('members', rows);
-    work.source.report(counted(found.size, 'linked customer'));
+    // A link that was made during the load can bring back a customer of an earlier page.
+    const repeated = await membersAmong(work, rows);
+    const added = rows.filter(([customerId]) => !repeated.has(customerId));
+    await work.insert('members', added);
+    count += added.length;
+    work.source.report(counted(count, 'linked customer'));
   }
   await work.run(`
     delete from ringfold_sync.links where customer_id in (from touched union select customer_id from members);
     insert into ringfold_sync.links from members;
     insert into touched select customer_id from members;
     ${WITH_FELLOWS}`);
+}
+
+/**
+ * Returns the customers of these rows that the temporary table `members` has already. A set of all members would grow
+ * in the heap, where DuckDB's memory limit does not apply.
+ */
+async function membersAmong(
+  work: Workspace,
+  rows: readonly (readonly [customerId: string, ...unknown[]])[],
+): Promise<Set<string>> {
+  const ids = quoted(jsonText(rows.map(([customerId]) => customerId)));
+  const members = await work.rows<[string]>(
+    `select customer_id from members where customer_id in (select unnest(from_json(${ids}, '["VARCHAR"]')))`,
+  );
+  return new Set(members.flat());
 }
 
 /**
