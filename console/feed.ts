@@ -1,9 +1,12 @@
+import { KEEP_ALIVE_INTERVAL_MS } from '../src/server/http/limits.js';
 import { ApiError, type LatestEvents, type RecordedEvent, request } from './api.js';
 import type { Field } from './format.js';
 import { withQuery } from './route.js';
 
 export const SEGMENTS_AGGREGATE = '$segments';
 const RECONNECT_MS = 1000;
+/** A node that hangs keeps its connections open. After two missed keep-alives, the feed counts as broken. */
+const SILENCE_MS_MAX = 2 * KEEP_ALIVE_INTERVAL_MS + 5000;
 /** Beyond this rate the feed skips ahead: a tab must not fall behind, or keep a busy node busier. */
 const EVENTS_PER_SECOND_MAX = 2000;
 
@@ -38,7 +41,10 @@ export function filterText({ path, value }: Field): string {
   return JSON.stringify([...path, value]);
 }
 
-export async function latestEvents(query: EventQuery, signal?: AbortSignal): Promise<LatestEvents> {
+export async function latestEvents(
+  query: EventQuery,
+  signal = AbortSignal.timeout(SILENCE_MS_MAX),
+): Promise<LatestEvents> {
   const path = withQuery('feed/latest', { ...query, where: query.where?.map(filterText) });
   return await (await request(path, { signal })).json();
 }
@@ -50,12 +56,14 @@ export async function latestEvents(query: EventQuery, signal?: AbortSignal): Pro
 export async function followFeed(
   query: EventQuery,
   listener: FeedListener,
-  signal: AbortSignal,
+  leaving: AbortSignal,
 ): Promise<void> {
   const path = withQuery('feed', { aggregate: query.aggregate, type: query.type, redactions: true });
   /** Undefined: begin again with the latest events. */
   let lastId: string | undefined;
-  while (!signal.aborted) {
+  while (!leaving.aborted) {
+    const watchdog = new Watchdog();
+    const signal = AbortSignal.any([leaving, watchdog.signal]);
     try {
       if (lastId === undefined) {
         const latest = await latestEvents(query, signal);
@@ -66,6 +74,7 @@ export async function followFeed(
       listener.onStatus('live');
       const isTooFast = rateLimit();
       for await (const { event, data, id } of messagesOf(response)) {
+        watchdog.restart();
         if (data === undefined) continue;
         // The next request gets the problem as its answer, if it lasts.
         if (event === 'problem') break;
@@ -84,11 +93,35 @@ export async function followFeed(
         if (lastId === undefined) break;
       }
     } catch (error) {
-      if (signal.aborted) return;
-      listener.onStatus(error instanceof ApiError ? error : new Error('the connection to the node broke'));
+      if (leaving.aborted) return;
+      const failure = error instanceof ApiError ? error : new Error('the connection to the node broke');
+      listener.onStatus(watchdog.signal.reason ?? failure);
       if (error instanceof ApiError && !error.retryable) return;
+    } finally {
+      watchdog.stop();
     }
     await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
+  }
+}
+
+/** Aborts its signal after too long a silence. */
+class Watchdog {
+  readonly #silence = new AbortController();
+  readonly signal = this.#silence.signal;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor() {
+    this.restart();
+  }
+
+  restart(): void {
+    this.stop();
+    const problem = `the node has sent nothing for ${SILENCE_MS_MAX / 1000} seconds, so the console is connecting again`;
+    this.#timer = setTimeout(() => this.#silence.abort(new Error(problem)), SILENCE_MS_MAX);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
   }
 }
 

@@ -3,6 +3,8 @@ import { expect, onTestFinished } from 'vitest';
 import { newPage } from '../support/browser.js';
 
 const TAB_PRESSES_MAX = 60;
+/** The width of a phone. */
+export const NARROW = 400;
 
 export interface ConsoleOptions {
   url: string;
@@ -51,4 +53,18 @@ export async function tabTo(page: Page, target: Locator): Promise<void> {
     expect(presses).toBeLessThan(TAB_PRESSES_MAX);
     await page.keyboard.press(key);
   }
+}
+
+/** Activates the target by keyboard. */
+export async function press(page: Page, target: Locator): Promise<void> {
+  await tabTo(page, target);
+  await page.keyboard.press('Enter');
+}
+
+/** Neither the page nor an open dialog may scroll sideways. */
+export async function expectToFit(page: Page): Promise<void> {
+  const overflows = await page
+    .locator('html, dialog')
+    .evaluateAll((all) => all.map((one) => one.scrollWidth - one.clientWidth));
+  expect(Math.max(...overflows)).toBe(0);
 }

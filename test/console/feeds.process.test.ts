@@ -5,8 +5,9 @@ import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';
+import { TcpProxy } from '../support/tcp-proxy.js';
 import { SECRET, TestReceiver } from '../tools/forward/test-receiver.js';
-import { button, card, openConsole, textsOf } from './console-page.js';
+import { button, card, expectToFit, NARROW, openConsole, textsOf } from './console-page.js';
 
 const VIP = { state: 'tags', contains: 'vip' };
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -163,5 +164,31 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     for (const kind of ['Rejected', 'Warning']) await card(page, 'site').getByText(kind).first().waitFor();
     await card(page, 'Forwarders').getByText('people who enter the segment vip').waitFor();
     for (const text of [key!, 'is connected']) expect(await page.content()).not.toContain(text);
+  });
+
+  it('shows a silent feed as broken, and opens it again', async () => {
+    const { client, url } = await start();
+    const proxy = await TcpProxy.open(() => new URL(url).host);
+    onTestFinished(() => proxy.close());
+    const page = await openConsole(browser, 'segments', { url: `http://${proxy.address}`, width: NARROW });
+    await page.clock.install();
+    await page.getByRole('link', { name: 'Live' }).press('Enter');
+    const rows = textsOf(page.locator('.tail .fields'));
+    await page.getByText('Listening').waitFor();
+    for (const tag of ['a', 'b']) {
+      await page.clock.fastForward(20_000);
+      expect(await page.getByRole('alert').count()).toBe(0);
+      await client.append('ana', tagged(tag));
+      await rows.toContain(`tag ${tag}`);
+    }
+    proxy.stall();
+    await client.append('ana', tagged('c'));
+    await page.clock.fastForward(40_000);
+    await page.getByText('Not connected').waitFor();
+    await page.getByRole('alert').getByText('has sent nothing').waitFor();
+    await expectToFit(page);
+    proxy.resume();
+    await page.getByText('Listening').waitFor();
+    await rows.toEqual(['tag c', 'tag b', 'tag a']);
   });
 });

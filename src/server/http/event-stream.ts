@@ -8,11 +8,9 @@ import { callerCancelled } from '../../ports/call-checks.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { HttpEnvironment } from './environment.js';
 import { jsonText } from './json-text.js';
+import { KEEP_ALIVE_INTERVAL_MS } from './limits.js';
 import type { Call } from './operation.js';
 import { problemOf } from './problem.js';
-
-/** How often a stream sends a keep-alive comment. Proxies often close a connection after 30 or 60 silent seconds. */
-const KEEP_ALIVE_INTERVAL_MS = 15_000;
 
 /** One Server-Sent Event. Its JSON has no line ends, so a customer's text cannot begin another field. */
 export function eventMessage({ id, name, value }: { id?: string; name?: string; value: object }): string {

@@ -21,3 +21,6 @@ export const HTTP_LIMITS = {
 };
 
 export type HttpLimits = typeof HTTP_LIMITS;
+
+/** How often a stream sends a keep-alive comment. Proxies often close a connection after 30 or 60 silent seconds. */
+export const KEEP_ALIVE_INTERVAL_MS = 15_000;
