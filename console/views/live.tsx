@@ -2,7 +2,18 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/ho
 import type { RecordedEvent } from '../api.js';
 import { literal, shellWord } from '../export-text.js';
 import { type FeedListener, filterText, followFeed } from '../feed.js';
-import { dayText, type Field, fieldOf, hasFields, pathText, printable, rawText, shorten } from '../format.js';
+import {
+  currencyOf,
+  dayText,
+  type Field,
+  fieldOf,
+  hasFields,
+  pathText,
+  printable,
+  rawText,
+  shorten,
+  valueAt,
+} from '../format.js';
 import { EventFields, EventType, JsonButton } from '../parts/event-fields.js';
 import { Empty, Failure, Heading } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
@@ -19,8 +30,15 @@ export function LiveView({ route }: { route: Route }) {
   const [isPointed, setPointed] = useState(false);
   const { events, status, hasSkipped, isSample } = useTail(filters, isPaused || isPointed);
   useLayoutEffect(() => setPointed(false), [route, events.length === 0]);
-  const others = ({ path }: Field) => filters.filter((filter) => pathText(filter.path) !== pathText(path));
-  const keepOnly = useMemo(() => (field: Field) => navigate(liveLink([...others(field), field])), [route]);
+  const others = (fields: readonly Field[]) =>
+    filters.filter((filter) => fields.every(({ path }) => pathText(path) !== pathText(filter.path)));
+  const keepOnly = useMemo(
+    () => (field: Field) => {
+      const chosen = withCurrency(field);
+      navigate(liveLink([...others(chosen), ...chosen]));
+    },
+    [route],
+  );
   const state = status !== 'live' ? 'Not connected' : isPaused || isPointed ? 'Paused' : 'Listening';
   return (
     <>
@@ -45,7 +63,7 @@ export function LiveView({ route }: { route: Route }) {
             key={pathText(filter.path)}
             class="filter"
             title="Remove this filter"
-            href={liveLink(others(filter))}
+            href={liveLink(others([filter]))}
           >
             {printable(shorten(`${pathText(filter.path)} = ${rawText(filter.value)}`, FILTER_LENGTH_MAX))} ×
           </a>
@@ -169,6 +187,13 @@ function useTail(filters: readonly Field[], isHeld: boolean) {
     };
   }, [key]);
   return { events: shown.filter((event) => hasFields(event, filters)), status, hasSkipped, isSample };
+}
+
+/** An amount is its number and its currency. In `{ EUR: { paidMinor } }`, the path has the currency already. */
+function withCurrency(field: Field): Field[] {
+  const currency = currencyOf(field);
+  if (currency === undefined || valueAt(field.parent, 'currency') !== currency) return [field];
+  return [field, { path: field.path.with(-1, 'currency'), value: currency }];
 }
 
 function liveLink(filters: readonly Field[]): string {

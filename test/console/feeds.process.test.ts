@@ -5,9 +5,10 @@ import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';
+import { paid } from '../support/shop-events.js';
 import { TcpProxy } from '../support/tcp-proxy.js';
 import { SECRET, TestReceiver } from '../tools/forward/test-receiver.js';
-import { button, card, expectToFit, NARROW, openConsole, textsOf } from './console-page.js';
+import { button, card, expectToFit, NARROW, openConsole, press, textsOf } from './console-page.js';
 
 const VIP = { state: 'tags', contains: 'vip' };
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -190,5 +191,14 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     proxy.resume();
     await page.getByText('Listening').waitFor();
     await rows.toEqual(['tag c', 'tag b', 'tag a']);
+  });
+
+  it('filters Live by an amount with its currency', async () => {
+    const { client, url } = await start();
+    await client.append('ana', [paid('A', 500, 'EUR'), paid('B', 500, 'USD'), paid('C', 700, 'EUR')]);
+    const page = await openConsole(browser, 'live', { url, width: NARROW });
+    await press(page, button(page, '€5.00'));
+    await textsOf(page.locator('.tail .fields')).toEqual(['amount €5.00orderId A']);
+    await expectToFit(page);
   });
 });
