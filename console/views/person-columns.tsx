@@ -5,6 +5,7 @@ import { localMoneyText } from '../../src/lib/numbers/money.js';
 import type { ListedPerson } from '../api.js';
 import { traitText } from '../event-words.js';
 import { agoText, dayText, inWords, printable, timeText, valueAt } from '../format.js';
+import { amountsOf, type SumName } from './person-cells.js';
 import type { Survey } from './person-survey.js';
 
 /** The traits that a list with sales has room for. */
@@ -38,21 +39,21 @@ export const FIGURES: readonly Figure[] = [
     title: 'Net sales',
     meaning: 'The value of all orders, after cancellations and refunds',
     ends: ['highest', 'lowest'],
-    cell: (person, currency) => amounts(person.spend, 'netSalesMinor', currency),
+    cell: (person, currency) => amounts(person, 'netSalesMinor', currency),
   },
   {
     sort: 'ordered',
     title: 'Ordered',
     meaning: 'The value of all orders, after cancellations',
     ends: ['highest', 'lowest'],
-    cell: (person, currency) => amounts(person.spend, 'orderedMinor', currency),
+    cell: (person, currency) => amounts(person, 'orderedMinor', currency),
   },
   {
     sort: 'paid',
     title: 'Paid',
     meaning: 'All payments, after refunds',
     ends: ['highest', 'lowest'],
-    cell: (person, currency) => amounts(paymentsOf(person), 'paidMinor', currency),
+    cell: (person, currency) => amounts(person, 'paidMinor', currency),
   },
   {
     sort: 'orders',
@@ -165,30 +166,20 @@ export function offeredColumns(
 }
 
 /** Net sales lack such payments, as those for a subscription. */
-function hasPaidWithoutOrder(person: ListedPerson): boolean {
-  return paymentsOf(person).some(({ paidMinor, orderedMinor }) => paidMinor > orderedMinor);
-}
-
-/** Tracking reports refunds but no payments, so a negative sum does not say what was paid. */
-function paymentsOf({ spend = [] }: ListedPerson) {
-  return spend.filter(({ paidMinor }) => paidMinor > 0);
+function hasPaidWithoutOrder({ spend = [] }: ListedPerson): boolean {
+  return spend.some(({ paidMinor, orderedMinor }) => paidMinor > Math.max(0, orderedMinor));
 }
 
 /** Currencies are never added up. The one that the list is sorted by stands out. */
-function amounts(
-  spend: ListedPerson['spend'],
-  sum: 'netSalesMinor' | 'orderedMinor' | 'paidMinor',
-  currency: string | undefined,
-) {
-  const lines = (spend ?? [])
-    .filter((sums) => sums[sum] !== 0)
-    .sort((one, other) => Number(other.currency === currency) - Number(one.currency === currency))
-    .map((sums) => (
+function amounts(person: ListedPerson, sum: SumName, sortedCurrency: string | undefined) {
+  const lines = amountsOf(person, sum)
+    .sort((one, other) => Number(other.currency === sortedCurrency) - Number(one.currency === sortedCurrency))
+    .map(({ currency, amountMinor }) => (
       <span
-        key={sums.currency}
-        class={currency === undefined || sums.currency === currency ? 'amount' : 'amount muted'}
+        key={currency}
+        class={sortedCurrency === undefined || currency === sortedCurrency ? 'amount' : 'amount muted'}
       >
-        {sums[sum] === undefined ? `${sums.currency} unknown` : localMoneyText(sums[sum], sums.currency)}
+        {amountMinor === undefined ? `${currency} unknown` : localMoneyText(amountMinor, currency)}
       </span>
     ));
   return lines.length === 0 ? undefined : lines;

@@ -5,12 +5,11 @@ import {
   type Place,
   placeOf,
 } from '../../src/features/directory/sort-order.js';
-import { decimalsOf } from '../../src/lib/numbers/money.js';
-import type { ListedPerson, PersonPage } from '../api.js';
-import { AFTER_TRAITS, TRAITS } from '../export-text.js';
+import type { PersonPage } from '../api.js';
 import { askPatiently, pagesOf, pause } from '../pages.js';
 import type { AllRows } from '../parts/save-all.js';
 import { withQuery } from '../route.js';
+import { personRow } from './person-cells.js';
 
 const POLL_MS = 500;
 /** A symbol gets no column. */
@@ -40,30 +39,9 @@ export function personExport(order: Order, segment: string | undefined): AllRows
       yield persons
         .filter(({ id }) => !seen.has(id) && seen.add(id))
         .map((person) =>
-          Object.assign(rowOf(person, first.currencies), { [PLACE]: placeOf(figuresOf(person), order) }),
+          Object.assign(personRow(person, first.currencies), { [PLACE]: placeOf(figuresOf(person), order) }),
         );
     }
   }
   return { pages, compare: (one: Placed, other: Placed) => comparePlaces(one[PLACE], other[PLACE], order) };
-}
-
-/** Amounts are in whole units, with a column for each currency. */
-function rowOf(person: ListedPerson, currencies: readonly string[]): object {
-  const { id, name, email, phone, orders, lastOrderAt, lastSeenAt, spend = [], customerIds } = person;
-  const row: Record<string, unknown> = { id, name, email, phone, orders, lastOrderAt };
-  const netSales: Record<string, unknown> = {};
-  for (const currency of new Set([...currencies, ...spend.map((sums) => sums.currency)])) {
-    const sums = spend.find((one) => one.currency === currency);
-    const unit = 10 ** (decimalsOf(currency) ?? 0);
-    row[`ordered${currency}`] = sums && sums.orderedMinor / unit;
-    row[`paid${currency}`] = sums && sums.paidMinor / unit;
-    netSales[`netSales${currency}`] =
-      sums?.netSalesMinor === undefined ? undefined : sums.netSalesMinor / unit;
-  }
-  row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
-  // Newer columns come after older ones, because spreadsheets may refer to columns by position.
-  return Object.assign(row, netSales, {
-    [TRAITS]: person.traits,
-    [AFTER_TRAITS]: lastSeenAt && { lastSeenAt },
-  });
 }

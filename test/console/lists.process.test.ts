@@ -94,9 +94,9 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     expect(lines).toHaveLength(1103);
     expect([...lines.slice(0, 3), lines.at(-1)]).toEqual([
       'id,name,email,phone,orders,lastOrderAt,orderedEUR,paidEUR,orderedJPY,paidJPY,linkedCustomers,netSalesEUR,netSalesJPY',
-      `guest,"'=Ana Lima",,,2,2019-01-02T12:00:00.000Z,13,0,,,ana,13,`,
+      `guest,"'=Ana Lima",,,2,2019-01-02T12:00:00.000Z,13,,,,ana,13,`,
       'c1100,Buyer 1100,,,1,2023-01-04T12:00:00.000Z,11,11,,,,11,',
-      'ken,Ken,,,1,2018-01-01T12:00:00.000Z,,,5000,-200,,,4800',
+      'ken,Ken,,,1,2018-01-01T12:00:00.000Z,,,5000,,,,4800',
     ]);
     await tabTo(page, page.getByLabel('Sort amounts in'));
     await page.keyboard.press('ArrowDown');

@@ -1,5 +1,5 @@
 import { ask, type Segment, type SegmentMembers, segmentPath } from '../../api.js';
-import { literal, printingEach, TRAITS } from '../../export-text.js';
+import { literal, printingEach } from '../../export-text.js';
 import { peopleText, sentence, timeText } from '../../format.js';
 import { rowsOf } from '../../pages.js';
 import { Change } from '../../parts/dialog.js';
@@ -11,6 +11,7 @@ import { linkTo, navigate, withQuery } from '../../route.js';
 import { mayChange, useSession } from '../../session.js';
 import { ForwardersCard, useForwardingConsumers } from '../forwarders.js';
 import { MemberTable } from '../member-table.js';
+import { memberRow } from '../person-cells.js';
 import type { Choices } from './choices.js';
 import { draftWords } from './condition-words.js';
 import { type Condition, type Draft, draftOf } from './draft.js';
@@ -48,7 +49,11 @@ export function SegmentPage({
         }
       >
         {status === 'live' && (
-          <SaveAll name={name} label="Export CSV" pages={() => rowsOf(path, {}, csvRows)} />
+          <SaveAll
+            name={name}
+            label="Export CSV"
+            pages={() => rowsOf<SegmentMembers>(path, {}, ({ members }) => members.map(memberRow))}
+          />
         )}
         <Share
           path={path}
@@ -89,17 +94,6 @@ export function SegmentPage({
       {status === 'live' && <Members segment={segment} page={page} />}
     </>
   );
-}
-
-/** Every file begins with the same columns, whatever its first rows have. */
-function csvRows({ members }: SegmentMembers): object[] {
-  return members.map(({ personId, name = '', email = '', customerIds, traits }) => ({
-    personId,
-    name,
-    email,
-    customerIds: customerIds.join(' '),
-    [TRAITS]: traits,
-  }));
 }
 
 export function EditButton({ label, href }: { label: string; href: string }) {
