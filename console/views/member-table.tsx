@@ -15,6 +15,6 @@ interface MemberTableProps {
 export function MemberTable({ segment, members, isWhole }: MemberTableProps) {
   const persons = members.map(({ personId, ...member }) => ({ ...member, id: personId }));
   const survey = pageSurvey(useSession(), `members ${segment}`, persons, isWhole);
-  const { shown } = useColumns({ survey, persons }, { hasLastSeen: false, hasSales: false });
+  const { shown } = useColumns({ survey, persons }, { hasLastSeen: false, hasSales: false, isSegment: true });
   return <PersonTable persons={persons} columns={shown} />;
 }

@@ -49,6 +49,6 @@ export function personRow(person: ListedPerson, currencies: readonly string[]): 
 
 /** A row of a segment's export. Every file begins with the same columns, whatever its first rows have. */
 export function memberRow(member: SegmentMembers['members'][number]): object {
-  const { personId, name = '', email = '', customerIds, traits } = member;
-  return { personId, name, email, customerIds: customerIds.join(' '), [TRAITS]: traits };
+  const { personId, name = '', email = '', phone = '', customerIds, traits } = member;
+  return { personId, name, email, customerIds: customerIds.join(' '), phone, [TRAITS]: traits };
 }

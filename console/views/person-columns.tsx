@@ -114,13 +114,15 @@ export interface ListFields {
   readonly hasTraits: boolean;
   readonly hasLastSeen: boolean;
   readonly hasSales: boolean;
+  readonly isSegment: boolean;
 }
 
 /**
  * Returns the columns in their order. The survey decides which are shown by default, but it never hides a row's money.
  *
  * These are shown by default:
- * - Email, if anybody has an address. Otherwise Phone, if there are phone numbers.
+ * - Email, if anybody has an address.
+ * - Phone, if there are numbers but no addresses. A segment shows both, because its consent may be for either.
  * - Up to four traits, or two beside sales. Masked accounts see none.
  * - Last seen, if anybody has events in the built-in `activity`.
  * - Net sales, Orders and Last order, if the list has sales.
@@ -131,7 +133,7 @@ export interface ListFields {
  */
 export function offeredColumns(
   survey: Survey,
-  { hasTraits, hasLastSeen, hasSales }: ListFields,
+  { hasTraits, hasLastSeen, hasSales, isSegment }: ListFields,
   persons: readonly ListedPerson[],
   chosenKeys: readonly string[],
 ): OfferedColumn[] {
@@ -156,7 +158,7 @@ export function offeredColumns(
   ];
   return [
     ...offer(EMAIL, survey.hasEmails),
-    ...offer(PHONE, survey.hasPhones, survey.hasPhones && !survey.hasEmails),
+    ...offer(PHONE, survey.hasPhones, survey.hasPhones && (isSegment || !survey.hasEmails)),
     ...traits.flatMap((name) => offer(traitColumn(name), true, best.includes(name))),
     ...(hasLastSeen ? offer(LAST_SEEN, survey.hasActivity) : []),
     ...(hasSales ? FIGURES : []).flatMap((figure) =>

@@ -61,7 +61,7 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   const currencies = [...new Set([...(value?.currencies ?? []), ...(currency ? [currency] : [])])];
   // The rows are newer than the count, which has found the currencies.
   const hasSales = Boolean(value?.currencies.length || value?.persons.some(({ spend }) => spend?.length));
-  const fields = { hasSales, hasLastSeen: maySeeActivity(session) };
+  const fields = { hasSales, hasLastSeen: maySeeActivity(session), isSegment: segment !== undefined };
   const columns = useColumns(value, fields, sort === DEFAULT_SORT ? undefined : sort);
   // Without the names, the list still works. It reports any failure that concerns the chosen segment.
   const { segments = [] } = useResource<{ segments: { name: string }[] }>('segments').value ?? {};

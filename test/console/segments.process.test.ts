@@ -9,7 +9,7 @@ import { startGuardedNode } from '../support/guarded-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
+import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
 
 const DAY_MS = 86_400_000;
 const CONSENT = { type: 'consent-given', data: { purpose: 'email-marketing' } };
@@ -141,9 +141,9 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
         .split('\r\n');
       expect([download.suggestedFilename(), heading]).toEqual([
         'lapsed-regulars.csv',
-        'personId,name,email,customerIds',
+        'personId,name,email,customerIds,phone',
       ]);
-      expect(rows.sort()).toEqual(['c1,Mia Lindqvist,mia@example.com,c1', "c3,'=Formula,,c3"]);
+      expect(rows.sort()).toEqual(['c1,Mia Lindqvist,mia@example.com,c1,', "c3,'=Formula,,c3,"]);
       expect((await client.segments.list())[0]!.condition).toEqual({
         all: [
           { state: 'spend.GBP.placedMinor', gte: 100_050 },
@@ -291,5 +291,27 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await page.getByLabel('Amount').fill('1');
     await button(page, 'Save segment').click();
     await page.getByRole('alert').getByText('ringfold upgrade').waitFor();
+  });
+
+  it('shows and exports the phone number that a consent is for', async () => {
+    const { client, url } = await start();
+    await client.append('al', [
+      { type: 'registered', data: { name: 'Al', email: 'al@example.com', phone: '030 111' } },
+      { type: 'consent-given', data: { purpose: 'sms-marketing' } },
+    ]);
+    await client.append('bo', { type: 'registered', data: { name: 'Bo', phone: '030 222' } });
+    await client.link('al', 'bo');
+    await client.segments.define('texts', { consent: 'sms-marketing' });
+    await expect.poll(() => client.segments.get('texts')).toMatchObject({ status: 'live', count: 1 });
+    for (const route of ['segments/texts', 'customers?segment=texts']) {
+      const page = await openConsole(browser, route, { url, width: NARROW });
+      await textsOf(page.locator('[data-label=Phone]')).toEqual(['030 111']);
+      await expectToFit(page);
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        press(page, button(page, 'Export CSV')),
+      ]);
+      expect(readFileSync(await download.path(), 'utf8')).toMatch(/,phone\b.*\r\n.*,030 111\b/);
+    }
   });
 });

@@ -97,8 +97,7 @@ export class MemberList {
     const place = facts.customers.findIndex((customer) => customer.customerId === customerId);
     const earlier = place > 0 ? (await withFacts(() => facts.memberships())).slice(0, place) : [];
     if (earlier.some((found) => found?.state.own.includes(this.#request.name))) return undefined;
-    const { phone: _, ...member } = await this.#describe(facts);
-    return member;
+    return await this.#describe(facts);
   }
 
   async #describe(facts: PersonFacts) {

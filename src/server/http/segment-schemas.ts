@@ -39,6 +39,7 @@ export const SegmentMember = named(
       .string()
       .optional()
       .describe('If the segment rests on a consent, the address of the customer who gave it.'),
+    phone: z.string().optional().describe('Chosen like `email`.'),
     traits,
   }),
 );

@@ -60,7 +60,7 @@ async function listOf(name: string, condition: Condition, token = guarded.rootTo
     ).json);
     return persons !== undefined;
   });
-  expect(linesOf(members)).toEqual(linesOf(persons.map((row) => ({ ...row, phone: undefined }))));
+  expect(linesOf(members)).toEqual(linesOf(persons));
   return linesOf(persons);
 }
 
