@@ -314,4 +314,19 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
       expect(readFileSync(await download.path(), 'utf8')).toMatch(/,phone\b.*\r\n.*,030 111\b/);
     }
   });
+
+  it('gives a member the same name in every part of the page', async () => {
+    const { client, url } = await start();
+    await client.segments.define('mail', { consent: 'email-marketing' });
+    await expect.poll(() => client.segments.get('mail')).toMatchObject({ status: 'live' });
+    await client.append('al', registered('Al', 'al@example.com'));
+    await client.append('bo', registered('Bo', 'bo@example.com'));
+    await client.link('al', 'bo');
+    await client.append('al', CONSENT);
+    const page = await openConsole(browser, 'segments/mail', { url, width: NARROW });
+    await textsOf(page.locator('a.person strong')).toEqual(['Al', 'Al']);
+    await client.append('al', { ...CONSENT, type: 'consent-withdrawn' });
+    await page.getByText('Nobody matches at the moment').waitFor();
+    await textsOf(card(page, 'Latest entries').getByRole('link')).toEqual(['Bo']);
+  });
 });

@@ -1,11 +1,21 @@
 import { useRef } from 'preact/hooks';
-import { ask, type Person, personPath, type RecordedEvent, type Segment, unlessMissing } from '../../api.js';
+import {
+  ApiError,
+  ask,
+  type Person,
+  personPath,
+  type RecordedEvent,
+  type Segment,
+  type SegmentMembers,
+  segmentPath,
+  unlessMissing,
+} from '../../api.js';
 import { BACKFILL_CAUSES } from '../../event-words.js';
 import { latestEvents, SEGMENTS_AGGREGATE } from '../../feed.js';
 import { printable, profileText, rawText, timeText, valueAt } from '../../format.js';
 import { Card, Progress, Table } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
-import { customerLink } from '../../route.js';
+import { customerLink, withQuery } from '../../route.js';
 import { may, type Session } from '../../session.js';
 
 const ENTRIES_MAX = 5;
@@ -39,7 +49,7 @@ export function LatestEntries({ segment: { name, definedAt } }: { segment: Segme
     }
     const { events, isSample } = search.current;
     // The persons are read every time, so that a removed one disappears before the next search.
-    return { entries: (await Promise.all(events.map(entryOf))).flat(), isSample };
+    return { entries: (await Promise.all(events.map((event) => entryOf(name, event)))).flat(), isSample };
   };
   const list = useResource(name, { load, refreshMs: REFRESH_MS });
   const { entries, isSample } = list.value ?? {};
@@ -89,8 +99,18 @@ async function searchEntries(segment: string, definedAt: string) {
   return { events: events.filter(isCurrent), isSample: !isComplete };
 }
 
-async function entryOf(event: RecordedEvent): Promise<Entry[]> {
-  const person = await ask<Person>(personPath(event.customerId)).catch(unlessMissing);
+/** A member has the name that the list of members gives it. With a consent, that may not be the profile's. */
+async function entryOf(segment: string, event: RecordedEvent): Promise<Entry[]> {
+  const { customerId } = event;
+  const path = withQuery(`${segmentPath(segment)}/members`, { customerId });
+  const [member] = (await ask<SegmentMembers>(path).catch(unlessRefused))?.members ?? [];
+  if (member !== undefined) return [{ event, name: member.name && printable(member.name) }];
+  const person = await ask<Person>(personPath(customerId)).catch(unlessMissing);
   if (person === undefined) return [];
   return [{ event, name: profileText(person.state, 'name') }];
+}
+
+/** The list of members also leaves out a person who cannot be evaluated. */
+function unlessRefused(error: unknown): undefined {
+  if (!(error instanceof ApiError) || error.retryable) throw error;
 }

@@ -1,5 +1,7 @@
+import { z } from 'zod';
 import type { Calls } from '../../api/calls.js';
 import type * as api from '../../api/segment-calls.js';
+import { checkCustomerId } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
 import type * as domain from '../../core/shop/segments.js';
 import { type Operation, operation } from './operation.js';
@@ -82,10 +84,17 @@ export function segmentOperations(calls: Calls): Operation[] {
         'Each member is checked again, so a page may be short or empty before the last one. ' +
         'The status is 503 while the segment is being built.',
       rights: READING,
-      parameters: { name, ...PAGE },
+      parameters: {
+        name,
+        customerId: z.string().optional().describe("List only this customer's person, if it is a member."),
+        ...PAGE,
+      },
       answer: SegmentMembers,
-      async run({ name, limit, pageToken = '' }, { context }) {
-        const page = await orNotFound(calls.listSegmentMembers({ name, limit, pageToken }, context));
+      async run({ name, customerId, limit, pageToken = '' }, { context }) {
+        if (customerId !== undefined) checkCustomerId(customerId);
+        const page = await orNotFound(
+          calls.listSegmentMembers({ name, customerId, limit, pageToken }, context),
+        );
         return {
           members: page.members.map((one) => ({
             ...one,
