@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import type { CustomerPage, FoundCustomer, SearchResult } from '../api.js';
+import { ask, type CustomerPage, type FoundCustomer, type SearchResult } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
 import { peopleText, printable, profileText, rawText, sentence, timeText } from '../format.js';
 import { rowsOf } from '../pages.js';
@@ -8,7 +8,7 @@ import { PersonLink } from '../parts/person-link.js';
 import { SaveAll } from '../parts/save-all.js';
 import { Share, type Shared } from '../parts/share.js';
 import { useResource } from '../resource.js';
-import { linkTo, type Route, withQuery } from '../route.js';
+import { linkTo, type Query, type Route, withQuery } from '../route.js';
 import { hasBuiltInCustomer, may, useSession } from '../session.js';
 import { PersonList } from './person-list.js';
 
@@ -21,8 +21,10 @@ export function CustomersView({ route: { query } }: { route: Route }) {
   const [text, index, prefix, page] = ['q', 'index', 'prefix', 'page'].map(
     (name) => query.get(name)?.trim() || undefined,
   );
+  // Links that people have saved name the text as `prefix`.
+  if (index !== undefined) return <List index={index} text={text ?? prefix} page={page} />;
   if (text !== undefined) return <Results text={text} />;
-  if (index !== undefined || query.has('unsorted')) return <List index={index} prefix={prefix} page={page} />;
+  if (query.has('unsorted')) return <List page={page} />;
   if (may(session, 'read', 'customer')) return <PersonList query={query} />;
   return (
     <>
@@ -59,7 +61,7 @@ function Results({ text }: { text: string }) {
       >
         {hasMore &&
           indexes.map((index) => (
-            <a key={index} class="button" href={linkTo('customers', '', { index, prefix: text })}>
+            <a key={index} class="button" href={linkTo('customers', '', { index, q: text })}>
               All by {index}
             </a>
           ))}
@@ -93,17 +95,14 @@ function Results({ text }: { text: string }) {
   );
 }
 
-/** Customers by an index, or as they are stored. It needs no count, so it works at any size. */
-function List({ index, prefix, page }: { index?: string; prefix?: string; page?: string }) {
-  const path = withQuery('customers', { index, prefix, states: true, limit: PAGE_ROWS_MAX, pageToken: page });
-  const list = useResource<CustomerPage>(path);
+/** All that the search finds in one index, or all customers as they are stored. It needs no count, so it works at any size. */
+function List({ index, text, page }: { index?: string; text?: string; page?: string }) {
+  const query = { index, q: text, states: true, limit: PAGE_ROWS_MAX, pageToken: page };
+  const path = withQuery('customers', query);
+  const list = useResource(path, { load: () => loadFilledPage(query) });
   const { customers, nextPageToken } = list.value ?? {};
   const everyRow = () =>
-    rowsOf<CustomerPage>(
-      'customers',
-      { index, prefix, states: true, limit: EXPORT_PAGE_ROWS },
-      (one) => one.customers,
-    );
+    rowsOf<CustomerPage>('customers', { ...query, limit: EXPORT_PAGE_ROWS }, (one) => one.customers);
   return (
     <>
       <Heading
@@ -111,11 +110,11 @@ function List({ index, prefix, page }: { index?: string; prefix?: string; page?:
         about={
           index === undefined
             ? 'Unsorted. Linked customers have a row each.'
-            : printable(`Whose ${index} begins with “${prefix ?? ''}”`)
+            : printable(`Whose ${index} matches “${text ?? ''}”. Linked customers have a row each.`)
         }
       >
         <SaveAll name="customers" label="Export CSV" pages={everyRow} />
-        <Share path={path} {...listing(index, prefix)} />
+        <Share path={path} {...listing(index, text)} />
       </Heading>
       <Progress of={list} />
       {customers?.length === 0 && <Empty title="No more customers" />}
@@ -124,11 +123,19 @@ function List({ index, prefix, page }: { index?: string; prefix?: string; page?:
         current={page}
         next={nextPageToken}
         linkOf={(page) =>
-          linkTo('customers', '', { index, prefix, unsorted: index === undefined || undefined, page })
+          linkTo('customers', '', { index, q: text, unsorted: index === undefined || undefined, page })
         }
       />
     </>
   );
+}
+
+/** A search may read many keys without a match, and then answers with an empty page. */
+async function loadFilledPage(query: Query): Promise<CustomerPage> {
+  let page = await ask<CustomerPage>(withQuery('customers', query));
+  while (page.customers.length === 0 && page.nextPageToken !== undefined)
+    page = await ask(withQuery('customers', { ...query, pageToken: page.nextPageToken }));
+  return page;
 }
 
 function listing(index: string | undefined, prefix: string | undefined): Pick<Shared, 'command' | 'code'> {

@@ -7,7 +7,7 @@ import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startRealNode } from '../support/real-node.js';
 import { ordered, paid, refunded, registered } from '../support/shop-events.js';
 import { signed } from '../support/vendor-deliveries.js';
-import { button, card, openConsole, tabTo, textsOf } from './console-page.js';
+import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
 
 /** More than one page of an export. Each has ordered on a day of its own, for its number in cents. */
 const CROWD = Array.from({ length: 1100 }, (_, at) => at + 1);
@@ -170,5 +170,20 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     expect(await page.getByText('No customer matches').count()).toBe(0);
     vi.unstubAllEnvs();
     await textsOf(page.locator('h1')).toEqual(['N3999x']);
+  });
+
+  it.each([
+    ['1 buyer', 'name', 212],
+    ['10 b', 'name', 111],
+    ['O10', 'order', 111],
+  ])('lists all that the search for %j finds by %s', async (text, index, count) => {
+    const page = await open('customers', NARROW);
+    await page.keyboard.type(`/${text}`);
+    await page.getByRole('heading', { name: `Results for “${text}”` }).waitFor();
+    await press(page, page.getByRole('link', { name: `All by ${index}` }));
+    await textsOf(page.locator('a.person')).toHaveLength(50);
+    await expectToFit(page);
+    const ids = (await exported(page)).slice(1).map((line) => line.split(',')[0]);
+    expect([ids.length, new Set(ids).size]).toEqual([count, count]);
   });
 });

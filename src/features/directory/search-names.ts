@@ -45,7 +45,7 @@ export async function searchNames(
 }
 
 /** Each typed word needs a word of its own: `ana a` does not match "Ana Lima". */
-function hasWords(name: string, typed: readonly string[]): boolean {
+export function hasWords(name: string, typed: readonly string[]): boolean {
   const longestFirst = typed.toSorted((one, other) => other.length - one.length);
   return [nameWords, otherNameWords].some((wordsOf) => {
     const left = wordsOf(name);

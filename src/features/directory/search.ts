@@ -70,7 +70,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   // Try the text both trimmed and as typed: pasted text often has spaces around it, but an id may have them too.
   const bare = trimmed(text) || text;
   const texts = [...new Set([text, bare])];
-  const keys = String(Number(bare)) === bare ? [...texts, Number(bare)] : texts;
+  const keys = [...texts, ...numbersIn(bare)];
   const wordings = indexes.includes(nameIndex) ? wordingsOf(bare) : [];
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
@@ -111,7 +111,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
  * Returns the spellings of the text to look up in an index. The order index keeps ids as they are, but people type
  * `a-10` for `A-10`, and `1001` for `#1001`.
  */
-function spellingsFor(index: Index, text: string): string[] {
+export function spellingsFor(index: Index, text: string): string[] {
   if (index === nameIndex) return wordingsOf(text).map((words) => words.join(' '));
   if (index.name !== 'order') return [text];
   const cases = [text, text.toUpperCase(), text.toLowerCase()];
@@ -119,8 +119,13 @@ function spellingsFor(index: Index, text: string): string[] {
   return [...new Set([...cases, ...withOtherSign])];
 }
 
+/** Returns the number that the text spells, if any, for indexes whose keys are numbers. */
+export function numbersIn(text: string): number[] {
+  return String(Number(text)) === text ? [Number(text)] : [];
+}
+
 /** Splits a name into words, once for each spelling, so that `müller` also finds "Mueller". */
-function wordingsOf(text: string): string[][] {
+export function wordingsOf(text: string): string[][] {
   const [plain, other] = [nameWords(text), otherNameWords(text)];
   if (plain.length === 0) return [];
   return plain.join(' ') === other.join(' ') ? [plain] : [plain, other];
@@ -130,7 +135,7 @@ function wordingsOf(text: string): string[][] {
  * Whether the key really begins with the text. An index may normalize most of a text away: if it keeps only digits,
  * `ana` is a prefix of every key.
  */
-function beginsWith(key: string, text: string): boolean {
+export function beginsWith(key: string, text: string): boolean {
   const plain = (whole: string) => foldedTag(whole).replace(/[^\p{L}\p{N}]/gu, '');
   const forms = /\p{L}/u.test(text) ? [text] : [text, normalPhone(text)];
   return key.startsWith(text) || forms.map(plain).some((form) => form !== '' && plain(key).startsWith(form));

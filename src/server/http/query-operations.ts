@@ -1,12 +1,14 @@
 import { z } from 'zod';
 import type { KeysRequest } from '../../core/customer-queries.js';
 import { LIMITS } from '../../core/limits.js';
+import type { Index } from '../../core/model/view-types.js';
+import { listMatches } from '../../features/directory/list-matches.js';
 import type { HttpEnvironment } from './environment.js';
 import { oncePerPerson } from './found-persons.js';
 import { withStates } from './found-states.js';
 import { StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
-import { readJson } from './request-input.js';
+import { invalid, readJson } from './request-input.js';
 import * as schemas from './schemas.js';
 import { PAGE } from './shared-parameters.js';
 
@@ -22,6 +24,7 @@ const KEYS = {
   descending: z.boolean().default(false).describe('Start with the highest key.'),
   ...PAGE,
 };
+const searchText = z.string().min(1).max(LIMITS.keyBytesMax);
 const states = z.boolean().default(false).describe('Include the states.');
 
 /** Questions that concern all customers. */
@@ -45,6 +48,11 @@ function findCustomers(environment: HttpEnvironment): Operation {
         .min(1)
         .optional()
         .describe('The index to search, such as `email`. Omit it to list all customers.'),
+      q: searchText
+        .optional()
+        .describe(
+          'Only the keys of `index` that `GET /v1/search` finds for this text. A page may be short or empty before the last one.',
+        ),
       ...KEYS,
       states,
       aggregate: schemas.aggregate
@@ -52,9 +60,12 @@ function findCustomers(environment: HttpEnvironment): Operation {
         .describe("The aggregate of the states. Default: the index's, or `customer`."),
     },
     answer: schemas.CustomerPage,
-    async run({ index, states, aggregate: named, ...keys }, { context }) {
+    async run({ index, q, states, aggregate: named, ...keys }, { context }) {
       if (named !== undefined) model.aggregate(named);
-      const page = await calls.find({ index, ...keysRequest(keys) }, context);
+      const request = { index, ...keysRequest(keys) };
+      const page = await (q === undefined
+        ? calls.find(request, context)
+        : listMatches(calls, { ...request, index: searchedIndex(model, request), text: q }, context));
       const aggregate =
         named ?? model.indexes.find(({ name }) => name === index)?.aggregateType ?? 'customer';
       const found = page.customers.map(({ customerId, key }) => ({ customerId, aggregate, index, key }));
@@ -64,6 +75,19 @@ function findCustomers(environment: HttpEnvironment): Operation {
       };
     },
   });
+}
+
+function searchedIndex(
+  model: HttpEnvironment['model'],
+  { index: name, keys, isDescending }: KeysRequest & { index: string | undefined },
+): Index {
+  if (isDescending || Object.values(keys).some((key) => key !== undefined))
+    throw invalid(
+      'the parameter "q" chooses the keys and their order: leave out key, prefix, from, to and descending',
+    );
+  const index = model.indexes.findLast((one) => one.name === name);
+  if (index === undefined) throw invalid('the parameter "q" needs "index", with a name from GET /v1/model');
+  return index;
 }
 
 function searchCustomers(environment: HttpEnvironment): Operation {
@@ -76,11 +100,7 @@ function searchCustomers(environment: HttpEnvironment): Operation {
     summary: 'Search the ids and all indexes at once',
     rights: '`--read` or `--index`. The search covers only what the account may read',
     parameters: {
-      q: z
-        .string()
-        .min(1)
-        .max(LIMITS.keyBytesMax)
-        .describe('An id, a key, the beginning of a key, or words of a name.'),
+      q: searchText.describe('An id, a key, the beginning of a key, or words of a name.'),
       states,
       persons: z
         .boolean()
