@@ -5,7 +5,7 @@ import { SearchBox } from './parts/search-box.js';
 import { useResource } from './resource.js';
 import { isHistory, linkTo, type Route, useRoute } from './route.js';
 import { sectionsFor } from './sections.js';
-import { type Session, SessionContext, useSession } from './session.js';
+import { readableProjections, type Session, SessionContext, useSession } from './session.js';
 import { signOut } from './sign-in.js';
 import { toggleTheme } from './theme.js';
 import { ClusterView } from './views/cluster/cluster.js';
@@ -54,7 +54,7 @@ async function loadSession(): Promise<Session> {
 }
 
 function Shell() {
-  const route = useRoute();
+  const route = withDefaults(useRoute(), useSession());
   const { account, user, hasSession, rights, softwareVersion, pageProblem } = useSession();
   const sections = sectionsFor(useSession());
   const [signOutError, setSignOutError] = useState<Error>();
@@ -125,6 +125,12 @@ function Shell() {
       </footer>
     </>
   );
+}
+
+/** A view writes its subject into the link as the user types. That must not count as another place, which mounts it anew. */
+function withDefaults(route: Route, session: Session): Route {
+  if (route.view !== 'projections' || route.subject !== '') return route;
+  return { ...route, subject: readableProjections(session)[0] ?? '' };
 }
 
 function View({ route }: { route: Route }) {

@@ -35,8 +35,7 @@ export function ProjectionsView({ route }: { route: Route }) {
   const session = useSession();
   const { projections } = session.model;
   const names = readableProjections(session);
-  const name = route.subject || names[0];
-  if (name !== undefined) return <Projection key={name} name={name} names={names} query={route.query} />;
+  if (route.subject !== '') return <Projection name={route.subject} names={names} query={route.query} />;
   return (
     <>
       <Heading title="Projections" />

@@ -186,4 +186,15 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     const ids = (await exported(page)).slice(1).map((line) => line.split(',')[0]);
     expect([ids.length, new Set(ids).size]).toEqual([count, count]);
   });
+
+  it('keeps the focus in the filter of the first projection', async () => {
+    const page = await open('projections', NARROW);
+    const filter = page.getByLabel('Keys that begin with');
+    await tabTo(page, filter);
+    await page.keyboard.type('2');
+    await page.waitForURL(/prefix=2/);
+    await page.keyboard.type('023-01-04');
+    expect(await filter.inputValue()).toBe('2023-01-04');
+    await textsOf(page.locator('tbody strong')).toEqual(['Jan 4, 2023 · EUR']);
+  });
 });
