@@ -6,12 +6,12 @@ const PAGE_ITEMS = 1000;
 const ATTEMPTS_MAX = 5;
 const RETRY_MS = 1000;
 
-/** All pages of a list. A temporary failure, such as a change of leader, does not waste the pages so far. */
+/** All pages of a list, or those from the query's `pageToken` on. A temporary failure, such as a change of leader, does not waste the pages so far. */
 export async function* pagesOf<Page extends { nextPageToken?: string }>(
   path: string,
   query: Query = {},
 ): AsyncGenerator<Page> {
-  let pageToken: string | undefined;
+  let { pageToken } = query;
   do {
     const page = await askPatiently<Page>(withQuery(path, { limit: PAGE_ITEMS, ...query, pageToken }));
     yield page;

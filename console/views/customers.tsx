@@ -102,7 +102,11 @@ function List({ index, text, page }: { index?: string; text?: string; page?: str
   const list = useResource(path, { load: () => loadFilledPage(query) });
   const { customers, nextPageToken } = list.value ?? {};
   const everyRow = () =>
-    rowsOf<CustomerPage>('customers', { ...query, limit: EXPORT_PAGE_ROWS }, (one) => one.customers);
+    rowsOf<CustomerPage>(
+      'customers',
+      { ...query, limit: EXPORT_PAGE_ROWS, pageToken: undefined },
+      (one) => one.customers,
+    );
   return (
     <>
       <Heading

@@ -2,7 +2,6 @@ import { useMemo } from 'preact/hooks';
 import type { ProjectionPage } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
 import { counted, printable, rawText, shorten } from '../format.js';
-import { pagesOf, rowsOf } from '../pages.js';
 import { JsonButton } from '../parts/event-fields.js';
 import { Empty, Heading, Pager, Progress, Table, Tabs } from '../parts/page.js';
 import { SaveAll } from '../parts/save-all.js';
@@ -19,13 +18,15 @@ import {
   type MoneyChoice,
   measuresOf,
   measureText,
-  periodOf,
   seriesOf,
   timeItemOf,
 } from '../totals.js';
+import { firstMatches, keyText, matchingPages } from './projection-keys.js';
 
 const REFRESH_MS = 5000;
-const CHART_REFRESH_MS = 30_000;
+/** Charts and filters read many keys. */
+const SCAN_REFRESH_MS = 30_000;
+const PAGE_ROWS = 100;
 const CHART_KEYS_MAX = 5000;
 const CHARTS_MAX = 6;
 const COLUMNS_MAX = 6;
@@ -71,7 +72,19 @@ function Projection({
   const link = (change: Query) => linkTo('projections', name, { prefix, descending, money, ...change });
   const resource = `projections/${encodeURIComponent(name)}`;
   const path = withQuery(resource, { prefix, descending, pageToken: page });
-  const totals = useResource<ProjectionPage>(path, { refreshMs: REFRESH_MS });
+  const keys = { filter: prefix, descending };
+  const totals = useResource<ProjectionPage>(
+    path,
+    prefix === undefined
+      ? { refreshMs: REFRESH_MS }
+      : {
+          load: () => firstMatches(resource, { ...keys, pageToken: page }, PAGE_ROWS),
+          refreshMs: SCAN_REFRESH_MS,
+        },
+  );
+  async function* everyRow() {
+    for await (const { entries } of matchingPages(resource, keys)) yield entries;
+  }
   const { entries, nextPageToken } = totals.value ?? {};
   const projection = literal({ kind: 'projection', name });
   return (
@@ -87,11 +100,7 @@ function Projection({
         <a class="button" href={link({ descending: descending ? undefined : true })}>
           Reverse order
         </a>
-        <SaveAll
-          name={name}
-          label="Export CSV"
-          pages={() => rowsOf<ProjectionPage>(resource, { prefix, descending }, (one) => one.entries)}
-        />
+        <SaveAll name={name} label="Export CSV" pages={everyRow} />
         <Share
           path={path}
           command={{ name: 'projection', operands: [name], options: { prefix, descending } }}
@@ -108,12 +117,16 @@ function Projection({
       />
       <Progress of={totals} />
       {entries && timeItemOf(entries) !== undefined && (
-        <Charts path={resource} prefix={prefix} money={money} />
+        <Charts path={resource} filter={prefix} money={money} />
       )}
       {entries &&
         (entries.length === 0 ? (
           <Empty title="No totals">
-            <p>No event has counted for these keys yet.</p>
+            <p>
+              {nextPageToken === undefined
+                ? 'No event has counted for these keys yet.'
+                : 'No key matches so far. The next page searches further.'}
+            </p>
           </Empty>
         ) : (
           <Totals entries={entries} money={money} />
@@ -151,16 +164,13 @@ function MoneySelect({
   );
 }
 
-/** They cover more than the table's page: all keys with the prefix, or the highest of them. */
-function Charts({ path, prefix, money }: { path: string; prefix: string | undefined; money: MoneyChoice }) {
+/** They cover more than the table's page: all keys that match, or the highest of them. */
+function Charts({ path, filter, money }: { path: string; filter: string | undefined; money: MoneyChoice }) {
   const load = async () => {
-    const entries: ProjectionPage['entries'][number][] = [];
-    for await (const page of pagesOf<ProjectionPage>(path, { prefix, descending: true }))
-      if (entries.push(...page.entries) >= CHART_KEYS_MAX && page.nextPageToken !== undefined)
-        return { entries: entries.reverse(), isPart: true };
-    return { entries: entries.reverse(), isPart: false };
+    const { entries, nextPageToken } = await firstMatches(path, { filter, descending: true }, CHART_KEYS_MAX);
+    return { entries: entries.toReversed(), isPart: nextPageToken !== undefined };
   };
-  const loaded = useResource(withQuery(path, { prefix }), { load, refreshMs: CHART_REFRESH_MS });
+  const loaded = useResource(withQuery(path, { filter }), { load, refreshMs: SCAN_REFRESH_MS });
   const { entries, isPart } = loaded.value ?? {};
   const all = useMemo(() => seriesOf(entries ?? [], money), [entries, money]);
   const omissions = [
@@ -200,17 +210,13 @@ function Totals({ entries, money }: Pick<ProjectionPage, 'entries'> & { money: M
     return [['Key', 'Actions'].includes(label) ? `Total · ${label}` : label, cell] as const;
   });
   const timeAt = timeItemOf(entries);
-  const keyText = (key: (typeof rows)[number]['key']) =>
-    [key].flat().map((item, at) => (at === timeAt ? periodOf(item)!.text : item));
   return (
     <div class="card totals">
       <Table
         rows={rows}
         keyOf={({ key }) => literal(key)}
         columns={{
-          Key: ({ key }) => (
-            <strong title={printable(rawText(key))}>{printable(keyText(key).join(' · '))}</strong>
-          ),
+          Key: ({ key }) => <strong title={printable(rawText(key))}>{keyText(key, timeAt)}</strong>,
           ...Object.fromEntries(columns),
           Actions: ({ key, value }) => <JsonButton title={printable(rawText(key))} value={value} />,
         }}

@@ -197,4 +197,18 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     expect(await filter.inputValue()).toBe('2023-01-04');
     await textsOf(page.locator('tbody strong')).toEqual(['Jan 4, 2023 · EUR']);
   });
+
+  it.each([
+    ['revenue-by-day', 'Jan 4, 2023 · EUR', ['Jan 4, 2023 · EUR']],
+    ['revenue-by-day', 'feb 29', ['Feb 29, 2020 · EUR']],
+    ['revenue-by-month', 'EUR · Dec 2021', ['EUR · Dec 2021']],
+    ['revenue-by-month', 'EUR Feb', ['EUR · Feb 2020', 'EUR · Feb 2021', 'EUR · Feb 2022']],
+  ])('filters %s by %j, as its table shows the keys', async (name, text, keys) => {
+    const page = await open(`projections/${name}`, NARROW);
+    await tabTo(page, page.getByLabel('Keys that begin with'));
+    await page.keyboard.type(text);
+    await textsOf(page.locator('tbody strong')).toEqual(keys);
+    await expectToFit(page);
+    expect(await exported(page)).toHaveLength(keys.length + 1);
+  });
 });
