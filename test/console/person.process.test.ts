@@ -6,13 +6,14 @@ import { type Client, connect } from '../../src/client/index.js';
 import { defineAggregate } from '../../src/core/model/index.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { collect } from '../support/collect.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { day, orderReport, paymentReport } from '../support/reports.js';
 import { CLUB_AGGREGATES } from './club-model.js';
-import { button, type ConsoleOptions, card, openConsole, textsOf } from './console-page.js';
+import { button, type ConsoleOptions, card, NARROW, openConsole, textsOf } from './console-page.js';
 
 const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
 const onDay = (day: number, type: string, data: object) => ({
@@ -412,5 +413,36 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     expect(await page.getByRole('alert').count()).toBe(0);
     await submit(page, 'Erase', { confirm: 'ana' });
     await page.getByText('Erased 1 customer.').waitFor();
+  });
+
+  it('leaves repeated values out of the timeline, but not a withdrawal that only a repeat has', async () => {
+    const restated = (day: number, type: string, data: object) => ({
+      ...onDay(day, type, data),
+      metadata: { restated: true },
+    });
+    await client.append('jo', [
+      onDay(1, 'registered', { name: 'Jo' }),
+      onDay(2, 'consent-withdrawn', { purpose: 'post' }),
+      restated(3, 'name-changed', { name: 'Jo' }),
+      restated(4, 'consent-withdrawn', { purpose: 'post' }),
+      onDay(5, 'consent-given', { purpose: 'calls' }),
+      restated(6, 'consent-withdrawn', { purpose: 'calls' }),
+    ]);
+    await titlesOf(await open('jo', { width: NARROW })).toEqual([
+      'Withdrew consent to calls',
+      'Gave consent to calls',
+      'Withdrew consent to post',
+      'Registered',
+    ]);
+  });
+
+  it('shows no change that a link has only repeated', async () => {
+    const named = (customerId: string, name: string, at: number) =>
+      client.report({ source: 'app', customerId, asOf: day(at), profile: { name } });
+    for (const at of [1, 20]) await named('zoe', 'Zoe', at);
+    await named('zoe-2', 'Bea', 10);
+    await client.link('zoe', 'zoe-2');
+    expect((await collect(client.read('zoe'))).at(-1)).toMatchObject({ metadata: { restated: true } });
+    await titlesOf(await open('zoe')).toEqual(['Linked to zoe-2', 'Registered', 'Registered']);
   });
 });

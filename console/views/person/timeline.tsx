@@ -49,7 +49,15 @@ export function useTimeline(person: LoadedPerson, firstChoice = '') {
     choose(aggregate);
     filter.current?.focus();
   };
-  return { aggregates, chosen, filter, showOnly, showOlder, newest, events: newest.value?.events };
+  return {
+    aggregates,
+    chosen,
+    filter,
+    showOnly,
+    showOlder,
+    newest,
+    events: newest.value?.events.filter(isNews),
+  };
 }
 
 async function readPage(
@@ -61,8 +69,32 @@ async function readPage(
   const page = await ask<EventPage>(streamPath(stream, '/events', query));
   return {
     ...page,
-    events: page.events.filter((event) => !isBookkeeping(event) && !isMirror(event, person)),
+    events: page.events.filter(
+      (event) =>
+        !isBookkeeping(event) && !isMirror(event, person) && (!isRestated(event) || isWithdrawal(event)),
+    ),
   };
+}
+
+/** The node appends a value again where it would otherwise lose to an outdated one, for example after a link. */
+function isRestated({ metadata }: RecordedEvent): boolean {
+  return valueAt(metadata, 'restated') === true;
+}
+
+function isWithdrawal({ type }: RecordedEvent): boolean {
+  return type === 'consent-withdrawn';
+}
+
+/** A restated withdrawal may be the opt-out of an address, which no other event of the person shows. */
+function isNews(event: RecordedEvent, at: number, newestFirst: readonly RecordedEvent[]): boolean {
+  if (!isRestated(event)) return true;
+  const previous = newestFirst
+    .slice(at + 1)
+    .find(
+      ({ type, data }) =>
+        type.startsWith('consent-') && valueAt(data, 'purpose') === valueAt(event.data, 'purpose'),
+    );
+  return previous === undefined || !isWithdrawal(previous);
 }
 
 /** Both customers of a link record it. The one that the page lists first shows it. */
