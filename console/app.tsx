@@ -1,5 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames } from './api.js';
+import { openDrafts } from './drafts.js';
 import { Empty, Failure, Progress } from './parts/page.js';
 import { SearchBox } from './parts/search-box.js';
 import { useResource } from './resource.js';
@@ -44,13 +45,20 @@ export function App(props: { refusal: Error | undefined }) {
     );
   return (
     <SessionContext.Provider value={value}>
-      <Shell key={value.account} />
+      <Shell key={userOf(value)} />
     </SessionContext.Provider>
   );
 }
 
 async function loadSession(): Promise<Session> {
-  return { ...(await ask<Caller>('me')), model: await ask<ModelNames>('model') };
+  const session = { ...(await ask<Caller>('me')), model: await ask<ModelNames>('model') };
+  openDrafts(userOf(session));
+  return session;
+}
+
+/** Several people may sign in as one account. */
+function userOf({ account, user }: Session): string {
+  return JSON.stringify([account, user]);
 }
 
 function Shell() {

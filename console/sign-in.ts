@@ -1,14 +1,19 @@
 import { ApiError, ask, CALLER_CHANGED, type Caller, send, TOKEN_ITEM } from './api.js';
+import { dropAllDrafts, storeAllDrafts } from './drafts.js';
 
 /** The view to show when the browser is back from the provider. */
 const VIEW_ITEM = 'ringfold-view';
 /** The node asks the provider up to five times, and its problem says more than a timeout here. */
 const FINISH_MS_MAX = 30_000;
+const SIGNED_OUT = 'signed-out';
 const otherTabs = new BroadcastChannel('ringfold-session');
 
 /** All tabs share the cookie, so each must show whose it is now. */
 export function followOtherTabs(): void {
-  otherTabs.onmessage = () => dispatchEvent(new Event(CALLER_CHANGED));
+  otherTabs.onmessage = ({ data }) => {
+    if (data === SIGNED_OUT) dropAllDrafts();
+    dispatchEvent(new Event(CALLER_CHANGED));
+  };
 }
 
 export async function signInWithToken(token: string): Promise<void> {
@@ -30,6 +35,7 @@ export async function goToProvider(): Promise<void> {
   const page = `${location.origin}${location.pathname}`;
   const { url } = await send<{ url: string }>('POST', 'sign-in/begin', { page });
   sessionStorage.setItem(VIEW_ITEM, location.hash);
+  storeAllDrafts();
   location.assign(url);
 }
 
@@ -52,11 +58,12 @@ export async function returnFromProvider(): Promise<void> {
 
 /** Reloads the page, so that no data stays in it. */
 export async function signOut(): Promise<void> {
+  dropAllDrafts();
   sessionStorage.removeItem(TOKEN_ITEM);
   await ask('session', { method: 'DELETE' }).catch((error) => {
     // A node of an earlier release has no sessions, and a page that may not write cannot have started one.
     if (!(error instanceof ApiError && [403, 404].includes(error.status))) throw error;
   });
-  otherTabs.postMessage('');
+  otherTabs.postMessage(SIGNED_OUT);
   location.reload();
 }

@@ -178,7 +178,8 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await client.segments.define('big', { ...sum, gt: 20_000 });
     await button(page, 'Save segment').click();
     await page.getByRole('alert').getByText('changed this segment meanwhile').waitFor();
-    await page.reload();
+    await page.getByRole('link', { name: 'Cancel' }).click();
+    await button(page, 'Edit').click();
     await page.getByLabel('Amount').fill('49.99');
     await button(page, 'Save segment').click();
     await card(page, 'Members').getByRole('link', { name: 'c1' }).waitFor();

@@ -9,36 +9,57 @@ import { Group, newGroup } from './builder.js';
 import type { Choices } from './choices.js';
 import { type Condition, conditionOf, draftOf, type GroupDraft } from './draft.js';
 import { Incomplete } from './operands.js';
+import { type SegmentEdit, segmentEdits } from './unsaved.js';
 import { useSampledChoices } from './use-choices.js';
 
 /** A preview reads many customers, so it waits for a pause in the typing. */
 const PREVIEW_DELAY_MS = 350;
 const NAME_LENGTH_MAX = 64;
 
-/** Without `segment`, it makes a new one. */
-export function SegmentEditor({ segment }: { segment?: Segment }) {
+interface EditorProps {
+  /** Empty: a new segment. */
+  name: string;
+  /** Undefined for a new segment, and for one that was deleted during the edit. */
+  segment?: Segment;
+}
+
+export function SegmentEditor({ name, segment }: EditorProps) {
   const choices = useSampledChoices();
   return (
     <>
       <Heading
-        title={segment ? `Edit ${segment.name}` : 'New segment'}
+        title={name === '' ? 'New segment' : `Edit ${name}`}
         about="People enter and leave it by themselves, as their data changes and time passes."
       />
-      {choices.value ? <Form segment={segment} choices={choices.value} /> : <Progress of={choices} />}
+      {name !== '' && segment === undefined && (
+        <p class="notice warning" role="status">
+          Somebody has deleted this segment. Saving your draft creates it again.
+        </p>
+      )}
+      {choices.value ? (
+        <Form name={name} segment={segment} choices={choices.value} />
+      ) : (
+        <Progress of={choices} />
+      )}
     </>
   );
 }
 
-function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
+function Form({ name: editedName, segment, choices }: EditorProps & { choices: Choices }) {
+  const [resumed] = useState(() => segmentEdits.get([editedName]));
   // A change by somebody else must not replace the version that this edit began with.
-  const [original] = useState(segment);
-  const [draft, setDraft] = useState(() => firstDraft(original, choices));
-  const [title, setTitle] = useState('');
+  const [edit, setEdit] = useState(() => resumed ?? firstEdit(segment, choices));
+  const change = (changes: Partial<SegmentEdit>) => {
+    setEdit({ ...edit, ...changes });
+    segmentEdits.set([editedName], { ...edit, ...changes });
+  };
+  const discard = () => segmentEdits.delete([editedName]);
+  const { title, conditions: draft, original } = edit;
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
   const nameField = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => nameField.current?.focus(), []);
-  const name = original?.name ?? nameOf(title);
+  const name = editedName || nameOf(title);
   const maySave = mayChange(useSession(), 'segments');
   const save = async (event: Event) => {
     event.preventDefault();
@@ -46,6 +67,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
     setBusy(true);
     try {
       await define(name, conditionOf(draft), original);
+      discard();
       navigate(linkTo('segments', name));
     } catch (thrown) {
       setError(thrown as Error);
@@ -55,6 +77,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
   return (
     <form class="editor" onSubmit={save}>
       <div class="stack">
+        {resumed && <p class="muted">This is your unsaved draft. Cancel discards it.</p>}
         {original === undefined && (
           <label class="card name">
             <strong>Name</strong>
@@ -65,7 +88,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
               placeholder="Lapsed regulars"
               required
               value={title}
-              onInput={({ currentTarget }) => setTitle(currentTarget.value)}
+              onInput={({ currentTarget }) => change({ title: currentTarget.value })}
             />
             {name !== title && name !== '' && (
               <small>
@@ -75,7 +98,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
           </label>
         )}
         <Card title="Conditions">
-          <Group draft={draft} choices={choices} onChange={setDraft} />
+          <Group draft={draft} choices={choices} onChange={(conditions) => change({ conditions })} />
         </Card>
       </div>
       <div class="card stack result">
@@ -87,7 +110,7 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
               Save segment
             </button>
           )}
-          <a class="button" href={linkTo('segments', original?.name)}>
+          <a class="button" href={linkTo('segments', segment?.name)} onClick={discard}>
             Cancel
           </a>
         </div>
@@ -96,10 +119,12 @@ function Form({ segment, choices }: { segment?: Segment; choices: Choices }) {
   );
 }
 
-function firstDraft(segment: Segment | undefined, choices: Choices): GroupDraft {
-  if (segment === undefined) return newGroup(choices);
-  const draft = draftOf(segment.condition as Condition, choices);
-  return 'parts' in draft ? draft : { kind: 'all', isNegated: false, parts: [draft] };
+function firstEdit(segment: Segment | undefined, choices: Choices): SegmentEdit {
+  if (segment === undefined) return { title: '', conditions: newGroup(choices) };
+  const { condition, version, definedAt } = segment;
+  const draft = draftOf(condition as Condition, choices);
+  const conditions: GroupDraft = 'parts' in draft ? draft : { kind: 'all', isNegated: false, parts: [draft] };
+  return { title: '', conditions, original: { version, definedAt } };
 }
 
 /** `lapsed-regulars` for `Lapsed regulars`. */
@@ -109,7 +134,7 @@ function nameOf(title: string): string {
 }
 
 /** The API replaces a segment without asking, so this first checks that it is the one that the person has seen. */
-async function define(name: string, condition: Condition, original: Segment | undefined): Promise<void> {
+async function define(name: string, condition: Condition, original: SegmentEdit['original']): Promise<void> {
   if (name === '') throw new Error('the name needs a letter from a to z, or a digit');
   const current = (await ask<SegmentList>('segments')).segments.find((one) => one.name === name);
   // After a lost answer, the segment is already as it should be.
@@ -117,8 +142,14 @@ async function define(name: string, condition: Condition, original: Segment | un
     return;
   if (current !== undefined && original === undefined)
     throw new Error(`there is a segment ${name} already: choose another name`);
-  if (current !== undefined && current.version !== original?.version)
-    throw new Error('somebody has changed this segment meanwhile: reload the page to see the change');
+  // A segment that was deleted and defined again may have the same version.
+  if (
+    current !== undefined &&
+    (current.version !== original?.version || current.definedAt !== original.definedAt)
+  )
+    throw new Error(
+      'somebody has changed this segment meanwhile: Cancel discards your draft, and shows the change',
+    );
   await send('PUT', segmentPath(name), { condition });
 }
 

@@ -16,6 +16,7 @@ import type { Choices } from './choices.js';
 import { draftWords } from './condition-words.js';
 import { type Condition, type Draft, draftOf } from './draft.js';
 import { LatestEntries, maySeeEntries } from './latest-entries.js';
+import { UnsavedSegments } from './unsaved.js';
 import { modelChoices } from './use-choices.js';
 
 const PAGE_ROWS_MAX = 50;
@@ -74,6 +75,7 @@ export function SegmentPage({
         </Change>
       </Heading>
       <Progress of={list} />
+      <UnsavedSegments name={name} />
       {status === 'failed' ? (
         <div class="notice problem" role="alert">
           <strong>This segment has failed. Nobody enters or leaves it.</strong>

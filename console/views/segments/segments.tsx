@@ -8,6 +8,7 @@ import { draftSummary } from './condition-words.js';
 import { type Condition, draftOf } from './draft.js';
 import { SegmentEditor } from './editor.js';
 import { EditButton, Freshness, SegmentPage } from './segment.js';
+import { segmentEdits, UnsavedSegments } from './unsaved.js';
 import { modelChoices } from './use-choices.js';
 
 const REFRESH_MS = 2000;
@@ -17,14 +18,12 @@ const SUMMARY_LENGTH_MAX = 300;
 export function SegmentsView({ route: { subject: name, query } }: { route: Route }) {
   const list = useResource<SegmentList>('segments', { refreshMs: REFRESH_MS });
   const segments = list.value?.segments;
-  if (name === '' && query.has('new')) return <SegmentEditor />;
+  if (name === '' && query.has('new')) return <SegmentEditor name="" />;
   const segment = segments?.find((one) => one.name === name);
+  if (segments && query.has('edit') && (segment ?? segmentEdits.get([name])))
+    return <SegmentEditor name={name} segment={segment} />;
   if (segment !== undefined)
-    return query.has('edit') ? (
-      <SegmentEditor segment={segment} />
-    ) : (
-      <SegmentPage segment={segment} list={list} page={query.get('page') ?? undefined} />
-    );
+    return <SegmentPage segment={segment} list={list} page={query.get('page') ?? undefined} />;
   return (
     <>
       <Heading
@@ -34,6 +33,7 @@ export function SegmentsView({ route: { subject: name, query } }: { route: Route
         {name === '' && <EditButton label="New segment" href={linkTo('segments', '', { new: true })} />}
       </Heading>
       <Progress of={list} />
+      <UnsavedSegments name={name} />
       {segments && name !== '' && (
         <Empty title="There is no such segment">
           <p>It was deleted, or it uses data that your account may not read.</p>
