@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames } from './api.js';
 import { openDrafts } from './drafts.js';
+import { FailedForms } from './parts/failed-forms.js';
 import { Empty, Failure, Progress } from './parts/page.js';
 import { SearchBox } from './parts/search-box.js';
 import { useResource } from './resource.js';
@@ -124,6 +125,7 @@ function Shell() {
           </p>
         )}
         <Failure error={signOutError} />
+        <FailedForms />
         <View key={place} route={route} />
       </main>
       <footer>

@@ -1,26 +1,34 @@
 import { useRef } from 'preact/hooks';
 import { ApiError, ask, type Stream, streamPath } from './api.js';
+import type { DraftKey } from './drafts.js';
+import { type Attempt, changeFormDraft, formDrafts } from './form-state.js';
 import { sentence } from './format.js';
 import type { Outcome } from './parts/outcome.js';
 
 /**
  * Returns a function that appends an event. After a lost answer, sending the same event again appends it only once.
  * It throws a warning, so that no form reports a change for which the state had no room.
+ * @param draftKey the form's. A draft that is sent from a later view then counts as the same attempt.
  */
-export function useAppend(): (stream: Stream, body: string) => Promise<void> {
-  const attempt = useRef<{ request: string; key: string } | undefined>(undefined);
+export function useAppend(draftKey?: DraftKey): (stream: Stream, body: string) => Promise<void> {
+  const own = useRef<Attempt | undefined>(undefined);
+  const keep = (attempt: Attempt | undefined) => {
+    if (draftKey === undefined) own.current = attempt;
+    else changeFormDraft(draftKey, { attempt });
+  };
   return async (stream, body) => {
     const path = streamPath(stream, '/events');
     const request = `${path} ${body}`;
-    if (attempt.current?.request !== request)
-      attempt.current = { request, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
-    const headers = { 'content-type': 'application/json', 'idempotency-key': attempt.current.key };
+    const last = draftKey === undefined ? own.current : formDrafts.get(draftKey)?.attempt;
+    const key = last?.request === request ? last.key : crypto.getRandomValues(new Uint32Array(4)).join('-');
+    keep({ request, key });
+    const headers = { 'content-type': 'application/json', 'idempotency-key': key };
     const { warnings } = await ask<{ warnings?: { message: string }[] }>(path, {
       method: 'POST',
       headers,
       body,
     });
-    attempt.current = undefined;
+    keep(undefined);
     if (warnings)
       throw new Error(['The event is stored.', ...warnings.map(({ message }) => message)].join(' '));
   };

@@ -50,7 +50,7 @@ export function withCode(text: string) {
   return text.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={part}>{part}</code>));
 }
 
-export function Failure({ error }: { error: Error | undefined }) {
+export function Failure({ error }: { error: Pick<Error, 'message'> | undefined }) {
   return error === undefined ? null : (
     <p class="notice problem" role="alert">
       {sentence(error.message)}

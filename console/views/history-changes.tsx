@@ -1,5 +1,6 @@
 import { ask, customerPath, type Stream, streamPath } from '../api.js';
 import { useAppend } from '../append.js';
+import { dropFormDrafts } from '../form-state.js';
 import { printable } from '../format.js';
 import { Change, checkTypedId, TypedId } from '../parts/dialog.js';
 import { aggregateOf, may, mayAppend, useSession } from '../session.js';
@@ -14,7 +15,8 @@ export function AppendEvent({ stream, onDone }: ChangeProps) {
   const types = (aggregateOf(session, stream.aggregate)?.eventTypes ?? []).filter((type) =>
     mayAppend(session, stream.aggregate, type),
   );
-  const appendJson = useAppend();
+  const draftKey = [stream.customerId, 'event', stream.aggregate] as const;
+  const appendJson = useAppend(draftKey);
   const append = async (form: FormData) => {
     const data = String(form.get('data')).trim() || '{}';
     // Only a check: the node gets the text, so that no number is rounded on the way.
@@ -26,6 +28,7 @@ export function AppendEvent({ stream, onDone }: ChangeProps) {
       label="Append event"
       question={`Append an event to ${printable(stream.customerId)}?`}
       isAllowed={mayAppend(session, stream.aggregate)}
+      draftKey={draftKey}
       run={append}
       onDone={onDone}
     >
@@ -55,6 +58,7 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
   const remove = async (form: FormData) => {
     checkTypedId(form, id);
     await ask(isWhole ? customerPath(stream.customerId) : streamPath(stream, ''), { method: 'DELETE' });
+    dropFormDrafts([stream.customerId]);
   };
   return (
     <Change

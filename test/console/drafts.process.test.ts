@@ -1,6 +1,7 @@
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Page, Route } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { collect } from '../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { ordered, registered } from '../support/shop-events.js';
 import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
@@ -121,5 +122,78 @@ describe.skipIf(BROWSER_PATH === undefined)('drafts in the console', () => {
     expect(await storedText(page)).not.toContain('Secret');
     await signIn(page, tokens.ana);
     await typedIn(page, 'Value').toBe('Secret');
+  });
+
+  /** Sends a note, and closes its form while the request hangs. Returns the request. */
+  async function sendHangingNote(page: Page, text: string): Promise<Route> {
+    let hold: (route: Route) => void;
+    const held = new Promise<Route>((resolve) => {
+      hold = resolve;
+    });
+    await page.route('**/events?aggregate=customer', (route) => hold(route), { times: 1 });
+    await press(page, button(page, 'Add note'));
+    await type(page, 'Note', text);
+    await press(page, page.locator('dialog [type=submit]'));
+    const route = await held;
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'hidden' });
+    return route;
+  }
+
+  it('shows the text and the error if a note fails after Escape', async () => {
+    const page = await open('customers/mia');
+    await (await sendHangingNote(page, 'Called twice')).abort();
+    await textsOf(page.getByRole('dialog').getByRole('alert')).toEqual(['The node does not answer.']);
+    await typedIn(page, 'Note').toBe('Called twice');
+    await expectToFit(page);
+  });
+
+  it('reports a failed note on another page, and stores it once if only the answer was lost', async () => {
+    await guarded.root.append('lea', registered('Lea'));
+    const page = await open('customers/lea');
+    const route = await sendHangingNote(page, 'Wants a refund');
+    await press(page, link(page, 'Segments'));
+    await route.fetch();
+    await route.abort();
+    await link(page, 'Add note for lea').waitFor();
+    await expectToFit(page);
+    await press(page, link(page, 'Add note for lea'));
+    await typedIn(page, 'Note').toBe('Wants a refund');
+    await press(page, page.locator('dialog [type=submit]'));
+    await page.getByText('The note was added.').waitFor();
+    expect(await collect(guarded.root.read('lea'))).toHaveLength(2);
+    await press(page, button(page, 'Add note'));
+    await typedIn(page, 'Note').toBe('');
+  });
+
+  it('keeps only the edited fields of a form after Escape, until Cancel', async () => {
+    await guarded.root.append('kim', { type: 'registered', data: { name: 'Kim', phone: '111' } });
+    const page = await open('customers/kim');
+    await press(page, button(page, 'Edit contact details'));
+    await type(page, 'Name', 'Secret');
+    await page.keyboard.press('Escape');
+    await guarded.root.append('kim', { type: 'phone-changed', data: { phone: '222' } });
+    await endSignIn(page);
+    expect(await storedText(page)).not.toContain('Secret');
+    await signIn(page, tokens.ana);
+    await press(page, button(page, 'Edit contact details'));
+    await typedIn(page, 'Name').toBe('Secret');
+    await typedIn(page, 'Phone').toBe('222');
+    await press(page, button(page, 'Cancel'));
+    await press(page, button(page, 'Edit contact details'));
+    await typedIn(page, 'Name').toBe('Kim');
+  });
+
+  it('drops the drafts about a person who is erased', async () => {
+    await guarded.root.append('ida', registered('Ida'));
+    const page = await open('customers/ida');
+    await (await sendHangingNote(page, 'Secret')).abort();
+    await page.getByRole('dialog').getByRole('alert').waitFor();
+    await page.keyboard.press('Escape');
+    await link(page, 'Add note for ida').waitFor();
+    await press(page, button(page, 'Erase'));
+    await type(page, 'Type ida to confirm', 'ida\n');
+    await page.getByText('Erased 1 customer.').waitFor();
+    expect(await link(page, 'Add note for ida').count()).toBe(0);
   });
 });

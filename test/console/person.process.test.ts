@@ -322,7 +322,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     const page = await open('hal', { expectedError: /ERR_FAILED/ });
     await page.route('**/hal/events?aggregate=customer', async (route) => {
       await page.keyboard.press('Escape');
-      await page.locator('dialog').waitFor({ state: 'detached' });
+      await page.locator('dialog').waitFor({ state: 'hidden' });
       await route.abort();
     });
     await button(page, 'Withdraw post').click();

@@ -12,6 +12,7 @@ import {
   send,
   streamPath,
 } from '../../api.js';
+import { dropFormDrafts } from '../../form-state.js';
 import { counted, inWords, leavesOf, pathText, printable, rawText, sentence, shorten } from '../../format.js';
 import { Change, checkTypedId, TypedId } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
@@ -50,7 +51,8 @@ function explainChangedPerson(error: unknown): never {
 export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
   const session = useSession();
   const id = printable(customerId);
-  const ids = linked?.customers.map((customer) => printable(customer.customerId)) ?? [id];
+  const customerIds = linked?.customers.map((customer) => customer.customerId) ?? [customerId];
+  const ids = customerIds.map((one) => printable(one));
   const erase = async (form: FormData) => {
     checkTypedId(form, id);
     // The version makes the node refuse if the person has other customers than this dialog names.
@@ -63,6 +65,7 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
       leftOut = [],
       searchFailure,
     } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' }).catch(explainChangedPerson);
+    dropFormDrafts(customerIds);
     const outcome = outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
     const remarks = [
       leftOut.length > 0 &&

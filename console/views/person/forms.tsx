@@ -1,6 +1,7 @@
 /** The forms that append an event of the built-in customer. */
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { changeEach, useAppend } from '../../append.js';
+import type { DraftKey } from '../../drafts.js';
 import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
@@ -19,9 +20,10 @@ export interface FormProps extends PersonProps {
   short?: string;
 }
 
-function useEvents(person: LoadedPerson, type: string) {
+/** @param draftKey only of a form with fields */
+function useEvents(person: LoadedPerson, type: string, draftKey?: DraftKey) {
   const session = useSession();
-  const append = useAppend();
+  const append = useAppend(draftKey);
   const appendTo = (id: string, data: object) =>
     append({ customerId: id, aggregate: 'customer' }, JSON.stringify({ type, data }));
   const loadIds = () => loadAgain(person, session);
@@ -53,11 +55,13 @@ export function textOf(form: FormData, name: string): string {
 
 export function AddNote({ person, onDone }: PersonProps) {
   const { account, user } = useSession();
-  const { isAllowed, add } = useEvents(person, 'note-added');
+  const draftKey = [person.customerId, 'note'] as const;
+  const { isAllowed, add } = useEvents(person, 'note-added', draftKey);
   return (
     <Change
       label="Add note"
       question="Add a note"
+      draftKey={draftKey}
       isAllowed={isAllowed}
       run={(form) => add({ text: textOf(form, 'text'), author: user ?? account })}
       onDone={() => onDone({ text: 'The note was added.' })}
@@ -71,12 +75,14 @@ export function AddNote({ person, onDone }: PersonProps) {
 }
 
 export function AddTag({ person, onDone, short = 'Add' }: FormProps) {
-  const { isAllowed, add } = useEvents(person, 'tagged');
+  const draftKey = [person.customerId, 'tag'] as const;
+  const { isAllowed, add } = useEvents(person, 'tagged', draftKey);
   return (
     <Change
       label="Add tag"
       short={short}
       question="Add a tag"
+      draftKey={draftKey}
       isAllowed={isAllowed}
       run={(form) => add({ tag: textOf(form, 'tag') })}
       onDone={() => onDone({ text: 'The tag was added.' })}
@@ -107,7 +113,8 @@ export function RemoveTag({ person, onDone, tag }: PersonProps & { tag: string }
 }
 
 export function RecordConsent({ person, onDone, short = 'Record' }: FormProps) {
-  const { isAllowed, addConsent } = useEvents(person, 'consent-given');
+  const draftKey = [person.customerId, 'consent'] as const;
+  const { isAllowed, addConsent } = useEvents(person, 'consent-given', draftKey);
   const purposes = new Set([...Object.keys(person.builtIn?.consents ?? {}), ...COMMON_PURPOSES]);
   const record = (form: FormData) =>
     addConsent({ purpose: textOf(form, 'purpose'), source: textOf(form, 'source') || undefined });
@@ -116,6 +123,7 @@ export function RecordConsent({ person, onDone, short = 'Record' }: FormProps) {
       label="Record consent"
       short={short}
       question="Record a consent"
+      draftKey={draftKey}
       isAllowed={isAllowed}
       run={record}
       onDone={() => onDone({ text: 'The consent was recorded.' })}

@@ -88,6 +88,7 @@ function LinkedCustomer({
           short="Unlink"
           action="Unlink"
           question={`Unlink ${id}?`}
+          draftKey={[person.customerId, 'unlink', customerId]}
           isAllowed={mayChange(session, 'links')}
           run={unlink}
           onDone={onDone}
@@ -154,6 +155,7 @@ export function Link({ linked, person, onDone, short = 'Link' }: LinkProps & For
       short={short}
       action="Link"
       question="Link another customer to this person"
+      draftKey={[person.customerId, 'link']}
       isAllowed={mayChange(useSession(), 'links')}
       run={link}
       onDone={onDone}

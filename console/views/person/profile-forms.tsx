@@ -60,6 +60,7 @@ export function EditContact({ person, onDone, short = 'Edit' }: FormProps) {
       short={short}
       action="Save"
       question="Edit the contact details"
+      draftKey={[person.customerId, 'contact']}
       {...{ isAllowed, run, onDone }}
     >
       <ContactFields profile={profileOf(person.state)} editable={editable} />
@@ -106,7 +107,12 @@ export function EditTrait({ person, onDone, name, short = 'Add' }: FormProps & {
           question: `Edit the trait “${printable(name)}”`,
         };
   return (
-    <Change {...words} action="Save" {...{ isAllowed, run, onDone }}>
+    <Change
+      {...words}
+      action="Save"
+      draftKey={[person.customerId, 'trait', name ?? '']}
+      {...{ isAllowed, run, onDone }}
+    >
       {name === undefined && (
         <label>
           Name
