@@ -12,8 +12,18 @@ import { askHttp } from '../support/http-api.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { day, orderReport, paymentReport } from '../support/reports.js';
+import { ordered } from '../support/shop-events.js';
 import { CLUB_AGGREGATES } from './club-model.js';
-import { button, type ConsoleOptions, card, NARROW, openConsole, textsOf } from './console-page.js';
+import {
+  button,
+  type ConsoleOptions,
+  card,
+  expectToFit,
+  NARROW,
+  openConsole,
+  press,
+  textsOf,
+} from './console-page.js';
 
 const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
 const onDay = (day: number, type: string, data: object) => ({
@@ -444,5 +454,30 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await client.link('zoe', 'zoe-2');
     expect((await collect(client.read('zoe'))).at(-1)).toMatchObject({ metadata: { restated: true } });
     await titlesOf(await open('zoe')).toEqual(['Linked to zoe-2', 'Registered', 'Registered']);
+  });
+
+  it('tells linked customers apart, and shows the persons that an unlink makes', async () => {
+    const address = { street: 'Rue 1', city: 'Lyon', country: 'FR' };
+    await client.append('lu', [
+      onDay(1, 'registered', { name: 'Lu', address }),
+      ordered('L-1'),
+      ordered('L-2'),
+    ]);
+    await client.append('lu-2', onDay(1, 'registered', { name: 'Max', email: 'max@example.com' }));
+    await client.append('lu-3', ordered('L-3'));
+    await client.link('lu', 'lu-2');
+    await client.link('lu-2', 'lu-3');
+    const page = await open('lu', { width: NARROW });
+    const details = ['Lu · Rue 1, Lyon, FR · 2 orders', 'Max · max@example.com · 0 orders', '1 order'];
+    await textsOf(card(page, 'Linked customers').locator('.own-details')).toEqual(details);
+    await press(page, button(page, 'Unlink lu-2'));
+    const groupOf = (title: string) => textsOf(card(page, title).locator('strong, small'));
+    await groupOf('This person keeps').toEqual(['lu', details[0]]);
+    await groupOf('The other person gets').toEqual(['lu-2', details[1], 'lu-3', details[2]]);
+    await expectToFit(page);
+    await press(page, page.locator('dialog [type=submit]'));
+    await page.getByText('lu-2 was unlinked.').waitFor();
+    const { json } = await askHttp(node.httpUrl!, 'GET /v1/persons/lu-2');
+    expect(json.customers).toMatchObject([{ customerId: 'lu-2' }, { customerId: 'lu-3' }]);
   });
 });

@@ -7,6 +7,7 @@ import { Card, Failure } from '../../parts/page.js';
 import { useResource } from '../../resource.js';
 import { customerLink, withQuery } from '../../route.js';
 import { mayChange, useSession } from '../../session.js';
+import { CustomerGroup, type LinkedCustomer, OwnDetails } from './customer-lines.js';
 import type { FormProps, PersonProps } from './forms.js';
 
 const CUSTOMERS_AT_FIRST = 8;
@@ -36,7 +37,7 @@ export function LinkedCustomers(props: PersonProps) {
     <Card title="Linked customers" aside={<Link {...props} linked={linked} />}>
       <ul class="lines">
         {customers.slice(0, showsAll ? undefined : CUSTOMERS_AT_FIRST).map((customer) => (
-          <LinkedCustomer key={customer.customerId} {...props} linked={linked} customer={customer} />
+          <CustomerRow key={customer.customerId} {...props} linked={linked} customer={customer} />
         ))}
       </ul>
       {!showsAll && customers.length > CUSTOMERS_AT_FIRST && (
@@ -52,17 +53,12 @@ export function LinkedCustomers(props: PersonProps) {
 
 type LinkProps = PersonProps & { linked: Person };
 
-function LinkedCustomer({
-  customer,
-  linked,
-  person,
-  onDone,
-}: LinkProps & { customer: Person['customers'][number] }) {
+function CustomerRow({ customer, linked, person, onDone }: LinkProps & { customer: LinkedCustomer }) {
   const session = useSession();
-  const { customerId, kind, identifiers } = customer;
+  const { customerId, kind } = customer;
   const id = printable(customerId);
   const isOpen = customerId === person.customerId;
-  const links = linksTowards(person.customerId, customerId, linked);
+  const { links, staying, leaving } = splitOff(customerId, person.customerId, linked);
   const unlink = async (form: FormData): Promise<Outcome> => {
     let remainingPath: readonly string[] = [];
     for (const { customerIds } of links)
@@ -75,11 +71,7 @@ function LinkedCustomer({
       <div>
         {isOpen ? <strong>{id}</strong> : <a href={customerLink(customer)}>{id}</a>}{' '}
         <span class="badge">{KINDS[kind]}</span>
-        <small>
-          {printable(
-            identifiers.flatMap(({ value }) => (value && kind !== 'anonymous' ? value : [])).join(' · '),
-          )}
-        </small>
+        <OwnDetails customer={customer} />
         {links[0] && <small>{linkText(links[0])}</small>}
       </div>
       {!isOpen && (
@@ -93,10 +85,9 @@ function LinkedCustomer({
           run={unlink}
           onDone={onDone}
         >
-          <p>
-            It becomes a separate person again, and takes its events along. So do customers that are linked
-            only through it. Nothing is deleted.
-          </p>
+          <p>This makes two persons. Each customer keeps its own events, and nothing is deleted.</p>
+          <CustomerGroup title="This person keeps" customers={staying} />
+          <CustomerGroup title="The other person gets" customers={leaving} />
           <Reason />
         </Change>
       )}
@@ -104,17 +95,23 @@ function LinkedCustomer({
   );
 }
 
-/** Returns the links of `otherId` through which it reaches `id`. Its other links stay when it is unlinked. */
-function linksTowards(id: string, otherId: string, { links }: Person): Person['links'] {
-  if (id === otherId) return [];
-  const reached = new Set([id]);
+/**
+ * Plans to unlink `otherId` from the person of `id`. Only the `links` through which it reaches `id` end, so it takes along
+ * the customers that are linked only through it.
+ */
+function splitOff(otherId: string, id: string, { links, customers }: Person) {
+  const reached = new Set(id === otherId ? [] : [id]);
   for (const one of reached)
     for (const { customerIds } of links)
       if (customerIds.includes(one) && !customerIds.includes(otherId))
         for (const next of customerIds) reached.add(next);
-  return links.filter(
-    ({ customerIds }) => customerIds.includes(otherId) && customerIds.some((one) => reached.has(one)),
-  );
+  return {
+    links: links.filter(
+      ({ customerIds }) => customerIds.includes(otherId) && customerIds.some((one) => reached.has(one)),
+    ),
+    staying: customers.filter(({ customerId }) => reached.has(customerId)),
+    leaving: customers.filter(({ customerId }) => !reached.has(customerId)),
+  };
 }
 
 function linkText({ linkedAt, actor, by, evidence }: Person['links'][number]): string {
