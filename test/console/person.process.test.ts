@@ -456,6 +456,26 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await titlesOf(await open('zoe')).toEqual(['Linked to zoe-2', 'Registered', 'Registered']);
   });
 
+  it.each([
+    ['kai', 'customer', 'registered'],
+    ['kai-device', 'activity', 'page-viewed'],
+  ])(
+    'shows the receipt when the erasure of %s is repeated after a lost answer',
+    async (id, aggregate, type) => {
+      await client.append(id, onDay(1, type, {}), { aggregate });
+      const page = await open(id, { width: NARROW, expectedError: /ERR_FAILED|status of 404/ });
+      await page.route(/receipt=true/, (route) => route.fetch().then(() => route.abort()), { times: 1 });
+      await press(page, button(page, 'Erase'));
+      await page.getByLabel('to confirm').pressSequentially(`${id}\n`);
+      await page.getByText('The node does not answer').waitFor();
+      await page.keyboard.press('Enter');
+      await page.getByText('This person was already erased. Every node has confirmed it.').waitFor();
+      await expectToFit(page);
+      const mistyped = await askHttp(node.httpUrl!, `DELETE /v1/persons/${id}x?version=0&receipt`);
+      expect(mistyped.status).toBe(404);
+    },
+  );
+
   it('tells linked customers apart, and shows the persons that an unlink makes', async () => {
     const address = { street: 'Rue 1', city: 'Lyon', country: 'FR' };
     await client.append('lu', [

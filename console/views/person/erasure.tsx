@@ -44,7 +44,7 @@ function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
 function explainChangedPerson(error: unknown): never {
   if (!(error instanceof ApiError) || error.status !== 412) throw error;
   throw new Error(
-    'the person has other customers or identifiers now, so nothing was erased: reload the page',
+    'the person has other customers or identifiers now, so this attempt erased nothing: reload the page',
   );
 }
 
@@ -61,13 +61,17 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
       receipt: true,
     });
     const {
+      customerIds: erasedIds,
       receipt,
       leftOut = [],
       searchFailure,
     } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' }).catch(explainChangedPerson);
     dropFormDrafts(customerIds);
-    const outcome = outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
+    const isRepeat = erasedIds?.length === 0;
+    const done = isRepeat ? 'This person was already erased.' : `Erased ${counted(ids.length, 'customer')}.`;
+    const outcome = outcomeOf(done, receipt);
     const remarks = [
+      isRepeat && 'Search for their email address and phone number, which other customers may still have',
       leftOut.length > 0 &&
         `Not erased, although they share an email address, a number or a sale: ${leftOut.join(', ')}`,
       searchFailure && `Other customers may have the same email address or phone number: ${searchFailure}`,

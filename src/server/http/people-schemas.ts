@@ -118,7 +118,9 @@ export const Unlinked = named(
 export const RemovedPerson = named(
   'RemovedPerson',
   z.object({
-    customerIds: names,
+    customerIds: names.describe(
+      'Empty if an earlier request has removed the person. Without `receipt`, such a repeat gets status 404.',
+    ),
     removedStreams: count,
     removedValues: count,
     leftOut: names

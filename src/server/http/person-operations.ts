@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { IncludedAggregate } from '../../api/directory-calls.js';
 import { ALL } from '../../core/access/account.js';
 import { checkCustomerId } from '../../core/check-names.js';
-import type { RecordedEvent } from '../../core/customer-store.js';
+import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { parsePath } from '../../core/model/path-text.js';
@@ -23,6 +23,7 @@ import { aggregate as aggregateName } from './schemas.js';
 import { CUSTOMER, PAGE, STREAM } from './shared-parameters.js';
 
 const READ_RIGHTS = '`--read` for the aggregate';
+const NOTHING_REMOVED = { customerIds: [], removedStreams: 0, removedValues: 0 };
 export const BY = {
   by: z.string().optional().describe('`id` is an identifier of this kind, such as `email`.'),
 };
@@ -173,7 +174,8 @@ function explainPersonValue({ calls }: HttpEnvironment): Operation {
   });
 }
 
-function removePerson({ calls }: HttpEnvironment): Operation {
+function removePerson(environment: HttpEnvironment): Operation {
+  const { calls } = environment;
   return operation({
     id: 'removePerson',
     method: 'DELETE',
@@ -190,9 +192,19 @@ function removePerson({ calls }: HttpEnvironment): Operation {
     checkRights: (caller) => caller.need('remove', ALL),
     async run({ id, by, version, receipt }, { context }) {
       const who = whoOf(id, by);
-      const person = found(
-        await personToRemove((aggregateType) => calls.getPerson({ who, aggregateType }, context)),
+      const person = await personToRemove((aggregateType) =>
+        calls.getPerson({ who, aggregateType }, context),
       );
+      // The answer to an earlier request may have been lost. Its customers are no longer known, so the receipt covers
+      // every removal so far.
+      if (
+        person.personId === '' &&
+        receipt &&
+        by === undefined &&
+        (await wasRemoved(environment, id, context))
+      )
+        return { ...NOTHING_REMOVED, receipt: await receiptOf(calls, [], 'the removal is done', context) };
+      found(person);
       if (versionOf(person) !== version)
         throw new RingfoldError(
           'REVISION_CONFLICT',
@@ -218,6 +230,23 @@ function removePerson({ calls }: HttpEnvironment): Operation {
       };
     },
   });
+}
+
+/** A mistyped id must get no receipt, which would suggest that somebody was erased. */
+async function wasRemoved(
+  { calls, model }: HttpEnvironment,
+  customerId: string,
+  context: CallContext,
+): Promise<boolean> {
+  for (const { type: aggregateType } of model.aggregates) {
+    const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
+    try {
+      if ((await calls.get(request, context)).status === 'removed') return true;
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+    }
+  }
+  return false;
 }
 
 export function whoOf(id: string, by: string | undefined): PersonRequest['who'] {
