@@ -1,9 +1,21 @@
-import { ask, customerPath, type Stream, streamPath } from '../api.js';
+import {
+  ApiError,
+  ask,
+  customerPath,
+  type Person,
+  personPath,
+  type Stream,
+  streamPath,
+  unlessMissing,
+} from '../api.js';
 import { useAppend } from '../append.js';
 import { dropFormDrafts } from '../form-state.js';
 import { printable } from '../format.js';
 import { Change, checkTypedId, TypedId } from '../parts/dialog.js';
+import { useResource } from '../resource.js';
+import { withQuery } from '../route.js';
 import { aggregateOf, may, mayAppend, useSession } from '../session.js';
+import { CustomerGroup } from './person/customer-lines.js';
 
 interface ChangeProps {
   stream: Stream;
@@ -72,8 +84,28 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
       <p>
         This deletes {isWhole ? 'all events and values' : `the ${stream.aggregate} stream`} of this customer
         from every node. You cannot undo it.
+        {!isWhole && ' Its other streams and its values stay.'}
       </p>
+      <StayingCustomers stream={stream} />
       <TypedId id={id} />
     </Change>
+  );
+}
+
+/** Somebody who answers an erasure request must not take one customer for the whole person. */
+function StayingCustomers({ stream: { customerId, aggregate } }: { stream: Stream }) {
+  const { value, error } = useResource(withQuery(personPath(customerId), { aggregate }), {
+    load: async (path) => (await ask<Person>(path).catch(unlessMissing))?.customers ?? [],
+  });
+  const others = value?.filter((one) => one.customerId !== customerId);
+  if (others?.length === 0 || (error instanceof ApiError && error.needsUpgrade)) return null;
+  return (
+    <>
+      <p class="notice warning">
+        {others ? 'Its' : 'Any'} linked customers keep their data. To erase the whole person, choose{' '}
+        <strong>Erase</strong> in the overview.
+      </p>
+      {others && <CustomerGroup title="Not removed" customers={others} />}
+    </>
   );
 }

@@ -500,4 +500,17 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     const { json } = await askHttp(node.httpUrl!, 'GET /v1/persons/lu-2');
     expect(json.customers).toMatchObject([{ customerId: 'lu-2' }, { customerId: 'lu-3' }]);
   });
+
+  it('names the linked customers that stay when one customer is removed', async () => {
+    for (const name of ['Ned', 'Nell']) await client.append(name, onDay(1, 'registered', { name }));
+    await client.link('Ned', 'Nell');
+    const page = await open('Ned?aggregate=customer', { width: NARROW, expectedError: /status of 4(04|10)/ });
+    await press(page, button(page, 'Remove this customer'));
+    await page.getByText('Its linked customers keep their data').waitFor();
+    await textsOf(card(page, 'Not removed').locator('strong, small')).toEqual(['Nell', 'Nell · 0 orders']);
+    await expectToFit(page);
+    await page.keyboard.type('Ned\n');
+    await page.getByText('No events').waitFor();
+    expect((await stateOf('Nell')).profile.name).toBe('Nell');
+  });
 });
