@@ -25,6 +25,8 @@ export class ApiError extends Error {
   /** How far that build is, such as `42 %`. */
   readonly progress: string | undefined;
   readonly hasSessionEnded: boolean;
+  /** The account may not use the operators' port, but this one. */
+  readonly httpPort: string | undefined;
 
   constructor({
     detail,
@@ -37,6 +39,7 @@ export class ApiError extends Error {
     this.retryable = retryable;
     this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
+    this.httpPort = details?.httpPort?.toString();
     this.isBeingBuilt = details?.isBeingBuilt !== undefined;
     this.progress = details?.progress?.toString();
   }

@@ -1,6 +1,8 @@
 import type { ComponentChildren } from 'preact';
+import { linkTo } from '../route.js';
 import { mayOperate, useSession } from '../session.js';
 import { Empty, Heading } from './page.js';
+import { PortLink } from './port-link.js';
 
 interface ForOperatorsProps {
   title: string;
@@ -13,7 +15,6 @@ export function ForOperators({ title, view, children }: ForOperatorsProps) {
   const session = useSession();
   if (session.plane === 'control') return <>{children}</>;
   const port = session.ports.controlHttp;
-  const url = Object.assign(new URL(`/#/${view}`, location.href), { port });
   return (
     <>
       <Heading title={title} />
@@ -23,11 +24,7 @@ export function ForOperators({ title, view, children }: ForOperatorsProps) {
             Operators have a port of their own, which <code>--control-http-listen</code> sets.
             {port === undefined && ' This node does not serve it.'}
           </p>
-          {port !== undefined && (
-            <a class="button primary" href={url.href}>
-              Open {url.host}
-            </a>
-          )}
+          {port !== undefined && <PortLink port={port} link={linkTo(view)} />}
         </Empty>
       ) : (
         <Empty title="Your account may not operate the cluster">

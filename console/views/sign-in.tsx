@@ -1,5 +1,7 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { ApiError } from '../api.js';
 import { Failure, Heading } from '../parts/page.js';
+import { PortLink } from '../parts/port-link.js';
 import { useResource } from '../resource.js';
 import { goToProvider, signInWithToken } from '../sign-in.js';
 
@@ -21,6 +23,9 @@ export function SignIn({ reason }: { reason: Error | undefined }) {
         </span>
         <Heading title="Sign in" />
         <Failure error={error} />
+        {error instanceof ApiError && error.httpPort && (
+          <PortLink port={error.httpPort} link={location.hash} />
+        )}
         {provider !== undefined && (
           <button type="button" class="primary" onClick={() => goToProvider().catch(setError)}>
             Continue with {provider}

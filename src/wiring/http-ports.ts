@@ -89,12 +89,18 @@ export async function startHttpPorts(
     identityProvider: await identityProviderOf(config),
     consoleDirectory: join(packageRoot, 'dist', 'console'),
   };
+  let data: HttpServer | undefined;
   const control = await startPort(config, 'control', reservedPorts, {
     ...common,
-    control: { admission, metrics, diagnose: (context) => diagnose(services.calls, services.clock, context) },
+    control: {
+      admission,
+      metrics,
+      dataHttpPort: () => data?.port,
+      diagnose: (context) => diagnose(services.calls, services.clock, context),
+    },
   });
   try {
-    const data = await startPort(config, 'data', reservedPorts, {
+    data = await startPort(config, 'data', reservedPorts, {
       ...common,
       origins: config.httpCorsOrigin,
       ports: { ...services.ports, controlHttp: control?.port },

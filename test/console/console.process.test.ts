@@ -8,7 +8,17 @@ import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
-import { button, type ConsoleOptions, card, openConsole, tabTo, textsOf } from './console-page.js';
+import {
+  button,
+  type ConsoleOptions,
+  card,
+  expectToFit,
+  NARROW,
+  openConsole,
+  press,
+  tabTo,
+  textsOf,
+} from './console-page.js';
 
 const BUILT_BYTES_MAX = 240 * 1024;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -200,5 +210,25 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await button(page, 'Split').click();
     await button(page.getByRole('dialog'), 'Split').click();
     await page.getByText('9 partitions').waitFor();
+  });
+
+  it("leads a support account from the operators' port to its own", async () => {
+    const guarded = await startGuardedNode();
+    onTestFinished(() => guarded.stop());
+    const { httpUrl, controlHttpUrl } = guarded.node;
+    const token = await guarded.grant('support', { read: ['customer'] });
+    const expectedError = new RegExp(`status of 40[13]|^${httpUrl}/`);
+    const page = await open('live', { url: controlHttpUrl, width: NARROW, expectedError });
+    await page.keyboard.type(`${token}\n`);
+    const link = page.getByRole('link', { name: `Open ${new URL(httpUrl!).host}` });
+    await link.waitFor();
+    await expectToFit(page);
+    await press(page, link);
+    await page.waitForURL(`${httpUrl}/#/live`);
+    await page.getByLabel('Token').pressSequentially(`${token}\n`);
+    await page.getByText('Listening').waitFor();
+    // Both ports share the cookie, so the refusal now comes without a sign-in.
+    await page.goto(controlHttpUrl!);
+    await link.waitFor();
   });
 });

@@ -220,10 +220,7 @@ function receiverOf(operation: Operation, environment: HttpEnvironment) {
     const caller = gate.callerOf(principal);
     // Check this before admission, so that other callers cannot use up the operators' quota.
     if (environment.control !== undefined && caller?.rights.operate === false)
-      throw new RingfoldError(
-        'PERMISSION_DENIED',
-        `account '${caller.name}' may not operate; use the port of --http-listen`,
-      );
+      throw notAnOperator(caller.name, environment.control.dataHttpPort());
     // Check for DNS rebinding only without TLS and accounts. A page under a foreign host name has no token, and the
     // node has no certificate for that name.
     if (tls === undefined && caller === undefined) checkHost(headers);
@@ -273,4 +270,12 @@ function sendProblem(reply: FastifyReply, thrown: unknown, logger: Logger): void
     .code(problem.status)
     .type(PROBLEM_TYPE)
     .send(`${withoutTokens(jsonText(problem))}\n`);
+}
+
+/** The console makes a link from `httpPort`. */
+function notAnOperator(account: string, httpPort: number | undefined): RingfoldError {
+  const message = `account '${account}' may not operate; use the port of --http-listen`;
+  return new RingfoldError('PERMISSION_DENIED', message, {
+    details: httpPort === undefined ? {} : { httpPort },
+  });
 }

@@ -39,6 +39,8 @@ export interface HttpEnvironment extends CallEnvironment {
 }
 
 export interface ControlPlane {
+  /** The port of the other HTTP listener, which starts later. Undefined: it is off, or has not started. */
+  dataHttpPort(): number | undefined;
   /** Shared with the gRPC control port. */
   admission: Admission;
   diagnose(context: CallContext): Promise<Diagnosis>;
