@@ -90,7 +90,7 @@ function Shell() {
   return (
     <>
       <header class="top">
-        <a class="brand" href={linkTo('customers')}>
+        <a class="brand" href={linkTo('')}>
           <img src="icon.svg" alt="" />
           <span>Ringfold</span>
         </a>
@@ -137,8 +137,11 @@ function Shell() {
   );
 }
 
-/** A view writes its subject into the link as the user types. That must not count as another place, which mounts it anew. */
+/** Fills in what the link leaves out. */
 function withDefaults(route: Route, session: Session): Route {
+  if (route.view === '')
+    return withDefaults({ ...route, view: sectionsFor(session)[0]?.[0] ?? 'customers' }, session);
+  // A view writes its subject into the link as the user types. That must not count as another place, which mounts it anew.
   if (route.view !== 'projections' || route.subject !== '') return route;
   return { ...route, subject: readableProjections(session)[0] ?? '' };
 }

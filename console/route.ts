@@ -4,6 +4,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 export type Query = Record<string, string | number | boolean | readonly string[] | undefined>;
 
 export interface Route {
+  /** Empty: the link names none. */
   readonly view: string;
   /** Such as the customer's id. Empty: none. */
   readonly subject: string;
@@ -61,7 +62,7 @@ export function useRoute(): Route {
 }
 
 function currentRoute(): Route {
-  const [, view = 'customers', subject = '', query] = /^#\/([^/?]+)\/?([^?]*)(.*)/.exec(location.hash) ?? [];
+  const [, view = '', subject = '', query] = /^#\/([^/?]+)\/?([^?]*)(.*)/.exec(location.hash) ?? [];
   return { view, subject: decoded(subject), query: new URLSearchParams(query) };
 }
 

@@ -10,7 +10,7 @@ import {
 /** The sections that the account can use, with their titles. A link to another one opens a page that names the missing right. */
 export function sectionsFor(session: Session): [view: string, title: string][] {
   const sections: [string, string, boolean][] = [
-    ['customers', 'Customers', true],
+    ['customers', 'Customers', may(session, 'read', 'customer')],
     ['segments', 'Segments', may(session, 'read', 'customer')],
     ['live', 'Live', readableAggregates(session).length > 0],
     ['projections', 'Projections', session.rights === undefined || readableProjections(session).length > 0],

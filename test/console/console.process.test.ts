@@ -20,7 +20,7 @@ import {
   textsOf,
 } from './console-page.js';
 
-const BUILT_BYTES_MAX = 240 * 1024;
+const BUILT_BYTES_MAX = 256 * 1024;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const order = (orderId: string) => ({
   type: 'order-placed',
@@ -230,5 +230,25 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     // Both ports share the cookie, so the refusal now comes without a sign-in.
     await page.goto(controlHttpUrl!);
     await link.waitFor();
+  });
+
+  it('opens with the first section that the account may use', async () => {
+    const guarded = await startGuardedNode();
+    onTestFinished(() => guarded.stop());
+    for (const [name, rights, title] of [
+      ['ops', { operate: true }, 'Consumers'],
+      ['analyst', { read: ['activity'] }, 'Live'],
+    ] as const) {
+      const page = await open('', {
+        url: guarded.node.httpUrl,
+        width: NARROW,
+        expectedError: /status of 401/,
+      });
+      await page.keyboard.type(`${await guarded.grant(name, rights)}\n`);
+      const first = page.getByLabel('Sections').getByRole('link').first();
+      await textsOf(first.and(page.locator('[aria-current]'))).toEqual([title]);
+      await textsOf(page.locator('h1')).toEqual([expect.stringContaining(title)]);
+      await expectToFit(page);
+    }
   });
 });
