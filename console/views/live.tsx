@@ -18,6 +18,7 @@ import { EventFields, EventType, JsonButton } from '../parts/event-fields.js';
 import { Empty, Failure, Heading } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
 import { historyLink, linkTo, navigate, type Route, withQuery } from '../route.js';
+import { FilterField } from './live-filter.js';
 
 const KEPT_EVENTS_MAX = 200;
 const DRAW_INTERVAL_MS = 250;
@@ -28,21 +29,31 @@ export function LiveView({ route }: { route: Route }) {
   const [isPaused, setPaused] = useState(false);
   // A value that moves cannot be clicked.
   const [isPointed, setPointed] = useState(false);
-  const { events, status, hasSkipped, isSample } = useTail(filters, isPaused || isPointed);
+  // A click also gives the focus, but only the keyboard's is visible.
+  const [isFocused, setFocused] = useState(false);
+  const list = useRef<HTMLOListElement>(null);
+  const checkFocus = () => setFocused(Boolean(list.current?.querySelector(':focus-visible')));
+  const isHeld = isPaused || isPointed || isFocused;
+  const { events, status, hasSkipped, isSample } = useTail(filters, isHeld);
+  // An erasure can take the focused row away.
+  useLayoutEffect(checkFocus, [events.length]);
   useLayoutEffect(() => setPointed(false), [route, events.length === 0]);
   const others = (fields: readonly Field[]) =>
     filters.filter((filter) => fields.every(({ path }) => pathText(path) !== pathText(filter.path)));
+  const chips = useRef<HTMLDivElement>(null);
   const keepOnly = useMemo(
     () => (field: Field) => {
       const chosen = withCurrency(field);
       navigate(liveLink([...others(chosen), ...chosen]));
+      // The user wants to see the matching events arrive, so the focus must not hold the list.
+      if (list.current?.contains(document.activeElement)) chips.current?.focus({ preventScroll: true });
     },
     [route],
   );
-  const state = status !== 'live' ? 'Not connected' : isPaused || isPointed ? 'Paused' : 'Listening';
+  const state = status !== 'live' ? 'Not connected' : isHeld ? 'Paused' : 'Listening';
   return (
     <>
-      <Heading title="Live events" about="Click a value to keep only the events that have it.">
+      <Heading title="Live events" about="Click a value or type a filter to keep only the events that match.">
         <span class={state === 'Listening' ? 'badge good' : 'badge warning'} role="status">
           {status === undefined ? 'Connecting' : state}
         </span>
@@ -57,17 +68,20 @@ export function LiveView({ route }: { route: Route }) {
           Events came too fast, so some were skipped. Filter by type, or use <code>ringfold tail</code>.
         </p>
       )}
-      <div class="row">
-        {filters.map((filter) => (
-          <a
-            key={pathText(filter.path)}
-            class="filter"
-            title="Remove this filter"
-            href={liveLink(others([filter]))}
-          >
-            {printable(shorten(`${pathText(filter.path)} = ${rawText(filter.value)}`, FILTER_LENGTH_MAX))} ×
-          </a>
-        ))}
+      <div ref={chips} class="stack live-filters" tabIndex={-1}>
+        <FilterField onAdd={keepOnly} />
+        <div class="row">
+          {filters.map((filter) => (
+            <a
+              key={pathText(filter.path)}
+              class="filter"
+              title="Remove this filter"
+              href={liveLink(others([filter]))}
+            >
+              {printable(shorten(`${pathText(filter.path)} = ${rawText(filter.value)}`, FILTER_LENGTH_MAX))} ×
+            </a>
+          ))}
+        </div>
       </div>
       {isSample && (
         <p class="muted">Only a part of the stored events was searched, so some may be missing.</p>
@@ -82,7 +96,10 @@ export function LiveView({ route }: { route: Route }) {
         )
       ) : (
         <ol
+          ref={list}
           class="card tail"
+          onFocusIn={checkFocus}
+          onFocusOut={checkFocus}
           onPointerMove={({ pointerType }) => setPointed(pointerType === 'mouse')}
           onPointerLeave={() => setPointed(false)}
         >

@@ -8,7 +8,7 @@ import { runAt, startRealNode } from '../support/real-node.js';
 import { paid } from '../support/shop-events.js';
 import { TcpProxy } from '../support/tcp-proxy.js';
 import { SECRET, TestReceiver } from '../tools/forward/test-receiver.js';
-import { button, card, expectToFit, NARROW, openConsole, press, textsOf } from './console-page.js';
+import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
 
 const VIP = { state: 'tags', contains: 'vip' };
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -200,5 +200,37 @@ describe.skipIf(BROWSER_PATH === undefined)('recent events and forwarders in the
     await press(page, button(page, '€5.00'));
     await textsOf(page.locator('.tail .fields')).toEqual(['amount €5.00orderId A']);
     await expectToFit(page);
+  });
+
+  it('filters Live by what is typed, before such an event has arrived', async () => {
+    const { client, url } = await start();
+    const page = await openConsole(browser, 'live', { url, width: NARROW });
+    await tabTo(page, page.getByLabel('Filter'));
+    await page.keyboard.type('tag =\n');
+    await textsOf(page.getByRole('alert')).toEqual([expect.stringContaining('such as tag = vip')]);
+    await page.keyboard.type(' vip\ntagged\n7\n');
+    await textsOf(page.locator('.filter')).toEqual([
+      'data.tag = vip ×',
+      'type = tagged ×',
+      'customerId = 7 ×',
+    ]);
+    await client.append('8', tagged('vip'));
+    await client.append('7', [tagged('new'), { type: 'untagged', data: { tag: 'vip' } }, tagged('vip')]);
+    await textsOf(page.locator('.tail .value')).toEqual(['7', 'tagged', 'vip']);
+    await expectToFit(page);
+  });
+
+  it("pauses Live under the keyboard's focus", async () => {
+    const { client, url } = await start();
+    await client.append('ana', tagged('first'));
+    const page = await openConsole(browser, 'live', { url, width: NARROW });
+    await tabTo(page, button(page, 'first'));
+    await textsOf(page.locator('.heading .badge')).toEqual(['Paused']);
+    await client.append('ana', tagged('second'));
+    await tabTo(page, page.getByLabel('Filter'));
+    await textsOf(page.locator('.tail .fields')).toEqual(['tag second', 'tag first']);
+    await tabTo(page, button(page, 'first'));
+    await client.remove('ana');
+    await textsOf(page.locator('.heading .badge')).toEqual(['Listening']);
   });
 });
