@@ -40,8 +40,9 @@ export function isHistory({ query }: Route): boolean {
   return ['aggregate', 'at', 'why'].some((name) => query.has(name));
 }
 
-export function navigate(link: string): void {
-  history.pushState(null, '', link);
+/** @param state stays with this step of the history, also through a reload */
+export function navigate(link: string, state: object | null = null): void {
+  history.pushState(state, '', link);
   dispatchEvent(new Event('hashchange'));
 }
 

@@ -149,28 +149,3 @@ export function Table<Row>({ rows, keyOf, columns }: TableProps<Row>) {
     </div>
   );
 }
-
-export function Pager({
-  current,
-  next,
-  linkOf,
-}: {
-  current?: string;
-  next?: string;
-  linkOf(page?: string): string;
-}) {
-  return (
-    <div class="row pager">
-      {current !== undefined && (
-        <a class="button" href={linkOf()} onClick={() => scrollTo(0, 0)}>
-          First page
-        </a>
-      )}
-      {next !== undefined && (
-        <a class="button" href={linkOf(next)} onClick={() => scrollTo(0, 0)}>
-          Next page
-        </a>
-      )}
-    </div>
-  );
-}

@@ -3,7 +3,8 @@ import { ask, type CustomerPage, type FoundCustomer, type SearchResult } from '.
 import { literal, printingEach } from '../export-text.js';
 import { peopleText, printable, profileText, rawText, sentence, timeText } from '../format.js';
 import { rowsOf } from '../pages.js';
-import { Empty, Heading, Pager, Progress, Table } from '../parts/page.js';
+import { Empty, Heading, Progress, Table } from '../parts/page.js';
+import { Pager } from '../parts/pager.js';
 import { PersonLink } from '../parts/person-link.js';
 import { SaveAll } from '../parts/save-all.js';
 import { Share, type Shared } from '../parts/share.js';

@@ -211,4 +211,27 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     await expectToFit(page);
     expect(await exported(page)).toHaveLength(keys.length + 1);
   });
+
+  it.each(['customers', 'customers?unsorted'])(
+    'goes back page by page in %s, also after a reload',
+    async (route) => {
+      const page = await open(route, NARROW);
+      const first = page.locator('tbody tr:first-child a.person');
+      const pagerLink = (name: string) => page.getByRole('link', { name });
+      const seen: (string | null)[] = [];
+      for (let turns = 0; turns < 2; turns++) {
+        seen.push(await first.textContent());
+        await pagerLink('Next page').press('Enter');
+        await textsOf(first).not.toEqual([seen.at(-1)]);
+      }
+      await page.reload();
+      await pagerLink('Next page').waitFor();
+      await expectToFit(page);
+      for (const text of seen.reverse()) {
+        await pagerLink('Previous page').press('Enter');
+        await textsOf(first).toEqual([text]);
+      }
+      await textsOf(page.locator('.pager a')).toEqual(['Next page']);
+    },
+  );
 });
