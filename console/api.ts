@@ -25,6 +25,8 @@ export class ApiError extends Error {
   /** How far that build is, such as `42 %`. */
   readonly progress: string | undefined;
   readonly hasSessionEnded: boolean;
+  /** The first value of an event that its schema has refused. */
+  readonly invalid: { readonly path: string; readonly reason: string } | undefined;
   /** The account may not use the operators' port, but this one. */
   readonly httpPort: string | undefined;
 
@@ -40,6 +42,8 @@ export class ApiError extends Error {
     this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
     this.httpPort = details?.httpPort?.toString();
+    const { path, reason } = details ?? {};
+    this.invalid = path && reason ? { path: String(path), reason: String(reason) } : undefined;
     this.isBeingBuilt = details?.isBeingBuilt !== undefined;
     this.progress = details?.progress?.toString();
   }

@@ -22,6 +22,8 @@ export interface FormState {
 
 export interface FormFailure {
   readonly message: string;
+  /** The name of the field that shows it. Undefined: it concerns the whole form. */
+  readonly field?: string;
   /** The form's name, and the link to its page. */
   readonly label: string;
   readonly link: string;

@@ -2,7 +2,9 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { ApiError } from '../api.js';
 import type { DraftKey } from '../drafts.js';
+import { FieldError } from '../field-error.js';
 import { type FormState, useFormState } from '../form-state.js';
+import { FailureContext, FormField } from './form-field.js';
 import { Failure } from './page.js';
 
 interface DialogProps {
@@ -64,16 +66,19 @@ export function Change<Result>(props: ChangeProps<Result>) {
   const submit = async (event: Event) => {
     event.preventDefault();
     if (isBusy) return;
+    const form = event.target as HTMLFormElement;
     const link = location.hash;
     change({ sentFrom: performance.timeOrigin, failure: undefined });
     try {
-      const result = await run(new FormData(event.target as HTMLFormElement));
+      const result = await run(new FormData(form));
       closeDialog(event);
       discard();
       onDone(result);
     } catch (thrown) {
       // Closing the dialog does not stop its request, so a failure opens it again.
-      const failure = { message: messageOf(thrown), label, link };
+      const field =
+        thrown instanceof FieldError && form.elements.namedItem(thrown.field) ? thrown.field : undefined;
+      const failure = { message: messageOf(thrown), field, label, link };
       change({ openedAtMs: Date.now(), sentFrom: undefined, failure });
     }
   };
@@ -139,8 +144,8 @@ function Confirmation<Result>(props: ChangeProps<Result> & ConfirmationProps) {
   };
   return (
     <form ref={form} class="stack" onInput={edit} onSubmit={onSubmit}>
-      {children}
-      <Failure error={state.failure} />
+      <FailureContext.Provider value={state.failure}>{children}</FailureContext.Provider>
+      {state.failure?.field === undefined && <Failure error={state.failure} />}
       <div class="row end">
         <button type="button" disabled={isBusy} onClick={onCancel}>
           Cancel
@@ -166,15 +171,19 @@ function fillIn(form: HTMLFormElement, typed: FormState['typed'] = {}): void {
 /** The field that guards a removal. */
 export function TypedId({ id }: { id: string }) {
   return (
-    <label>
-      <span>
-        Type <code>{id}</code> to confirm
-      </span>
+    <FormField
+      name="id"
+      label={
+        <span>
+          Type <code>{id}</code> to confirm
+        </span>
+      }
+    >
       <input name="id" autocomplete="off" autocapitalize="off" required />
-    </label>
+    </FormField>
   );
 }
 
 export function checkTypedId(form: FormData, id: string): void {
-  if (String(form.get('id')).trim() !== id.trim()) throw new Error(`type ${id} to confirm`);
+  if (String(form.get('id')).trim() !== id.trim()) throw new FieldError('id', `type ${id} to confirm`);
 }

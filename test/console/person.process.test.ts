@@ -513,4 +513,42 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.getByText('No events').waitFor();
     expect((await stateOf('Nell')).profile.name).toBe('Nell');
   });
+
+  it('says beside a field what is wrong with its value', async () => {
+    const address = { street: 'Rue 1', city: 'Lyon', country: 'FR' };
+    await client.append('ola', onDay(1, 'registered', { phone: '111', address }));
+    const page = await open('ola', { width: NARROW, expectedError: /status of 4(00|22)/ });
+    const dialog = page.getByRole('dialog');
+    const expectProblem = async (label: string, text: string, problem: string) => {
+      const field = dialog.getByLabel(label);
+      await field.fill(text);
+      await dialog.locator('[type=submit]').press('Enter');
+      const beside = dialog.locator('.form-field', { has: page.getByLabel(label) }).getByRole('alert');
+      await textsOf(beside).toEqual([expect.stringContaining(problem)]);
+      await field.and(page.locator(':focus[aria-invalid]')).waitFor();
+      expect(await dialog.getByRole('alert').count()).toBe(1);
+      await expectToFit(page);
+    };
+    for (const [form, label, text, problem] of [
+      ['Edit contact details', 'Phone', 'call me', 'Type a phone number, such as'],
+      ['Edit contact details', 'Country', 'France', 'Type the two letters of the country'],
+      ['Edit contact details', 'Email', 'ola@', 'Type an email address'],
+      ['Edit contact details', 'Postal code', '1'.repeat(21), 'Use at most 20 characters.'],
+      ['Edit contact details', 'City', '', 'An address needs'],
+      ['Record consent', 'Purpose', 'News letter', 'such as email-marketing'],
+      ['Add note', 'Note', ' ', 'Fill in this field.'],
+    ] as const) {
+      await button(page, form).press('Enter');
+      await expectProblem(label, text, problem);
+      await button(dialog, 'Cancel').press('Enter');
+    }
+    await button(page, 'Add trait').press('Enter');
+    await dialog.getByLabel('Value').fill('pro');
+    await expectProblem('Name', 'a.b', 'A trait must have a name of');
+    await button(dialog, 'Cancel').press('Enter');
+    await button(page, 'Registered').press('Enter');
+    await button(page, 'Redact').press('Enter');
+    await dialog.getByRole('combobox').selectOption('data.phone');
+    await expectProblem('Replace it with', 'none', 'Type a phone number');
+  });
 });

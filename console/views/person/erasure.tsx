@@ -12,9 +12,11 @@ import {
   send,
   streamPath,
 } from '../../api.js';
+import { throwAtField } from '../../field-error.js';
 import { dropFormDrafts } from '../../form-state.js';
 import { counted, inWords, leavesOf, pathText, printable, rawText, sentence, shorten } from '../../format.js';
 import { Change, checkTypedId, TypedId } from '../../parts/dialog.js';
+import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { withQuery } from '../../route.js';
 import { may, useSession } from '../../session.js';
@@ -123,7 +125,7 @@ export function Redact({ event, onDone }: Pick<PersonProps, 'onDone'> & { event:
     const path = streamPath(event, `/events/${revision}/redact`, { receipt: true });
     return outcomeOf(
       'The text was replaced in this event.',
-      (await send<Redacted>('POST', path, json)).receipt,
+      (await send<Redacted>('POST', path, json).catch(throwAtField('with'))).receipt,
     );
   };
   return (
@@ -156,15 +158,14 @@ function TextChoice({ texts }: { texts: readonly Text[] }) {
           ))}
         </select>
       </label>
-      <label key={pathText(chosen.path)}>
-        Replace it with
+      <FormField key={pathText(chosen.path)} name="with" label="Replace it with">
         <input
           name="with"
           autocomplete="off"
           defaultValue={REPLACEMENTS.get(chosen.path.at(-1)!) ?? REDACTED}
           required
         />
-      </label>
+      </FormField>
     </>
   );
 }

@@ -2,8 +2,10 @@
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { changeEach, useAppend } from '../../append.js';
 import type { DraftKey } from '../../drafts.js';
+import { throwAtField } from '../../field-error.js';
 import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
+import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, useSession } from '../../session.js';
 import { COMMON_PURPOSES } from '../segments/choices.js';
@@ -26,10 +28,11 @@ function useEvents(person: LoadedPerson, type: string, draftKey?: DraftKey) {
   const append = useAppend(draftKey);
   const appendTo = (id: string, data: object) =>
     append({ customerId: id, aggregate: 'customer' }, JSON.stringify({ type, data }));
+  const addTo = (id: string, data: object) => appendTo(id, data).catch(throwAtField());
   const loadIds = () => loadAgain(person, session);
   return {
     isAllowed: mayAppend(session, 'customer', type),
-    add: async (data: object) => appendTo((await loadIds()).mainId, data),
+    add: async (data: object) => addTo((await loadIds()).mainId, data),
     /** A consent covers only its own customer's address, so it must not go to a customer that has none. */
     async addConsent(data: object) {
       const { now, ids, mainId } = await loadIds();
@@ -37,7 +40,7 @@ function useEvents(person: LoadedPerson, type: string, draftKey?: DraftKey) {
       const { email } = profileOf(now.state);
       const needsAddress = email !== undefined && profiles.get(mainId)?.email === undefined;
       const holder = needsAddress ? ids.find((id) => profiles.get(id)?.email === email) : undefined;
-      await appendTo(holder ?? mainId, data);
+      await addTo(holder ?? mainId, data);
     },
     /** Indexes and consumers see single customers, and a link may end. So each customer that `has` it gets the event. */
     async takeBack(data: object, has: (state: CustomerState) => boolean) {
@@ -66,10 +69,9 @@ export function AddNote({ person, onDone }: PersonProps) {
       run={(form) => add({ text: textOf(form, 'text'), author: user ?? account })}
       onDone={() => onDone({ text: 'The note was added.' })}
     >
-      <label>
-        Note
+      <FormField name="text" label="Note">
         <textarea class="prose" name="text" rows={5} maxLength={2000} required />
-      </label>
+      </FormField>
     </Change>
   );
 }
@@ -87,10 +89,9 @@ export function AddTag({ person, onDone, short = 'Add' }: FormProps) {
       run={(form) => add({ tag: textOf(form, 'tag') })}
       onDone={() => onDone({ text: 'The tag was added.' })}
     >
-      <label>
-        Tag
+      <FormField name="tag" label="Tag">
         <input name="tag" autocomplete="off" maxLength={100} placeholder="VIP" required />
-      </label>
+      </FormField>
     </Change>
   );
 }
@@ -128,8 +129,7 @@ export function RecordConsent({ person, onDone, short = 'Record' }: FormProps) {
       run={record}
       onDone={() => onDone({ text: 'The consent was recorded.' })}
     >
-      <label>
-        Purpose, in lower case and without spaces
+      <FormField name="purpose" label="Purpose, in lower case and without spaces">
         <input
           name="purpose"
           list="purposes"
@@ -138,16 +138,15 @@ export function RecordConsent({ person, onDone, short = 'Record' }: FormProps) {
           placeholder="email-marketing"
           required
         />
-      </label>
+      </FormField>
       <datalist id="purposes">
         {[...purposes].map((purpose) => (
           <option key={purpose} value={purpose} />
         ))}
       </datalist>
-      <label>
-        How it was given (optional)
+      <FormField name="source" label="How it was given (optional)">
         <input name="source" autocomplete="off" maxLength={200} placeholder="On the phone" />
-      </label>
+      </FormField>
     </Change>
   );
 }

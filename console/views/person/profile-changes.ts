@@ -7,6 +7,7 @@ import {
   TRAITS_MAX,
   withTraits,
 } from '../../../src/core/shop/profile/trait-limits.js';
+import { FieldError } from '../../field-error.js';
 import { rawText, sizeText, valueAt } from '../../format.js';
 
 export interface ProfileChange {
@@ -32,14 +33,18 @@ export function contactChanges(shown: Profile, typed: (field: string) => string)
     .filter((field) => isEdited(shown, field))
     .map((field): ProfileChange => {
       if (typed(field) === '' && field !== 'phone')
-        throw new Error(`the ${field} cannot be empty: to erase it, redact it in the timeline`);
+        throw new FieldError(field, `the ${field} cannot be empty: to erase it, redact it in the timeline`);
       return { path: [field], value: typed(field) || null };
     });
   if (!ADDRESS_FIELDS.some((field) => isEdited(shown.address, field))) return changes;
   const address = Object.fromEntries(ADDRESS_FIELDS.filter(typed).map((field) => [field, typed(field)]));
-  const { street, city, country } = address;
-  if (Object.keys(address).length > 0 && !(street && city && country))
-    throw new Error('an address needs a street, a city and a country: fill them in, or empty all its fields');
+  const { country } = address;
+  const missing = ['street', 'city', 'country'].find((field) => !address[field]);
+  if (Object.keys(address).length > 0 && missing !== undefined)
+    throw new FieldError(
+      missing,
+      'an address needs a street, a city and a country: fill them in, or empty all its fields',
+    );
   return [
     ...changes,
     { path: ['address'], value: country ? { ...address, country: country.toUpperCase() } : null },
@@ -61,9 +66,9 @@ const EXAMPLES = {
 export function traitValueOf(type: TraitType, text: string): unknown {
   if (type === 'text') return text;
   const value = jsonIn(text);
-  if (traitTypeOf(value) !== type) throw new Error(`the value must be ${EXAMPLES[type]}`);
+  if (traitTypeOf(value) !== type) throw new FieldError('value', `the value must be ${EXAMPLES[type]}`);
   if ([value].flat().some((item) => typeof item === 'number' && Math.abs(item) > Number.MAX_SAFE_INTEGER))
-    throw new Error('such a large number would lose digits: save it as text');
+    throw new FieldError('value', 'such a large number would lose digits: save it as text');
   return value;
 }
 

@@ -2,8 +2,10 @@
 import { useState } from 'preact/hooks';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
 import { changeEach, useAppend } from '../../append.js';
+import { throwAtField } from '../../field-error.js';
 import { inWords, printable, rawText, sentence, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
+import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, useSession } from '../../session.js';
 import { type FormProps, type PersonProps, textOf } from './forms.js';
@@ -31,7 +33,7 @@ function useProfile(person: LoadedPerson, fields: readonly string[]) {
     const events = eventsFor(changes, profileOf(now.state), await loadOwnProfiles(ids), mainId);
     const warning = await changeEach([...events.keys()], (customerId) =>
       append({ customerId, aggregate: 'customer' }, JSON.stringify(events.get(customerId))),
-    );
+    ).catch(throwAtField());
     if (warning) return warning;
     const missing = missingIn(profileOf((await loadPerson(person.customerId, session))?.state), changes);
     if (missing.length === 0) return { text: success };
@@ -72,15 +74,14 @@ function ContactFields({ profile, editable }: { profile: Profile; editable: read
   // The person may be loaded again while the form is open. Edits count from what it showed first.
   const [shown] = useState(profile);
   const input = (owner: unknown, field: string, part = field) => (
-    <label key={field}>
-      {field === 'country' ? 'Country, such as FR' : inWords(field)}
+    <FormField key={field} name={field} label={field === 'country' ? 'Country, such as FR' : inWords(field)}>
       <input
         name={field}
         autocomplete="off"
         readOnly={!editable.includes(part)}
         defaultValue={rawText(valueAt(owner, field))}
       />
-    </label>
+    </FormField>
   );
   return (
     <div class="contact-fields">
@@ -114,10 +115,9 @@ export function EditTrait({ person, onDone, name, short = 'Add' }: FormProps & {
       {...{ isAllowed, run, onDone }}
     >
       {name === undefined && (
-        <label>
-          Name
+        <FormField name="name" label="Name">
           <input name="name" autocomplete="off" autocapitalize="off" placeholder="plan" required />
-        </label>
+        </FormField>
       )}
       <TraitFields value={name && valueAt(profileOf(person.state).traits, name)} />
     </Change>
@@ -144,8 +144,7 @@ function TraitFields({ value }: { value: unknown }) {
           ))}
         </select>
       </label>
-      <label>
-        Value
+      <FormField name="value" label="Value">
         <textarea
           class="prose"
           name="value"
@@ -154,7 +153,7 @@ function TraitFields({ value }: { value: unknown }) {
           placeholder={PLACEHOLDERS[type]}
           required
         />
-      </label>
+      </FormField>
     </>
   );
 }
