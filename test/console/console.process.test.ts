@@ -251,4 +251,14 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
       await expectToFit(page);
     }
   });
+
+  it('finds an international phone number as it is dialled at home', async () => {
+    await append('gus', { type: 'registered', data: { name: 'Gus', phone: '+49 30 5550142' } });
+    const page = await open('', { width: NARROW });
+    await page.keyboard.type('/(030) 555 01 42');
+    await textsOf(page.locator('.found a.person small')).toEqual(['gus']);
+    await expectToFit(page);
+    await page.keyboard.press('Enter');
+    await textsOf(page.locator('h1')).toEqual(['Gus']);
+  });
 });

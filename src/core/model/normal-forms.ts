@@ -21,6 +21,12 @@ export function normalPhone(text: string): string {
     .replace(TRUNK_ZERO, '$1');
 }
 
+/** `49` for `+49305550142`. A number that ends within its code counts as if zeros followed. */
+export function countryCodeOf(international: string): string {
+  const digits = international.replace(/\D/g, '').padEnd(3, '0');
+  return COUNTRY_CODE.exec(digits)![0];
+}
+
 /** Folds case: `Straße` and `STRASSE` are one tag. Trailing spaces stay, so this also works for prefixes. */
 export function foldedTag(text: string): string {
   // The lower case of Σ depends on its position in a word.
@@ -52,6 +58,7 @@ const ARABIC_DIGIT = /[\u0660-\u0669\u06f0-\u06f9]/g;
 
 /** The country codes of ITU-T E.164 have one, two or three digits, and none is the beginning of another. */
 const SHORT_COUNTRY_CODE = '[17]|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58]';
+const COUNTRY_CODE = new RegExp(`^(?:${SHORT_COUNTRY_CODE}|\\d{3})`);
 /** In Italy, San Marino, the Vatican, Côte d'Ivoire, Benin and Congo a leading zero is dialled from abroad too. */
 const KEEPS_ZERO = '39|37[89]|22[59]|242';
 const TRUNK_ZERO = new RegExp(

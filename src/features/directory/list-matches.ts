@@ -3,9 +3,10 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { trimmed } from '../../core/model/normal-forms.js';
+import { normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Index, KeySelection } from '../../core/model/view-types.js';
 import { nameIndex } from '../../core/shop/customer-indexes.js';
+import { isPhoneSearch, otherPhoneSpellings } from './phone-spellings.js';
 import { beginsWith, numbersIn, spellingsFor, wordingsOf } from './search.js';
 import { hasWords } from './search-names.js';
 
@@ -33,7 +34,11 @@ export async function listMatches(
   { index, text, limit, pageToken }: MatchesRequest,
   context: CallContext,
 ): Promise<Pick<Page, 'customers' | 'nextPageToken'>> {
-  const lookups = lookupsFor(index, trimmed(text) || text);
+  const bare = trimmed(text) || text;
+  const otherPhones = isPhoneSearch(index, bare)
+    ? await otherPhoneSpellings(calls, index, bare, context)
+    : [];
+  const lookups = [...lookupsFor(index, bare), ...phoneLookups(normalPhone(bare), otherPhones)];
   const [, first, firstToken = ''] = /^(\d+)\.(.*)$/s.exec(pageToken || '0.') ?? [];
   if (first === undefined)
     throw new RingfoldError(
@@ -81,4 +86,12 @@ function lookupsFor(index: Index, text: string): Lookup[] {
       { keys: { prefix: spelling }, isMatch: (key) => beginsWith(key, spelling) },
     ]),
   ];
+}
+
+/** One spelling may be the beginning of another, so a key belongs to the first that it matches. */
+function phoneLookups(typed: string, others: readonly string[]): Lookup[] {
+  return others.map((prefix) => ({
+    keys: { prefix },
+    isMatch: (key) => [typed, ...others].find((spelling) => key.startsWith(spelling)) === prefix,
+  }));
 }

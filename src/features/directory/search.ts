@@ -8,14 +8,15 @@ import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import type { SearchMatch, SearchResult } from '../../core/shop/person-directory.js';
 import { failureOf } from '../../ports/call-failure.js';
 import { type CallerParts, hasPersons } from './dependencies.js';
+import { isPhoneSearch, otherPhoneSpellings } from './phone-spellings.js';
 import { searchNames } from './search-names.js';
 
 const LATER_PAGE_KEYS = 1000;
 const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
 /**
- * Tries the text as an id, as a key of every index, as an email identifier, as the beginning of a key, and as words of a
- * name in any order. Matches come in that order.
+ * Tries the text as an id, as a key of every index, as an email identifier, as the beginning of a key, as words of a
+ * name in any order, and as another form of a phone number. Matches come in that order.
  */
 export async function search(parts: CallerParts, text: string, context: CallContext): Promise<SearchResult> {
   const { calls, catalog, model, limits, logger } = parts;
@@ -57,6 +58,10 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     hasUnreadNames ||= !isComplete;
     return customers;
   };
+  const byOtherPhones = async (index: Index, number: string) => {
+    const spellings = await otherPhoneSpellings(calls, index, number, context);
+    return (await Promise.all(spellings.map((prefix) => byKey(index, { prefix })))).flat();
+  };
   // Finds a customer by an email identifier. The list shows such an address even if no profile, and so no index, has
   // it.
   const byIdentifier = async (key: string): Promise<SearchMatch[]> => {
@@ -87,6 +92,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
       ),
     ),
     ...wordings.filter((words) => words.length > 1).map(byWords),
+    ...indexes.filter((index) => isPhoneSearch(index, bare)).map((index) => byOtherPhones(index, bare)),
   ]);
   const errors = outcomes.flatMap((one) =>
     one.status === 'rejected' ? [failureOf(one.reason, logger)] : [],
