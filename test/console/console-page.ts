@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { newPage } from '../support/browser.js';
@@ -24,7 +25,11 @@ export async function openConsole(
   route: string,
   { url, width = 1440, expectedError = /^$/ }: ConsoleOptions,
 ): Promise<Page> {
-  const page = await newPage(browser, { viewport: { width, height: 900 }, locale: 'en-US' });
+  const page = await newPage(browser, {
+    viewport: { width, height: 900 },
+    locale: 'en-US',
+    ignoreHTTPSErrors: true,
+  });
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
@@ -59,6 +64,13 @@ export async function tabTo(page: Page, target: Locator): Promise<void> {
 export async function press(page: Page, target: Locator): Promise<void> {
   await tabTo(page, target);
   await page.keyboard.press('Enter');
+}
+
+/** Presses a button, and returns the text of the file that it saves. */
+export async function savedBy(page: Page, name: string): Promise<string> {
+  await tabTo(page, button(page, name));
+  const [download] = await Promise.all([page.waitForEvent('download'), page.keyboard.press('Enter')]);
+  return readFileSync(await download.path(), 'utf8');
 }
 
 /** Neither the page nor an open dialog may scroll sideways. */

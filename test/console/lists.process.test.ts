@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Client, connect, connectAdmin } from '../../src/client/index.js';
@@ -7,7 +6,17 @@ import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startRealNode } from '../support/real-node.js';
 import { ordered, paid, refunded, registered } from '../support/shop-events.js';
 import { signed } from '../support/vendor-deliveries.js';
-import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
+import {
+  button,
+  card,
+  expectToFit,
+  NARROW,
+  openConsole,
+  press,
+  savedBy,
+  tabTo,
+  textsOf,
+} from './console-page.js';
 
 /** More than one page of an export. Each has ordered on a day of its own, for its number in cents. */
 const CROWD = Array.from({ length: 1100 }, (_, at) => at + 1);
@@ -50,11 +59,7 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
   const open = (route: string, width?: number) => openConsole(browser, route, { url: node.httpUrl!, width });
   const firstRow = (page: Page) => textsOf(page.locator('tbody tr:first-child :is(strong, .figure)'));
   async function exported(page: Page): Promise<string[]> {
-    await tabTo(page, button(page, 'Export CSV'));
-    const [download] = await Promise.all([page.waitForEvent('download'), page.keyboard.press('Enter')]);
-    return readFileSync(await download.path(), 'utf8')
-      .trim()
-      .split('\r\n');
+    return (await savedBy(page, 'Export CSV')).trim().split('\r\n');
   }
 
   it("shows a webhook key's counts and rejections, and whom its vendor asks to delete", async () => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { freeAddress } from '../../bench/free-ports.js';
 import { connect } from '../../src/client/index.js';
 import { ruleError } from '../../src/core/model/rule-errors.js';
-import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
+import type { StartNodeOptions } from '../../src/embedded.js';
 import { type CodeBlock, codeBlocks } from '../docs/markdown.js';
 import { BROWSER_PATH, launchBrowser, newPage, PROXY_NAME } from '../support/browser.js';
 import { CERTIFICATES } from '../support/certificates.js';
@@ -15,22 +15,12 @@ import { failing } from '../support/fake-customer-store.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { askHttp, messagesIn, openHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
-import { NGINX_PATH, startNginx } from './nginx.js';
+import { NGINX_PATH, startAsInGuide, startNginx } from './nginx.js';
 
-const GUIDE = codeBlocks('docs/guides/behind-a-proxy.md');
 const textOf = (blocks: readonly CodeBlock[], wanted: string) =>
   blocks.find(({ language }) => language === wanted)!.text;
 /** nginx has a certificate for this name too, while the tests send other `Host` headers. */
 const TRUSTED = { ca: CERTIFICATES.authority, servername: 'localhost' };
-
-/** Runs the guide's configuration. Only the addresses differ. */
-const startAsInGuide = (node: RunningNode) =>
-  startNginx((address) =>
-    textOf(GUIDE, 'nginx')
-      .replace('listen 443', `listen ${address}`)
-      .replace('http://127.0.0.1:7405', node.httpUrl!)
-      .replace('127.0.0.1:7400', node.address),
-  );
 
 async function start(options: StartNodeOptions = {}) {
   const node = await startRealNode({ partitions: 2, ...options });

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../bench/free-ports.js';
 import { findProgram } from '../../bench/server-process.js';
+import type { RunningNode } from '../../src/embedded.js';
+import { codeBlocks } from '../docs/markdown.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { askHttp } from '../support/http-api.js';
 import { reportNotInstalled } from '../support/not-tested.js';
@@ -51,4 +53,15 @@ export async function startNginx(serverAt: (address: string) => string, wantedPo
     'nginx answers',
   );
   return { port, errorLog: () => readFileSync(join(directory, 'error.log'), 'utf8') };
+}
+
+/** Runs the guide's configuration. Only the addresses differ. */
+export function startAsInGuide(node: RunningNode, wantedPort?: number): Promise<Nginx> {
+  const { text } = codeBlocks('docs/guides/behind-a-proxy.md').find(({ language }) => language === 'nginx')!;
+  const serverAt = (address: string) =>
+    text
+      .replace('listen 443', `listen ${address}`)
+      .replace('http://127.0.0.1:7405', node.httpUrl!)
+      .replace('127.0.0.1:7400', node.address);
+  return startNginx(serverAt, wantedPort);
 }

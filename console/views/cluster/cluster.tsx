@@ -167,7 +167,7 @@ function Nodes({ ring, ownId, onDone }: { ring: Ring; ownId: string; onDone(): v
           Address: ({ address }) => printable(address),
           Zone: ({ zone, nodeId }) => (zone === '' || zone === nodeId ? '–' : printable(zone)),
           Leads: ({ leaders }) => leaders,
-          Replicas: ({ replicas }) => replicas,
+          ...(!ring.isOnDatabase && { Replicas: ({ replicas }: Member) => replicas }),
           Size: ({ sizeBytes }) => sizeText(sizeBytes),
           Version: ({ softwareVersion = '–' }) => softwareVersion,
           ...(ring.nodes.length > 1 &&

@@ -33,6 +33,10 @@ const REPLACEMENTS = new Map([
 ]);
 
 function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
+  if (receipt?.complete && receipt.database !== undefined)
+    return {
+      text: `${done} PostgreSQL has confirmed it. Its dead rows, its WAL, its standbys, backups and exports may still have a copy.`,
+    };
   if (receipt?.complete)
     return { text: `${done} Every node has confirmed it. Backups and exports may still have a copy.` };
   const nodes = receipt?.nodes.filter(({ cleared }) => !cleared).map(({ address }) => address) ?? [];
