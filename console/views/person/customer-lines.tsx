@@ -1,6 +1,6 @@
 /** Tells linked customers apart, by what each of them has on its own. */
 import { useLayoutEffect } from 'preact/hooks';
-import type { Person } from '../../api.js';
+import { ask, type EventPage, type Person, streamPath } from '../../api.js';
 import { addressText } from '../../event-words.js';
 import { counted, printable, profileText, valueAt } from '../../format.js';
 import { useResource } from '../../resource.js';
@@ -16,7 +16,7 @@ export type LinkedCustomer = Person['customers'][number];
 export function OwnDetails({ customer }: { customer: LinkedCustomer }) {
   const { customerId, kind, identifiers } = customer;
   const mayRead = may(useSession(), 'read', 'customer');
-  const load = async () => (mayRead ? await loadOwnState(customerId) : undefined);
+  const load = async () => (mayRead ? await loadStateIfAny(customerId) : undefined);
   const { value: state, error, reload } = useResource(customerId, { load });
   useLayoutEffect(reload, [customer]);
   const orders = valueAt(state, 'orders', 'placed');
@@ -50,4 +50,12 @@ export function CustomerGroup({ title, customers }: { title: string; customers: 
       </ul>
     </section>
   );
+}
+
+/** A device usually has no such stream. Asking for its state would count as an error in the node's metrics. */
+async function loadStateIfAny(customerId: string): Promise<unknown> {
+  const page = await ask<EventPage>(
+    streamPath({ customerId, aggregate: 'customer' }, '/events', { limit: 1 }),
+  );
+  return page.lastRevision === undefined ? undefined : await loadOwnState(customerId);
 }
