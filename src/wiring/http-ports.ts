@@ -37,7 +37,7 @@ export type HttpServices = Pick<
   | 'monitoring'
   | 'sessions'
 > &
-  Omit<ControlPlane, 'diagnose'>;
+  Omit<ControlPlane, 'diagnose' | 'dataHttpPort'>;
 
 /** A port is absent if it is turned off, or its default is taken. */
 export interface HttpPorts {

@@ -12,7 +12,6 @@ import {
   send,
   streamPath,
 } from '../../api.js';
-import { throwAtField } from '../../field-error.js';
 import { dropFormDrafts } from '../../form-state.js';
 import { counted, inWords, leavesOf, pathText, printable, rawText, sentence, shorten } from '../../format.js';
 import { Change, checkTypedId, TypedId } from '../../parts/dialog.js';
@@ -21,6 +20,7 @@ import type { Outcome } from '../../parts/outcome.js';
 import { withQuery } from '../../route.js';
 import { may, useSession } from '../../session.js';
 import type { PersonProps } from './forms.js';
+import { throwAtField } from './refused-values.js';
 
 const NAMED_CUSTOMERS_MAX = 10;
 const TEXT_LENGTH_MAX = 60;

@@ -2,7 +2,6 @@
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { changeEach, useAppend } from '../../append.js';
 import type { DraftKey } from '../../drafts.js';
-import { throwAtField } from '../../field-error.js';
 import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import { FormField } from '../../parts/form-field.js';
@@ -10,6 +9,7 @@ import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, useSession } from '../../session.js';
 import { COMMON_PURPOSES } from '../segments/choices.js';
 import { type LoadedPerson, loadAgain, loadOwnProfiles, loadOwnState, profileOf } from './load-person.js';
+import { throwAtField } from './refused-values.js';
 
 export interface PersonProps {
   person: LoadedPerson;

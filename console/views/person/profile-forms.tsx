@@ -2,7 +2,6 @@
 import { useState } from 'preact/hooks';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
 import { changeEach, useAppend } from '../../append.js';
-import { throwAtField } from '../../field-error.js';
 import { inWords, printable, rawText, sentence, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import { FormField } from '../../parts/form-field.js';
@@ -21,6 +20,7 @@ import {
   traitTypeOf,
   traitValueOf,
 } from './profile-changes.js';
+import { throwAtField } from './refused-values.js';
 
 const CONTACT_PARTS = ['name', 'email', 'phone', 'address'];
 
