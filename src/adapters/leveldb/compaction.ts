@@ -82,7 +82,7 @@ export class Compactions {
     const level = this.#level;
     while (level.compaction !== undefined && freeBytesOf(level.directory) < SAFE_FREE_BYTES_MIN)
       await Promise.allSettled([level.compaction]);
-    await level.untilReadsEnd();
+    await level.untilSnapshotsEnd();
   }
 
   async #flushOrFail(): Promise<void> {

@@ -24,7 +24,8 @@ export class NativeLevel {
   readonly #database: Database;
   /** When each open scan began, oldest first. */
   readonly #scans = new Set<{ readonly beganAtMs: number }>();
-  readonly #reads = new Set<Promise<unknown>>();
+  /** The running reads of single rows, and whether each holds a snapshot. All of them keep replaced tables on disk. */
+  readonly #reads = new Map<Promise<unknown>, boolean>();
   #compaction: Promise<void> | undefined;
   #onIdle: (() => void) | undefined;
 
@@ -71,15 +72,19 @@ export class NativeLevel {
 
   /** Reads rows in the thread pool, past the cache. Do not call it during a manual compaction. */
   getMany(keys: Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
-    return this.#reading(this.#database.getMany(keys, { fillCache: false }));
+    return this.#reading(this.#database.getMany(keys, { fillCache: false }), true);
   }
 
   /** Reads rows into the cache, in the thread pool. Closing the database waits for it. */
   async preload(keys: Uint8Array[]): Promise<void> {
-    if (this.#compaction === undefined) await this.#reading(this.#database.getMany(keys));
+    if (this.#compaction === undefined) await this.#reading(this.#database.getMany(keys), true);
     // A manual compaction flushes rows that may be newer than this call, and it has passed its wait. `hasMany` reads
     // through an iterator. That has no filters, so it reads more blocks than `getMany`.
-    else await this.#reading(this.#withoutSnapshot((snapshot) => this.#database.hasMany(keys, { snapshot })));
+    else
+      await this.#reading(
+        this.#withoutSnapshot((snapshot) => this.#database.hasMany(keys, { snapshot })),
+        false,
+      );
   }
 
   iterator(options: RowIteratorOptions): RowIterator {
@@ -108,7 +113,7 @@ export class NativeLevel {
   }
 
   /**
-   * Call it after the previous write has ended, and then `untilReadsEnd`. A write can flush the rows of the previous one,
+   * Call it after the previous write has ended, and then `untilSnapshotsEnd`. A write can flush the rows of the previous one,
    * but never its own.
    */
   batch(): ChainedBatch {
@@ -117,7 +122,7 @@ export class NativeLevel {
 
   /** Flushes the rows in memory, and merges the range's tables. Calls must not overlap. */
   compactRange({ start, end }: ByteRange): Promise<void> {
-    this.#compaction = this.untilReadsEnd()
+    this.#compaction = Promise.allSettled(this.#reads.keys())
       .then(() => this.#database.compactRange(start, end))
       .finally(() => {
         this.#compaction = undefined;
@@ -125,9 +130,9 @@ export class NativeLevel {
     return this.#compaction;
   }
 
-  /** Resolves when the calls of `getMany` and `preload` that are running now have ended. */
-  async untilReadsEnd(): Promise<void> {
-    await Promise.allSettled(this.#reads);
+  /** Resolves when the snapshots that are open now have been released. */
+  async untilSnapshotsEnd(): Promise<void> {
+    await Promise.allSettled([...this.#reads].flatMap(([read, hasSnapshot]) => (hasSnapshot ? [read] : [])));
   }
 
   /** Resolves when no scan is open. Only the latest caller is woken. */
@@ -142,8 +147,8 @@ export class NativeLevel {
     return this.#database.close();
   }
 
-  #reading<Result>(read: Promise<Result>): Promise<Result> {
-    this.#reads.add(read);
+  #reading<Result>(read: Promise<Result>, hasSnapshot: boolean): Promise<Result> {
+    this.#reads.set(read, hasSnapshot);
     return read.finally(() => this.#reads.delete(read));
   }
 
