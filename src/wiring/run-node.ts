@@ -141,8 +141,8 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   const onFatal = async (error: RingfoldError): Promise<void> => {
     if (servers !== undefined) setServing(servers, false);
     await backend.recordFailure?.(error);
-    // A node without peers goes on after losing its files. It may hold the last copy of them, and whatever restarts it
-    // would begin an empty store in their place.
+    // A node without peers does not end after losing its files, because whatever restarts it would begin an empty store
+    // in their place.
     if (error.details.lostPath !== undefined && servers !== undefined && !hasPeers()) return;
     hasFailed(error);
     if (error.code !== 'NODE_REMOVED') return;

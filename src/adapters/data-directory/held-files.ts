@@ -69,7 +69,7 @@ function isInPlace({ path, device, inode }: HeldFile): boolean {
 
 function lossError(path: string, directory: string): RingfoldError {
   const message =
-    `${path} was deleted, moved or replaced while the node was running, so nothing more is written. ` +
-    'Back up a single node before you stop it, and put the files back before you start it again';
+    `${path} was deleted, moved or replaced while the node was running, so the store is closed. ` +
+    'Stop the node, put the files back, and then start it again';
   return new RingfoldError('STORAGE_FAILED', message, { details: { directory, lostPath: path } });
 }

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { freeBytesOf, writeDurably } from '../../lib/system/directories.js';
 import { systemFailureOf } from '../../lib/system/system-failure.js';
@@ -88,7 +88,8 @@ async function open(
   storeCacheBytes: number,
   listener?: RepairListener,
 ): Promise<OpenDataDirectory> {
-  const layout = layoutOf(root);
+  // A program that embeds the node may change its working directory.
+  const layout = layoutOf(resolve(root));
   await ensureIdentity(layout);
   const release = await lockDirectory(layout.lock, root);
   try {
@@ -100,7 +101,7 @@ async function open(
     // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
-    const held = new HeldFiles(root);
+    const held = new HeldFiles(layout.root);
     const openStore = () => openStorage(layout, storeCacheBytes, held, listener);
     const markSuspect = (reason: string) =>
       writeDurably(layout.suspectFile, `${JSON.stringify({ reason })}\n`);

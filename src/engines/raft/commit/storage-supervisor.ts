@@ -39,6 +39,8 @@ export class StorageSupervisor implements Storage {
   private readonly options: StorageSupervisorOptions;
   private current: Storage;
   private isClosed = false;
+  /** Set once the store's files have left their place. */
+  private loss: RingfoldError | undefined;
   private stopWaiting: (() => void) | undefined;
   private reopening: Promise<void> | undefined;
 
@@ -52,6 +54,7 @@ export class StorageSupervisor implements Storage {
     const { logger, onFatal } = this.options;
     if (error.code !== 'STORAGE_FULL') {
       logger.error({ code: error.code }, `writing failed: ${error.message}`);
+      if (error.details.lostPath !== undefined) this.abandon(error);
       onFatal(error);
       return;
     }
@@ -143,6 +146,12 @@ export class StorageSupervisor implements Storage {
     await this.current.close();
   }
 
+  /** LevelDB deletes files by their paths, even after mere reads. It would destroy a copy that is put in their place. */
+  private abandon(loss: RingfoldError): void {
+    this.loss = loss;
+    this.current.close().catch(() => undefined);
+  }
+
   private waitForRoom(): void {
     if (this.isClosed) return;
     this.stopWaiting = this.options.clock.schedule(ROOM_CHECK_INTERVAL_MS, () => {
@@ -170,10 +179,11 @@ export class StorageSupervisor implements Storage {
     }
   }
 
-  /** Turns CLOSED into a retryable error while the store is only being reopened. */
+  /** Turns CLOSED into a retryable error while the store is only being reopened, or into the cause of its end. */
   private translate(thrown: unknown): RingfoldError {
     const error = RingfoldError.from(thrown);
     if (error.code !== 'CLOSED' || this.isClosed) return error;
+    if (this.loss !== undefined) return this.loss;
     return new RingfoldError('UNAVAILABLE', 'the store is being opened anew; try again', {
       retryAfterMs: ROOM_CHECK_INTERVAL_MS,
       cause: error,

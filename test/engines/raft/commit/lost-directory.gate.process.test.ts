@@ -1,8 +1,10 @@
 /** The system lets a process write to files that were deleted or moved, where no restart would find the writes. */
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { ClassicLevel } from 'classic-level';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, connect } from '../../../../src/client/index.js';
+import { startNode } from '../../../../src/embedded.js';
 import { type NodeProcess, runRingfold, startRingfold, succeed } from '../../../support/ringfold-process.js';
 import { latestRecords } from '../../../support/segment-files.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
@@ -78,11 +80,21 @@ describe('an idle node', () => {
     expect(await client.get('ada')).toMatchObject({ status: 'found' });
   });
 
-  it('can still be backed up after its data directory is deleted', async () => {
+  it('closes its store, which could otherwise delete the files of a copy in its place', async () => {
     const { node, data } = await nodeWithCustomer();
-    remove(data);
+    move(data);
     await untilItSaysWhy(node);
-    await succeed(['backup', `${data}-backup`, '--control', node.controlAddress]);
+    const store = new ClassicLevel(join(`${data}-moved`, 'store'));
+    onTestFinished(() => store.close());
+    const opens = () =>
+      store
+        .open()
+        .then(() => true)
+        .catch(() => false);
+    await waitUntil(opens, 'LevelDB has released its lock');
+    await using client = connect({ address: node.address });
+    await expect(client.get('bob', { deadlineMs: 1000 })).rejects.toThrow(REASON);
+    await untilItSaysWhy(node);
   });
 
   it('writes nothing into a directory that has taken the place of its own', async () => {
@@ -114,6 +126,17 @@ describe('an idle node', () => {
     await using client = connect({ address: (await startRingfold(data)).address });
     expect(await client.get('ada')).toMatchObject({ status: 'found' });
   });
+});
+
+it('an embedded node keeps its files when the program changes its working directory', async () => {
+  const directory = await temporaryDirectory();
+  const before = process.cwd();
+  onTestFinished(() => process.chdir(before));
+  process.chdir(directory);
+  await using node = await startNode({ dataDir: 'data', listen: '127.0.0.1:0', logLevel: 'silent' });
+  process.chdir(before);
+  await using client = connect({ address: node.address });
+  expect(await tag(client, 'ada', 5000)).toMatchObject({ firstRevision: 0n });
 });
 
 it('the other nodes take over from a node whose data directory is deleted', async () => {
