@@ -84,8 +84,8 @@ export function raftBackend(options: BackendOptions, opened: OpenDataDirectory):
     dataDirectory: config.ephemeral ? undefined : config.dataDir,
     open,
     // Only a failure of the disk marks the store as suspect, so that the next start refuses it.
-    recordFailure: async ({ code, message }) => {
-      if (code === 'STORAGE_FAILED') await opened.markSuspect(message).catch(() => undefined);
+    recordFailure: async (error) => {
+      if (error.code === 'STORAGE_FAILED') await opened.markSuspect(error).catch(() => undefined);
     },
     release: () => opened.release(),
   };

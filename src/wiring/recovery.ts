@@ -2,7 +2,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckedStorage } from '../adapters/checked-storage.js';
-import { directoryError } from '../adapters/data-directory/directory-error.js';
+import { directoryError, missingStore } from '../adapters/data-directory/directory-error.js';
 import { lockDirectory } from '../adapters/data-directory/directory-lock.js';
 import { readOrUndefined, requireIdentity } from '../adapters/data-directory/identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from '../adapters/data-directory/layout.js';
@@ -72,13 +72,6 @@ async function recoverLocked(options: Options): Promise<RecoveryReport> {
   }
 }
 
-function missingStore({ root, store }: DataDirectoryLayout): RingfoldError {
-  const message =
-    `${store} is missing, so there is nothing to recover. Put it back, and run this command again. ` +
-    `If it is gone, delete ${root}, and then replace the node or restore a backup`;
-  return new RingfoldError('DATA_DIRECTORY_UNSUPPORTED', message, { details: { directory: root } });
-}
-
 /** One recovery of a locked directory. */
 class DirectoryRecovery {
   private readonly layout: DataDirectoryLayout;
@@ -100,7 +93,7 @@ class DirectoryRecovery {
       const suspicion = await readOrUndefined(this.layout.suspectFile);
       if (!(await exists(this.layout.store))) {
         if (suspicion === undefined) return NO_STORE_YET;
-        throw missingStore(this.layout);
+        throw missingStore(this.layout.root, this.layout.store);
       }
       if (suspicion !== undefined)
         this.log.warning('suspect.json', `the disk failed while the node was running: ${suspicion.trim()}`);

@@ -33,3 +33,10 @@ export function directoryError(root: string, thrown: unknown): unknown {
   const message = `the data directory ${root} cannot be used: ${thrown.message}; check its disk and the system's log`;
   return new RingfoldError('STORAGE_FAILED', message, options);
 }
+
+export function missingStore(root: string, store: string): RingfoldError {
+  const message =
+    `the store in ${store} is missing. Put it back, and run this command again. ` +
+    `If it is gone, delete ${root}, and then replace the node or restore a backup`;
+  return new RingfoldError('DATA_DIRECTORY_UNSUPPORTED', message, { details: { directory: root } });
+}

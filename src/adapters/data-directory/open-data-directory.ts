@@ -8,7 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { freeBytesOf, writeDurably } from '../../lib/system/directories.js';
@@ -25,7 +25,7 @@ import { shrinkManifest } from '../leveldb/write-manifest.js';
 import { LoggedStorage } from '../logged-storage.js';
 import { systemClock } from '../system-clock.js';
 import { loggedCheck } from './check-progress.js';
-import { directoryError } from './directory-error.js';
+import { directoryError, missingStore } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { HeldFiles } from './held-files.js';
 import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
@@ -43,8 +43,8 @@ export interface OpenDataDirectory {
   freeBytes?: () => number;
   /** Throws STORAGE_FAILED if the store's files are no longer in their place. Absent for a store in memory. */
   checkFiles?: () => void;
-  /** Records a disk failure, so that the next start does not trust the store. */
-  markSuspect: (reason: string) => Promise<void>;
+  /** Records a disk failure or a loss of files, so that the next start does not trust the store. */
+  markSuspect: (failure: RingfoldError) => Promise<void>;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
   /** Releases the directory's lock. Call it after closing the storage. */
@@ -103,8 +103,8 @@ async function open(
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
     const held = new HeldFiles(layout.root);
     const openStore = () => openStorage(layout, storeCacheBytes, held, listener);
-    const markSuspect = (reason: string) =>
-      writeDurably(layout.suspectFile, `${JSON.stringify({ reason })}\n`);
+    const markSuspect = ({ message: reason, details: { lostPath } }: RingfoldError) =>
+      writeDurably(layout.suspectFile, `${JSON.stringify({ reason, lostPath })}\n`);
     const hasRoom = () => hasRoomToReopen(layout.store);
     const freeBytes = () => freeBytesOf(layout.root);
     const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
@@ -170,15 +170,20 @@ function guarded(held: HeldFiles, opened: OpenDataDirectory): OpenDataDirectory 
     reopen: afterCheck(opened.reopen),
     hasRoom: afterCheck(opened.hasRoom),
     checkFiles: () => held.checkAll(),
-    markSuspect: async (reason) => {
-      if (held.isRootInPlace) await opened.markSuspect(reason);
+    markSuspect: async (failure) => {
+      if (held.isRootInPlace) await opened.markSuspect(failure);
     },
   };
 }
 
-async function refuseSuspect({ suspectFile, root }: DataDirectoryLayout): Promise<void> {
+async function refuseSuspect({ suspectFile, store, root }: DataDirectoryLayout): Promise<void> {
   const text = await readOrUndefined(suspectFile);
-  if (text !== undefined) throw untrusted(root, `the disk failed while the node was running: ${text.trim()}`);
+  if (text === undefined) return;
+  if (!text.includes('"lostPath":'))
+    throw untrusted(root, `the disk failed while the node was running: ${text.trim()}`);
+  // No write has failed halfway. The mark only prevents a new, empty store, and the checks that follow find a missing file.
+  if (!existsSync(join(store, 'CURRENT'))) throw missingStore(root, store);
+  await rm(suspectFile);
 }
 
 /** Returns the error for a damaged store, which is not served until an operator has recovered it. */

@@ -5,7 +5,7 @@ import { ClassicLevel } from 'classic-level';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type Client, connect } from '../../../../src/client/index.js';
 import { startNode } from '../../../../src/embedded.js';
-import { type NodeProcess, runRingfold, startRingfold, succeed } from '../../../support/ringfold-process.js';
+import { type NodeProcess, runRingfold, startRingfold } from '../../../support/ringfold-process.js';
 import { latestRecords } from '../../../support/segment-files.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 import { patiently, waitUntil } from '../../../support/wait-until.js';
@@ -106,23 +106,20 @@ describe('an idle node', () => {
     expect(readdirSync(data)).toEqual([]);
   });
 
-  it('starts again only when its store is back and recovered', async () => {
+  it('starts again only when its store is back', async () => {
     const { node, data } = await nodeWithCustomer();
     const store = join(data, 'store');
     move(store);
     await untilItSaysWhy(node);
     await node.kill('SIGTERM');
-    const { exitCode, stderr } = await runRingfold('start', '--data-dir', data, '--listen', '127.0.0.1:0');
-    expect(exitCode).toBe(6);
-    expect(stderr).toMatch(REASON);
-    expect(await runRingfold('recover', '--data-dir', data)).toMatchObject({
-      exitCode: 6,
-      stderr: expect.stringContaining(`${store} is missing`),
-    });
+    for (const command of [['start', '--listen', '127.0.0.1:0'], ['recover']])
+      expect(await runRingfold(...command, '--data-dir', data)).toMatchObject({
+        exitCode: 6,
+        stderr: expect.stringContaining(`${store} is missing`),
+      });
     expect(existsSync(store)).toBe(false);
 
     renameSync(`${store}-moved`, store);
-    await succeed(['recover', '--data-dir', data, '--accept-loss']);
     await using client = connect({ address: (await startRingfold(data)).address });
     expect(await client.get('ada')).toMatchObject({ status: 'found' });
   });
