@@ -157,8 +157,8 @@ onEmbeddedEngine(() => {
       for (let i = 0; i < 50; i++) await append(`customer-${i}`, [anOrder('1')]);
       for (let i = 0; i < 50; i++) await remove(`customer-${i}`);
       expect(await jobs.erase(node.partitions[0]!)).toBe(50);
-      // The write-ahead log, all ranges of rows, and the files that are left over.
-      expect(compactions).toBe(3);
+      // All ranges of rows, and the files that are left over.
+      expect(compactions).toBe(2);
     });
 
     describe('with a late retry of what is removed', () => {

@@ -16,11 +16,8 @@ test('a late retry that enters the log during an erasure is erased as well', asy
   const append = anAppend('ada', [anOrder(SECRET)], { appendId: appendIdOf(1) });
   const first = await cluster.run(node.store.append(append, anyCall));
 
-  // An erasure begins and ends its work on the files with an empty range.
-  let emptyRanges = 0;
-  const lastStep = disk.holdCompactions(
-    ({ start, end }) => Buffer.compare(start, end) === 0 && ++emptyRanges === 2,
-  );
+  // An erasure ends its work on the files with an empty range.
+  const lastStep = disk.holdCompactions(({ start, end }) => Buffer.compare(start, end) === 0);
   await cluster.run(node.store.remove(aRemove('ada'), anyCall));
   await cluster.until('the erasure has cleared the log for the last time', () => lastStep.hasCaught);
 
