@@ -164,7 +164,10 @@ export class ReopeningLevelDb implements LevelDatabase {
   async #reopenBehind(standIn: NativeLevel): Promise<void> {
     const { level } = this.#instance;
     this.#reader = standIn;
-    await Promise.race([level.untilIdle(), sleep(SCAN_WAIT_MS_MAX, undefined, { ref: false })]);
+    // A scan may be waiting for a write that waits here. Only the timer then keeps the process alive.
+    const timer = new AbortController();
+    await Promise.race([level.untilIdle(), sleep(SCAN_WAIT_MS_MAX, undefined, { signal: timer.signal })]);
+    timer.abort();
     if (level.isIdle) {
       await level.close();
       this.#instance = await LevelDbInstance.open(this.#settings, this.#gate);
