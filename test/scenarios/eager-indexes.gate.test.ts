@@ -2,9 +2,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Client } from '../../src/client/index.js';
 import { customer, defineAggregate, defineIndex } from '../../src/core/model/index.js';
+import { mailboxFull } from '../../src/engines/log-errors.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { onNodeOpened } from '../support/opened-nodes.js';
@@ -143,6 +144,15 @@ it('a load that comes all at once does not outrun them', async () => {
   const { client, node } = await startWithNode({ partitions: 1 });
   await keysIn(client, 'email');
   const count = 4000;
+  // Such a load may fill the log's queue just when the indexes save a step. Let that happen while its last writes wait.
+  const { log } = node.partitions[0]!.copy;
+  const propose = log.propose.bind(log);
+  let hasRefused = false;
+  vi.spyOn(log, 'propose').mockImplementation((entry, options) => {
+    if (hasRefused || entry.kind !== 'set' || log.appliedIndex < count) return propose(entry, options);
+    hasRefused = true;
+    return Promise.reject(mailboxFull(1000));
+  });
   await Promise.all(numbers(0, 8).map((part) => load(client, numbers(part * 500, (part + 1) * 500))));
   const scope = node.partitions[0]!.scope();
   const { number } = scope.checkpoints().keepers.find(({ id }) => id.startsWith('index/order/'))!;
@@ -152,6 +162,7 @@ it('a load that comes all at once does not outrun them', async () => {
   };
   expect((await scope.page(range, { limit: count })).length).toBeGreaterThanOrEqual(count - 512);
   await expectKeysOf(client, numbers(0, count));
+  expect(hasRefused).toBe(true);
 });
 
 it('every replica has the same keys after a split and changes of leader amid a load', async () => {

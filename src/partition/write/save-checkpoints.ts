@@ -1,11 +1,15 @@
 import { encodeCursor } from '../../codec/checkpoint.js';
+import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { SetEntry } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
+import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionScope } from '../partition-scope.js';
 
 /** A checkpoint is saved after this many entries without events, so that it stays within the journal. */
 export const EMPTY_ENTRIES_MAX = 1024;
+/** A save tries this often to get into a full queue, which takes a second. */
+const ATTEMPTS_MAX = 50;
 
 /**
  * Whether a cursor has passed enough since `savedIndex` to be saved. A few entries without events are not enough: a
@@ -29,7 +33,7 @@ export async function saveCheckpoints(
   cursor: Cursor,
   changes: Pick<SetEntry, 'keepers' | 'derivedAtIndex' | 'dropped' | 'isRedefining'>,
 ): Promise<boolean> {
-  const outcome = await scope.propose({
+  const outcome = await proposePatiently(scope, {
     kind: 'set',
     space: '',
     customerId: '',
@@ -42,4 +46,22 @@ export async function saveCheckpoints(
   assert(outcome.kind === 'set', 'a set entry becomes a change of checkpoints');
   if (outcome.isApplied) await scope.whenApplied(outcome.index);
   return outcome.isApplied;
+}
+
+/**
+ * A bulk load can fill the log's queue. If the save failed then, the views would be loaded anew, and nothing would slow
+ * the load down meanwhile (`WritePacer`).
+ */
+async function proposePatiently(
+  scope: PartitionScope,
+  entry: SetEntry,
+): ReturnType<PartitionScope['propose']> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await scope.propose(entry);
+    } catch (thrown) {
+      if (attempt === ATTEMPTS_MAX || RingfoldError.from(thrown).code !== 'RESOURCE_EXHAUSTED') throw thrown;
+    }
+    await scope.sleep(RETRY_WHEN_FULL_MS);
+  }
 }
