@@ -168,3 +168,6 @@ export const FEATURE_LEVELS = {
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
 export const FEATURE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));
+
+/** The level of the previous release, and the lowest at which a node runs. */
+export const PREVIOUS_LEVEL = 11;
