@@ -32,8 +32,6 @@ export const ACCESS_REPORT_CALLS = {
       plain(v1.GetConsumerStatesRequest, { customerId: checkedCustomerId }),
       onlyField('states', plain(v1.GetConsumerStatesResponse)),
     ),
-    // The call is always tried on this node first, so that the handler checks the feature level before the call could
-    // be forwarded to an older owner.
     route: { customer: ({ customerId }) => customerId, effect: () => 'none' },
     right: needToSeeAll,
     logAs: ({ customerId }) => ['consumerStates', { customerId }],

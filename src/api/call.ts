@@ -2,7 +2,7 @@
 import { type MessageCoding, type Method, method } from '../codec/method.js';
 import type { GateState } from '../core/access/authentication-gate.js';
 import type { Caller } from '../core/access/caller.js';
-import type { CallContext, CustomerStore } from '../core/customer-store.js';
+import type { CallContext } from '../core/customer-store.js';
 import type { Model } from '../core/model/model.js';
 import { assert } from '../lib/assert.js';
 import type { Reply } from '../lib/async/reply.js';
@@ -87,8 +87,6 @@ export type LoggedRead = readonly [name: string, subject: object];
 /** What masks and filters may use. */
 export interface Access {
   readonly model: Model;
-  /** Looks a state up without a check of rights. */
-  readonly get: CustomerStore['get'];
   /** Returns the caller with its rights, or undefined if access control is off. @throws as `Gate.callerOf` */
   callerOf(principal: string): Caller | undefined;
   /** @throws UNAVAILABLE if the read log cannot keep up; the read must then be refused */

@@ -18,9 +18,7 @@ import {
 } from '../codec/wire/cluster-views.js';
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
-import { hasNarrowRights } from '../core/access/fine-grained-rights.js';
 import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { call, FOR_OPERATORS, type LoggedRead, table } from './call.js';
 import { WRITE_KEY_CALLS } from './write-key-calls.js';
 
@@ -75,24 +73,7 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
   endBackup: call({ kind: 'command', codec: openMomentCodec, ...FOR_OPERATORS }),
   recordBackup: call({ kind: 'command', codec: recordBackupCodec, ...FOR_OPERATORS }),
   listAccounts: call({ kind: 'command', codec: listAccountsCodec, ...FOR_OPERATORS }),
-  changeAccess: call({
-    kind: 'command',
-    codec: changeAccessCodec,
-    ...FOR_OPERATORS,
-    needs: [
-      {
-        level: FEATURE_LEVELS.signIn,
-        to: 'let people sign in',
-        when: (change) => 'people' in change && Boolean(change.people?.length),
-      },
-      { level: FEATURE_LEVELS.accounts, to: 'keep accounts' },
-      {
-        level: FEATURE_LEVELS.narrowRights,
-        to: 'keep rights for parts of --append',
-        when: (change) => 'rights' in change && change.rights !== undefined && hasNarrowRights(change.rights),
-      },
-    ],
-  }),
+  changeAccess: call({ kind: 'command', codec: changeAccessCodec, ...FOR_OPERATORS }),
   ...WRITE_KEY_CALLS,
 });
 

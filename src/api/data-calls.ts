@@ -17,7 +17,6 @@ import { ALL } from '../core/access/account.js';
 import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
@@ -80,7 +79,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: checkAppendsCodec,
     route: { ...READ_AT_OWNER, skipsCopies: () => true, followsSplit: true },
-    needs: [{ level: FEATURE_LEVELS.appendChecks, to: 'check appends' }],
     right: (caller) => caller.needAny('append'),
     rightToSend: (caller) => caller.needAny('append'),
     filter: filterAppends,
@@ -238,7 +236,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: restoreBackupCodec,
     route: 'any_node',
-    needs: [{ level: FEATURE_LEVELS.rowBackups, to: 'restore a backup of this format' }],
     right: (caller) => caller.needOperate(),
     rightToSend: (caller) => caller.needOperate(),
     // After a restore installs the backup's accounts, the command's token is invalid. Admit its retries: a step of a

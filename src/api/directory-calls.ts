@@ -48,7 +48,6 @@ export const DIRECTORY_CALLS = {
     filter: filterLastSeen,
   }),
 
-  // The overview is a separate call, because an older node would ignore new fields of `getPerson`.
   getPersonOverview: call({
     kind: 'report',
     codec: getPersonOverviewCodec,

@@ -91,11 +91,10 @@ function storedEventMask({ asStored }: { asStored?: boolean }, model: Model) {
   return (event: RecordedEvent) => maskedEvent(asStored ? event : newest(event), model);
 }
 
-export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (explain, access) => {
-  const { model } = access;
-  const getMasked = maskState(access.get, access);
-  return async (request, context) => {
-    const { customerId, aggregateType, path } = request;
+export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> =
+  (explain, { model }) =>
+  async (request, context) => {
+    const { aggregateType, path } = request;
     const paths = path.reduce<readonly MaskPath[]>(
       pathsWithin,
       model.aggregate(aggregateType).masks?.state ?? [],
@@ -105,9 +104,6 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (ex
       throw new RingfoldError('PERMISSION_DENIED', `${path.join('.')} is masked for account '${account}'`, {
         details: { account, right: '--unmasked' },
       });
-    // Look the state up first, to fail if the owner has another state version. Below feature level 8 the owner's model
-    // produces the explanation, and only a lookup reveals its version.
-    await getMasked({ customerId, aggregateType, consistency: 'linearizable', sessionToken: '' }, context);
     const explanation = await withoutFoldDetails(() => explain({ ...request, isMasked: true }, context));
     if (isMaskedAlready(explanation)) return explanation;
     const { value, events, revision } = explanation;
@@ -117,7 +113,6 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (ex
       events: events.map((event) => maskedEvent(event, model)),
     };
   };
-};
 
 /**
  * Hides the details of a fold's failure from a caller who may query an index or projection, but may not see the data

@@ -8,7 +8,6 @@ import { ABSENT_IF_EMPTY, callCodec, each, onlyField, plain, type ValueOf, v1 } 
 import { MEMBERS_PAGE, MEMBERS_REQUEST, SEGMENT, SEGMENT_EXPLANATION } from '../codec/shop/segments.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
 import { type Caller, CUSTOMER } from '../core/access/caller.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { Viewed } from '../core/shop/segments.js';
 import { call } from './call.js';
 
@@ -29,12 +28,8 @@ const READING = {
   narrow: <Request extends Viewed>(viewer: Caller, request: Request): Request => ({ ...request, viewer }),
 } as const;
 
-/** The feature level for changing or previewing segments. Below it, the other calls simply find no segments. */
-const NEEDS = [{ level: FEATURE_LEVELS.segments, to: 'keep segments' }];
-
 const CHANGING = {
   ...READING,
-  needs: NEEDS,
   right(caller: Caller) {
     caller.need('read', CUSTOMER);
     caller.needToChange('segments');
@@ -99,7 +94,6 @@ export const SEGMENT_CALLS = {
       plain(v1.PreviewSegmentResponse, { warnings: ABSENT_IF_EMPTY }),
     ),
     ...READING,
-    needs: NEEDS,
     // The condition may have personal data, so it stays out of the log.
     logAs: () => ['previewSegment', {}],
   }),

@@ -27,7 +27,7 @@ export function outlineWithSchemas(model: Model, builtInModel: Model): ModelOutl
 
 function authorSchema(aggregate: Aggregate, event: string, builtInModel: Model): SchemaOutline | undefined {
   const builtIn = builtInModel.aggregates.find(({ type }) => type === aggregate.type);
-  if (hasBuiltInFields(aggregate) && builtIn?.schemaOf?.(event) !== undefined) return undefined;
-  const schema = aggregate.schemaOf?.(event);
+  if (hasBuiltInFields(aggregate) && builtIn?.schemaOf(event) !== undefined) return undefined;
+  const schema = aggregate.schemaOf(event);
   return schema === undefined ? { fingerprint: '', transforms: false } : schemaOutline(schema);
 }

@@ -49,7 +49,7 @@ export function describeAggregate(
   const { type: name, eventTypes, initial } = aggregate;
   const eventFields = eventTypes.map((type) => [
     type,
-    listed(fieldsOfShape(shapeOf(aggregate.schemaOf?.(type)), [])),
+    listed(fieldsOfShape(shapeOf(aggregate.schemaOf(type)), [])),
   ]);
   return {
     name,

@@ -45,7 +45,6 @@ export interface CopyEnvironment {
   served: ServedCounts;
   tailSizeBytesMax: number;
   feedStepEventsMax?: number;
-  featureLevel: () => number;
   /** The last restore that this node knows to be finished. */
   finishedRestoreId: () => string | undefined;
   /** A row of the partition is damaged, and the copy has stopped serving. */
@@ -104,7 +103,7 @@ export class PartitionCopy implements RowReader {
     this.checkpoints = new CheckpointRows(storage, this.keys, environment.filterMemory);
     this.restoration = new RestoreStatus({ storage, keys: this.keys, finishedRestoreId });
     this.tail = new Tail(tailSizeBytesMax, 0, latestDateOfNow(clock));
-    this.journal = new Journal(this, environment.featureLevel);
+    this.journal = new Journal(this);
     this.environment = environment;
   }
 

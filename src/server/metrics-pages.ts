@@ -68,7 +68,6 @@ async function pageOf(path: string, request: IncomingMessage, pages: MetricsPage
 
 function readinessPage({ isReady, isPartlyReady, reasons }: Readiness, query: URLSearchParams): Page {
   if (isReady) return json(200, { status: 'ready' });
-  // This is a parameter and not a path, because earlier versions ignore parameters. The chart works with them too.
   if (isPartlyReady && query.has('partial')) return json(200, { status: 'partly ready', reasons });
   return json(503, { status: 'not ready', reasons });
 }

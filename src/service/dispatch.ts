@@ -77,9 +77,7 @@ export class Dispatcher {
       this.submit = submits;
       return;
     }
-    const paths = forEachCall(ROWS, (name, call) =>
-      pathsOf(call, unchecked[name], access, unchecked as Calls),
-    );
+    const paths = forEachCall(ROWS, (name, call) => pathsOf(call, unchecked[name], access));
     this.calls = forEachCall(ROWS, (name, call) => authorized(call, access, paths[name])) as Calls;
     this.submit = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const { plain, filtered, masked } = paths[name];
@@ -194,11 +192,9 @@ function pathsOf(
   { filter, mask }: AnyCall,
   plain: Handler,
   { gate, model, readLog }: AccessControl,
-  unchecked: Calls,
 ): Paths<Handler> {
   const access: Access = {
     model,
-    get: unchecked.get,
     callerOf: (principal) => gate.callerOf(principal),
     logRead: (principal, read) => readLog?.add(principal, ...read),
   };

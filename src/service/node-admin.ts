@@ -22,7 +22,6 @@ import type {
 } from '../core/cluster-admin.js';
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
 import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
@@ -121,12 +120,9 @@ export class NodeAdmin implements ClusterAdmin {
     const ownId = this.record().clusterId;
     if (clusterId !== ownId)
       throw new RingfoldError('INVALID_ARGUMENT', `this is cluster ${ownId}, not the one that was backed up`);
-    await catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'remember its backups');
     // Cap the time at now. A future time would keep the backup's age at 0, and silence alerts about old backups.
     const takenAtMs = Math.min(backup.takenAtMs, Math.floor(clock.nowMs()));
-    const { id, location } = backup;
-    const known = this.record().featureLevel >= FEATURE_LEVELS.sharedRepositories ? backup : { id, location };
-    await catalog.propose({ kind: 'record_backup', backup: { ...known, takenAtMs } });
+    await catalog.propose({ kind: 'record_backup', backup: { ...backup, takenAtMs } });
   }
 
   async describeNode(context: CallContext, otherNodeId?: string, withBusiest?: boolean): Promise<NodeView> {

@@ -124,7 +124,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   readonly store: Calls;
   /** As `store`, for features: these calls may also change reserved aggregates and hidden customers. */
   readonly ownCalls: FeatureHost['ownCalls'];
-  /** Reads a customer at its owner. Other nodes know the call from feature level 9 on. */
+  /** Reads a customer at its owner. */
   readonly readCustomer: CustomerReader['read'];
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
@@ -255,7 +255,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       clock,
     });
     const failures = new ModelFailures(clock);
-    this.fallback = new ModelFallback({ catalog, model: parts.model, refolds, standIns, failures });
+    this.fallback = new ModelFallback({ model: parts.model, refolds, standIns, failures });
 
     // ---- views and consumers
 

@@ -1,10 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { RouteTable } from '../../src/client/transport/route-table.js';
 import type { MemberView, PartitionView, TopologyUpdate } from '../../src/core/cluster-admin.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import type { RoutePartition, RouteUpdate } from '../../src/core/routes.js';
+import type { RouteUpdate } from '../../src/core/routes.js';
 import { routeUpdates } from '../../src/service/routing/route-updates.js';
 import { ManualClock } from '../support/manual-clock.js';
 
@@ -64,7 +65,7 @@ it('clients are told who owns what, and where, when that changes and not when an
       version: 1,
       isComplete: true,
       nodes: [{ nodeId: 'a', address: 'a:1', zone: '' }],
-      featureLevel: 0,
+      featureLevel: FEATURE_LEVEL,
       partitions: [{ ...partition, leaderNodeId: 'a' }],
     },
     {
@@ -87,7 +88,7 @@ it('clients are told who owns what, and where, when that changes and not when an
       clusterId: 'c',
       ownerlessCount: 0,
       version: 6,
-      featureLevel: 0,
+      featureLevel: FEATURE_LEVEL,
       isComplete: true,
       nodes: [{ nodeId: 'b', address: 'b:1', zone: '' }],
       partitions: [],
@@ -150,15 +151,6 @@ describe('of a cluster that was founded with two partitions', () => {
     const owners = [0.2, 0.7, 1.2, 1.7].map((at) => table.partitionOf(customerAt(at * HALF))!.leaderNodeId);
     expect(owners).toEqual(['a', 'a', 'b', 'c']);
   });
-
-  it('a client of the first release finds every customer where the cluster was founded to have it', () => {
-    // It keeps one row of each number, and takes them to be in the order of their ranges.
-    const rows: RoutePartition[] = [];
-    for (const { partitions } of told) {
-      for (const one of partitions) rows[one.partition] = one;
-      expect(rows.map(({ start }) => start)).toEqual([0, HALF]);
-    }
-  });
 });
 
 /** One whose hash is near. */
@@ -170,7 +162,7 @@ function customerAt(hash: number): string {
 function engineWith(map: PartitionMap) {
   return {
     ownership: { map, owns: () => false, hasContact: () => true, hearsOwner: () => true },
-    catalog: { record: undefined },
+    catalog: { featureLevel: FEATURE_LEVEL },
     health: { isSick: false },
   };
 }

@@ -257,7 +257,7 @@ describe('a short checkpoint', () => {
     const cursors = dividedCursors(inheritedCursors(spread(from), [], cluster), cluster.map);
     const text = encodeCheckpoint({ clusterId: 'new', cursors });
     const cursor = encodeCursor({ ...decodeCursor(cursors.get(0)!), scan: { toIndex: 9 } });
-    const id = new FeedIds(text, () => true).withinStep({ partition: 0, cursor }, text);
+    const id = new FeedIds(text).withinStep({ partition: 0, cursor }, text);
     expect(id).toMatch(/^.{1,7000}$/);
     const resumed = decodeShortCheckpoint(id, cluster.map).cursors;
     for (const [number, encoded] of cursors)
@@ -271,7 +271,7 @@ describe('a short checkpoint', () => {
       ...decodeCursor(one),
       range: ranges[at]!,
     }));
-    const id = new FeedIds(undefined, () => true).afterStep(encodeCheckpoint(checkpointOf(cursors)));
+    const id = new FeedIds().afterStep(encodeCheckpoint(checkpointOf(cursors)));
     expect(id).toContain('.');
     expect(inheritedCursors(decodeShortCheckpoint(id, cluster.map, cluster.origins), [], cluster)).toEqual(
       inheritedCursors(checkpointOf(cursors), [], cluster),

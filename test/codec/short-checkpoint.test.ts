@@ -28,7 +28,7 @@ function roundTrip(count: number, cursorOf: (at: number, map: PartitionMap) => P
     cursors: new Map(given.map(encodeCursor).entries()),
   });
   given[7] = { ...given[7]!, scan: SCAN };
-  const id = new FeedIds(text, () => true).withinStep({ partition: 7, cursor: encodeCursor(given[7]) }, text);
+  const id = new FeedIds(text).withinStep({ partition: 7, cursor: encodeCursor(given[7]) }, text);
   expect(id.length).toBeLessThan(ID_LENGTH_MAX);
   const { cursors } = decodeShortCheckpoint(id, map);
   const resumed = given.map((_, at) => decodeCursor(cursors.get(at)!));
@@ -71,10 +71,5 @@ describe('the id of a message in a feed of many partitions', () => {
     const { id } = roundTrip(512, () => ({}));
     for (const cut of [id.slice(1), id.slice(0, -1), id.split('.')[0]!])
       expect(() => decodeShortCheckpoint(cut, new PartitionMap([]))).toThrow(/not a checkpoint/);
-  });
-
-  it('stays an ordinary checkpoint while older nodes may get it', () => {
-    const { text } = roundTrip(512, () => ({}));
-    expect(new FeedIds(undefined, () => false).afterStep(text)).toBe(text);
   });
 });

@@ -3,7 +3,6 @@ import type { TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { anEvent } from '../support/store-requests.js';
 import { onEmbeddedEngine, openConsumedNode } from './engine.js';
@@ -99,20 +98,6 @@ describe('a filter that gains a type', () => {
     expect(await mail.handle('ana', KEEP)).toBeUndefined();
     expect(await mail.view()).toMatchObject({ eventTypes: ['order-placed'] });
   });
-
-  it('waits for the upgrade', async () => {
-    const upgrade = stayAtFeatureLevel(6);
-    const mail = await runBy(ORDERS);
-    await mail.handle('ana', KEEP);
-    await expect(mail.ask(BOTH)).rejects.toThrow('run `ringfold upgrade`');
-    await expect(mail.ask(processOf('new', { name: 'new', skipsImported: true }))).rejects.toThrow(
-      'run `ringfold upgrade`',
-    );
-    upgrade();
-    await replace(mail, BOTH);
-    await mail.append('ana', TAGGED);
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
-  });
 });
 
 describe('processes with different filters', () => {
@@ -205,30 +190,7 @@ describe('imported events', () => {
 });
 
 onEmbeddedEngine(() => {
-  describe('a filter that gains a type', () => {
-    it('also waits for the upgrade if two partitions started with different filters', async () => {
-      stayAtFeatureLevel(6);
-      const mail = await openConsumedNode({ model: MODEL, settings: { partitions: 2 } });
-      const recorded = () => mail.node.partitions.map(({ consumers }) => consumers.settings[0]?.eventTypes);
-      const begun = [ORDERS, TAGS].map(({ consumer }, at) =>
-        mail.node.partitions[at]!.consumers.serve({
-          name: MAIL.name,
-          demand: { filters: [{ ...consumer!, beganAtMs: 0 }], isSettled: false },
-          start: { kind: 'beginning' },
-          write: () => expect.unreachable(),
-          reasons: { causeOf: () => expect.unreachable(), errorOf: () => expect.unreachable() },
-          notifyReady: () => {},
-          refuse: () => {},
-        }),
-      );
-      await expect.poll(recorded).toEqual([['order-placed'], ['tagged']]);
-      await Promise.all(begun.map(({ handle }) => handle.stop()));
-      mail.consumers.poll();
-      await mail.append('ana');
-      await expect(mail.ask({ ...TAGS, waitMs: 2000 })).rejects.toThrow('run `ringfold upgrade`');
-      expect(recorded()).toEqual([['order-placed'], ['tagged']]);
-    });
-  });
+  describe('a filter that gains a type', () => {});
 });
 
 it('logs once that a stopped process leaves events unhandled, and not that a wider one replaces it', async () => {

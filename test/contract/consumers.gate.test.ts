@@ -8,7 +8,6 @@ import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { ScopeOperation } from '../../src/partition/partition-scope.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { anAppend, anEvent, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { storageOn } from '../support/test-storage.js';
@@ -449,22 +448,6 @@ onEmbeddedEngine(() => {
   });
 
   describe('a new leader', () => {
-    it('refuses another filter before the upgrade, even if it calls first, and serves the others', async () => {
-      stayAtFeatureLevel(6);
-      const mail = await openConsumedNode();
-      await mail.handle('ana', STATE);
-      const leadsNothing = vi.spyOn(mail.node.local, 'owned').mockReturnValue([]);
-      await mail.ask({ isLeaving: true });
-      mail.consumers.poll();
-      const wrong = { sessionId: 'wrong', consumer: { ...MAIL, eventTypes: ['tagged'] } };
-      await mail.ask(wrong);
-      await expect(mail.ask()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
-      leadsNothing.mockRestore();
-      mail.consumers.poll();
-      await expect(mail.ask(wrong)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
-      expect(await mail.handle('ana', STATE)).toBeUndefined();
-    });
-
     it.each(['STORAGE_FAILED', 'STORAGE_DAMAGED'] as const)(
       'outlives %s in the row that lists its consumers',
       async (code) => {

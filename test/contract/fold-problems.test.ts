@@ -1,12 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { type Aggregate, customer, customerModel, defineIndex, z } from '../../src/core/model/index.js';
 import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { FAILED_FOLDS_MAX } from '../../src/service/folds/failed-folds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { peopleOf } from '../support/people.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -114,16 +112,6 @@ describe('a changed fold', () => {
     if (expected.length > 0) await recorded('mixed');
     await start(before);
     expect(await changed()).toMatchObject(expected);
-  });
-
-  it('is adopted in silence by an older store, which records nothing before its upgrade', async () => {
-    const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.foldFingerprints - 1);
-    await start(aWallet());
-    await start(withEvents({ paid: paidTwice }));
-    expect(node.record!.folds).toBeUndefined();
-    upgrade();
-    await recorded();
-    expect(await changed()).toEqual([]);
   });
 });
 

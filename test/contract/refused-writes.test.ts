@@ -4,7 +4,6 @@ import { customerModel, defineAggregate, enrich, z } from '../../src/core/model/
 import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { aGet, anEvent, aRemove, aWrite, stateOf } from '../support/store-requests.js';
 import { type NodeOptions, onEmbeddedEngine, openConsumedNode } from './engine.js';
 
@@ -244,14 +243,4 @@ describe('a refused write that the program does not handle', () => {
   });
 });
 
-onEmbeddedEngine(() => {
-  it('a refused write is only parked until the cluster is upgraded', async () => {
-    stayAtFeatureLevel(9);
-    const mail = await open('report');
-    await mail.handle('ana', credit('bob'));
-    await mail.append('ana');
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
-    expect(await mail.view()).toMatchObject({ parkedCount: 1 });
-    await expect(mail.ask(processWith('handle'))).rejects.toThrow('ringfold upgrade');
-  });
-});
+onEmbeddedEngine(() => {});

@@ -12,7 +12,6 @@ import {
 import type { Model } from '../../src/core/model/model.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
@@ -58,8 +57,7 @@ describe('an append id that was restored without its digest', () => {
   const first = [sold(5, { till: ' left ' }), sold(7)];
   const append = (store: CustomerStore) => store.append(toTill(first), anyCall);
 
-  it.each([6, 7])('answers its retry, and refuses other events at feature level %d', async (level) => {
-    stayAtFeatureLevel(level);
+  it('answers its retry, and refuses other events', async () => {
     const copy = await copyAfter(append);
     expect(await append(copy)).toMatchObject({ repeated: true, firstRevision: 0, lastRevision: 1 });
     const others = [

@@ -11,7 +11,6 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { aHistory } from '../support/histories.js';
 import { HurtStore, keysOf } from '../support/hurt-store.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type NodeOptions, onEmbeddedEngine, openNode } from './engine.js';
@@ -89,13 +88,6 @@ describe('a restored value', () => {
       async () => !('cart' in (await valuesOf(node.store, 'ida'))),
     );
     expect(await valuesOf(node.store, 'ida')).toEqual({});
-  });
-
-  it('gets a new version below feature level 7', async () => {
-    stayAtFeatureLevel(6);
-    const { store } = await open();
-    await store.restore(aCart(FAR), anyCall);
-    expect((await valuesOf(store, 'ida')).cart!.version).toBeLessThan(10);
   });
 
   it.each([LIMITS.restoredVersionMax + 1, Number.MAX_SAFE_INTEGER, 2 ** 53])(

@@ -1,11 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CheckedStorage } from '../../src/adapters/checked-storage.js';
-import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { encodeFounding } from '../../src/codec/rows.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';
 import { filesHolding } from '../support/leveldb-files.js';
@@ -254,25 +250,6 @@ onEmbeddedEngine(() => {
       expect(reads).toBeGreaterThan(100);
       await onDisk.close();
     });
-  });
-
-  it('a cluster that has not been upgraded yet refuses values, and appends as ever', async () => {
-    const old = new MemoryStore();
-    const { storage } = await CheckedStorage.open(old, { unmergedSizeBytesMax: 1024 });
-    const batch = storage.batch();
-    const founding = { clusterId: 'c', nodeId: 'n', partitionCount: 4, foundedAtMs: 1 };
-    batch.put(FOUNDING_KEY, encodeFounding(founding));
-    await storage.commit(batch);
-    await node.close();
-    node = await openTestNode({ store: old, model: builtInModel });
-    const refusal = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('ringfold upgrade') };
-    await expect(write('ada', [{ name: 'cart', value: 1 }])).rejects.toMatchObject(refusal);
-    const two = [orders('1'), { ...orders('1'), aggregateType: 'activity' }];
-    await expect(write('ada', [], { streams: two })).rejects.toMatchObject(refusal);
-    expect(await write('ada', [], { streams: [orders('1')] })).toMatchObject({
-      streams: [{ firstRevision: 0 }],
-    });
-    expect(await values()).toEqual({});
   });
 
   describe('a value that has ended', () => {

@@ -3,10 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -96,26 +94,22 @@ describe('an import of events that retention has dropped', () => {
     expect(await sum()).toBe(48);
   }
 
-  it.for([8, FEATURE_LEVEL])(
-    'adds nothing at feature level %i, even in a copy of the store',
-    async (level) => {
-      stayAtFeatureLevel(level);
-      const first = await start('first');
-      await imported(readings(5));
-      const early = await exported();
-      await imported(readings(48));
-      await whenTruncated();
-      await expectRepeats(readings(48), 48);
-      await expectRepeats(early, 5);
+  it('adds nothing, even in a copy of the store', async () => {
+    const first = await start('first');
+    await imported(readings(5));
+    const early = await exported();
+    await imported(readings(48));
+    await whenTruncated();
+    await expectRepeats(readings(48), 48);
+    await expectRepeats(early, 5);
 
-      const late = await exported();
-      await first.stop();
-      await start('second');
-      await imported(late);
-      await expectRepeats(readings(48), 48);
-      await expectRepeats(early, 5);
-    },
-  );
+    const late = await exported();
+    await first.stop();
+    await start('second');
+    await imported(late);
+    await expectRepeats(readings(48), 48);
+    await expectRepeats(early, 5);
+  });
 
   it('refuses a changed line, and restores the events once after a removal', async () => {
     await start('first');

@@ -1,4 +1,4 @@
-import { describe, expect, expectTypeOf, it, vi } from 'vitest';
+import { beforeEach, describe, expect, expectTypeOf, it, vi } from 'vitest';
 import { call, rowsOf, type Submit } from '../../src/api/call.js';
 import { CALLS, type CallName, type Calls } from '../../src/api/calls.js';
 import { DATA_CALLS } from '../../src/api/data-calls.js';
@@ -8,6 +8,7 @@ import { removeCodec } from '../../src/codec/wire/remove.js';
 import { ALL, NO_RIGHTS, type Rights, rightLists } from '../../src/core/access/account.js';
 import { type Gate, OPEN_GATE } from '../../src/core/access/authentication-gate.js';
 import { Caller } from '../../src/core/access/caller.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { builtInModel as model } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { Handlers } from '../../src/service/dispatch.js';
@@ -134,27 +135,35 @@ describe('a submitted call', () => {
 });
 
 describe('a call that needs a feature level', () => {
-  it.each<[CallName, object, number, string]>([
-    ['defineSegment', {}, 7, 'keep segments'],
-    ['deleteSegment', {}, 7, 'keep segments'],
-    ['previewSegment', {}, 7, 'keep segments'],
-    ['checkAppends', {}, 9, 'check appends'],
-    ['restoreBackup', {}, 7, 'restore a backup of this format'],
-    ['changeAccess', { rights: NO_RIGHTS, people: [] }, 6, 'keep accounts'],
-    ['changeAccess', { people: [{}] }, 8, 'let people sign in'],
-    ['changeAccess', { rights: { ...NO_RIGHTS, links: true } }, 8, 'keep rights for parts of --append'],
-  ])('reaches its handler only from that level on: %s (%#)', async (name, request, needed, purpose) => {
-    const handler = vi.fn(async () => 'done');
-    const callAt = async (featureLevel: number, agreedLevel = featureLevel) => {
-      const requireLevel = async (level: number, to: string) => {
-        if (agreedLevel < level) throw new Error(to);
-      };
-      const { calls } = dispatcherOf({ [name]: handler }, { catalog: { featureLevel, requireLevel } });
-      return await calls[name](request as never, anyCall);
+  const NEEDED = FEATURE_LEVEL + 1;
+  const handler = vi.fn(async () => 'done');
+
+  beforeEach(() => {
+    handler.mockClear();
+    const when = ({ name }: { name: string }) => name === 'new';
+    Object.assign(CALLS.deleteSegment, { needs: [{ level: NEEDED, to: 'do new things', when }] });
+    return () => Reflect.deleteProperty(CALLS.deleteSegment, 'needs');
+  });
+
+  async function callAt(featureLevel: number, { agreedLevel = featureLevel, name = 'new' } = {}) {
+    const requireLevel = async (level: number, to: string) => {
+      if (agreedLevel < level) throw new Error(to);
     };
-    await expect(callAt(needed - 1)).rejects.toThrow(purpose);
+    const { calls } = dispatcherOf({ deleteSegment: handler }, { catalog: { featureLevel, requireLevel } });
+    return await calls.deleteSegment({ name }, anyCall);
+  }
+
+  it('reaches its handler only from that level on', async () => {
+    await expect(callAt(NEEDED - 1)).rejects.toThrow('do new things');
     expect(handler).not.toHaveBeenCalled();
-    expect(await callAt(needed)).toBe('done');
-    expect(await callAt(needed - 1, needed)).toBe('done');
+    expect(await callAt(NEEDED)).toBe('done');
+  });
+
+  it('passes on a node that has only missed the upgrade', async () => {
+    expect(await callAt(NEEDED - 1, { agreedLevel: NEEDED })).toBe('done');
+  });
+
+  it('passes if the need is about other requests', async () => {
+    expect(await callAt(NEEDED - 1, { name: 'old' })).toBe('done');
   });
 });

@@ -1,6 +1,7 @@
 import { RingfoldError } from '../errors.js';
 import { customer } from '../shop/customer.js';
 import type { Aggregate } from './aggregate.js';
+import { invalidModel } from './check-fields.js';
 import { isDefinedAggregate } from './define-aggregate.js';
 import type { Index, Projection } from './view-types.js';
 
@@ -10,12 +11,17 @@ const METHODS = ['check', 'fold', 'isNewest', 'newest'] as const;
  * Returns a result of `defineAggregate` ready for use, or undefined for any other value. An aggregate from another copy
  * of Ringfold, such as `ringfold-client`, throws that copy's error class, so its errors are converted. An extension
  * is applied to this copy's built-in customer, which may be of another version.
- * @throws INVALID_MODEL if an extension does not fit that version
+ * @throws INVALID_MODEL if an extension does not fit that version, or the other copy is too old
  */
 export function adoptAggregate(value: unknown): Aggregate | undefined {
   if (isDefinedAggregate(value)) return value;
   if (!isLikeAggregate(value)) return undefined;
   if (value.extension !== undefined) return customer.extend(value.extension as never);
+  if (typeof value.schemaOf !== 'function')
+    throw invalidModel(
+      `aggregate '${value.type}'`,
+      'it was defined with an outdated Ringfold package; update that package, and build the model again',
+    );
   const { upgradeState } = value;
   return {
     ...value,

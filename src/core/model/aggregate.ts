@@ -12,7 +12,7 @@ export interface Aggregate {
   readonly hooks?: AggregateHooks;
   /** Set by the node, for `ringfold status`. Call it with the error if stored events cannot be folded. */
   readonly reportFailure?: (thrown: unknown, owner: StateOwner) => void;
-  /** Absent for a built-in aggregate, and for one that an earlier release has defined. */
+  /** Absent for a built-in aggregate. */
   readonly foldFingerprints?: FoldFingerprints;
   /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
@@ -38,8 +38,8 @@ export interface Aggregate {
   readonly defaultVersions?: ReadonlyMap<string, number> | undefined;
   /** The events' `allow` functions by event type, with `*` for all unlisted types. Absent if there are none. */
   readonly rules?: ReadonlyMap<string, EventRule> | undefined;
-  /** The schema of an event's newest version. An aggregate that an earlier release has defined lacks this function. */
-  readonly schemaOf?: (type: string) => ZodType | undefined;
+  /** The schema of an event's newest version. */
+  readonly schemaOf: (type: string) => ZodType | undefined;
   /**
    * Checks an event before it is appended. Data of an older version is upcast first. Returns the current version and
    * the schema's output.

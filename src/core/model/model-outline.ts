@@ -102,7 +102,7 @@ export function foldingFingerprint(outline: ModelOutline): string {
 
 function eventsOf({ eventVersions, schemaOf, defaultVersions, rules }: Aggregate): EventOutline[] {
   const versions = new Map(eventVersions);
-  if (schemaOf?.(UNLISTED) !== undefined) versions.set(UNLISTED, 1);
+  if (schemaOf(UNLISTED) !== undefined) versions.set(UNLISTED, 1);
   return [...versions].map(([type, version]) => ({
     type,
     version,

@@ -95,7 +95,7 @@ function isTrait(path: ValuePath): boolean {
  * @throws INVALID_ARGUMENT
  */
 export function checkEventPredicate({ aggregate, type, where, sum, place }: EventPredicate): string[] {
-  const shape = shapeOf(aggregate.schemaOf?.(type));
+  const shape = shapeOf(aggregate.schemaOf(type));
   const isBuiltInEvent = hasBuiltInFields(aggregate) && customer.eventVersions.has(type);
   const check = (path: ValuePath, comparison: Comparison) => {
     const shapes = shapesAt(shape, path, `the event '${type}'`, place);
@@ -115,7 +115,7 @@ export function checkEventPredicate({ aggregate, type, where, sum, place }: Even
 
 /** @throws INVALID_ARGUMENT if the event's schema lacks a path of the predicate */
 export function checkEventPaths({ aggregate, type, where, sum, place }: EventPredicate): void {
-  const shape = shapeOf(aggregate.schemaOf?.(type));
+  const shape = shapeOf(aggregate.schemaOf(type));
   for (const path of [...where.map((filter) => filter.path), sum ?? []])
     shapesAt(shape, path, `the event '${type}'`, place);
 }
@@ -125,7 +125,7 @@ export function checkEventPaths({ aggregate, type, where, sum, place }: EventPre
  * @throws INVALID_ARGUMENT
  */
 export function checkSalesPredicate({ aggregate, place }: SalesPredicate): void {
-  const shape = shapeOf(aggregate.schemaOf?.('order-placed'));
+  const shape = shapeOf(aggregate.schemaOf('order-placed'));
   const what = "'netSales' needs totals like those of the built-in model, but the event 'order-placed'";
   for (const field of ['amountMinor', 'currency']) shapesAt(shape, ['total', field], what, place);
 }

@@ -1,7 +1,6 @@
-import { areAlike, type ConsumerFilter, filterText } from '../../core/consumer-filter.js';
+import type { ConsumerFilter } from '../../core/consumer-filter.js';
 import type { ConsumerSettings } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkEventsKnown } from '../../core/model/event-type-selection.js';
 import type { Model } from '../../core/model/model.js';
 import { SEGMENTS_AGGREGATE } from '../../core/reserved-names.js';
@@ -69,17 +68,6 @@ export function consumersOf({ keepers }: Checkpoints): ConsumerSettings[] {
     all.set(name, { name, ...filter });
   }
   return [...all.values()];
-}
-
-/** @throws INVALID_ARGUMENT if the filter differs from the recorded one. For clusters that cannot record a change yet. */
-export function checkAlike(settings: ConsumerSettings, recorded: ConsumerFilter): void {
-  if (areAlike(settings, recorded)) return;
-  const { name } = settings;
-  const message =
-    `the consumer '${name}' was begun for ${filterText(recorded)}, not for ${filterText(settings)}. This cluster cannot ` +
-    'change a filter yet: run `ringfold upgrade` once all its nodes have the new software';
-  const details = { consumer: name, neededFeatureLevel: FEATURE_LEVELS.consumerFilters };
-  throw new RingfoldError('INVALID_ARGUMENT', message, { details });
 }
 
 /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that the filter names; INVALID_ARGUMENT */

@@ -40,7 +40,6 @@ export interface RefusalReasons {
 export interface ConsumerEnvironment {
   model: Model;
   digest: Digest;
-  featureLevel: () => number;
   readAhead: ReadAhead;
 }
 

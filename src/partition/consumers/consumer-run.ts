@@ -146,8 +146,6 @@ export class ConsumerRun {
     try {
       this.#endWatch(reader);
       reader.adapt(consumer.demand);
-      // Processes that started together may have begun the partitions with different filters.
-      this.saved.checkFilter(reader.filter);
     } catch (thrown) {
       pacer.fail(thrown);
       return;

@@ -2,7 +2,6 @@ import { accepts } from '../../core/consumer-filter.js';
 import type { Delivery, DeliveryDone, DeliveryFailed, RefusalMode } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type ConsumedStream, isNotice } from '../../core/stream/consumer-stream-state.js';
 import type { ConsumerContext } from './consumer-context.js';
 import { type Lane, Lanes, type WorkItemKind } from './customer-lanes.js';
@@ -191,8 +190,7 @@ export class Dispatcher {
       };
       // A further delivery looks the reason up again, because the target may have been removed by then.
       if (item.kind === 'timer') item.refused = undefined;
-      const refusalMode =
-        environment.featureLevel() >= FEATURE_LEVELS.refusedWrites ? filter.refusalMode : undefined;
+      const { refusalMode } = filter;
       return { delivery, name, lane, item, beganAtIndex: scope.appliedIndex, refusalMode };
     }
     this.lanes.release(lane);

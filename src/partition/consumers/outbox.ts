@@ -1,6 +1,5 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isRuleError, RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
 import type { RefusalCause } from '../../core/stream/consumer-stream-state.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
@@ -148,16 +147,15 @@ export class Outbox {
     write: WriteRequest,
     answer: RingfoldError,
   ): Promise<FailedAttempt | undefined> {
-    const { consumer, environment } = this.context;
+    const { consumer } = this.context;
     const mode = refusalModeOf(this.progress.get(name), consumer.demand);
     const isHandled = mode === 'handle';
-    const hasRefusals = environment.featureLevel() >= FEATURE_LEVELS.refusedWrites;
-    const isVoided = hasRefusals && mode !== undefined && wasVoided(write, answer);
+    const isVoided = mode !== undefined && wasVoided(write, answer);
     const error = isVoided ? new RingfoldError(answer.code, VOIDED_MESSAGE) : answer;
     // An earlier attempt at the same event has written a different result under this id.
     if (error.code === 'APPEND_ID_REUSED' && !isHandled && !isVoided) return undefined;
     const isRefusal = isVoided || REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
-    if (!isRefusal || !hasRefusals) return { error, isRefusal };
+    if (!isRefusal) return { error, isRefusal };
     return await consumer.reasons.causeOf(write, error).then(
       (cause) => ({ error, isRefusal, cause }),
       (thrown) => ({ error: RingfoldError.from(thrown), isRefusal: false }),

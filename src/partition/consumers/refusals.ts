@@ -6,7 +6,7 @@
  *   handler compensates for.
  * - A final refusal is delivered only after the target's log has voided the write's append id. That log alone knows
  *   whether an earlier attempt was stored, and it stops every later one.
- * - The write is parked unless a process asks for refusals, so older clients never get one.
+ * - The write is parked unless a process asks for refusals.
  * - A refused compensation is parked too, because a second one could pay twice or loop.
  *
  * A refusal alone does not prove that the write is absent. An earlier attempt may have been stored under another model,

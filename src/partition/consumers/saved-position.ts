@@ -2,14 +2,12 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
 import type { ConsumerSettings, ConsumerStart, ProcessStart } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
 import { isWorthSaving, saveCheckpoints } from '../write/save-checkpoints.js';
 import {
   type Beginning,
-  checkAlike,
   checkpointIdOf,
   fingerprintOf,
   recordsOf,
@@ -55,26 +53,17 @@ export class SavedPosition {
     this.filter = settings;
   }
 
-  /** Returns the saved position. Saves the first one of a new consumer. @throws as `checkFilter` */
+  /** Returns the saved position. Saves the first one of a new consumer. */
   async load(): Promise<Cursor> {
     const { scope, consumer } = this.context;
-    const asked = this.filter;
     const isKnown = () => recordsOf(scope.checkpoints(), consumer.name).length > 0;
     const wasKnown = isKnown();
     await scope.readIndex();
     if (!wasKnown && !isKnown())
-      await this.save(this.begin(consumer.start), asked, new Map(), scope.appliedIndex);
+      await this.save(this.begin(consumer.start), this.filter, new Map(), scope.appliedIndex);
     const cursor = this.readRecords();
-    this.checkFilter(asked);
     this.beginning = settingsOf(this.records[0]!);
     return cursor;
-  }
-
-  /** @throws INVALID_ARGUMENT if the filter differs from the saved one, and the cluster cannot save a change yet */
-  checkFilter(filter: ConsumerFilter): void {
-    const { environment, consumer } = this.context;
-    if (environment.featureLevel() < FEATURE_LEVELS.consumerFilters)
-      checkAlike({ ...filter, name: consumer.name }, this.filter);
   }
 
   /** Whether an event is older than the consumer. @param cursor after the event */

@@ -1,7 +1,5 @@
 import type { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type RemovalGuarded, removalConflict } from '../../core/stream/removal-guard.js';
-import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
@@ -22,16 +20,14 @@ export function guardFailure(
 /**
  * Refuses a write early if reads already show the removal, so that the person's data does not enter the log. The entry
  * is checked again when it is applied.
- * @throws CUSTOMER_REMOVED; INVALID_ARGUMENT if some replicas would ignore the guard
+ * @throws CUSTOMER_REMOVED
  */
 export function checkGuard(
   request: RemovalGuarded & { customerId: string },
   hash: number,
   copy: PartitionCopy,
-  featureLevel: number,
 ): void {
   if (request.notRemovedAfter === undefined) return;
-  checkFeatureLevel(featureLevel, FEATURE_LEVELS.removalGuards, 'guard a write against a removal');
   // A remote store keeps no entries, and its rows would have to be fetched first.
   if (copy.remote !== undefined) return;
   const address = customerAddress('', request.customerId, hash);

@@ -1,6 +1,5 @@
 import { JournalPage, PAGE_INDEXES } from '../../codec/journal-page.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { RowReader } from '../rows/row-reader.js';
 
@@ -18,20 +17,13 @@ type JournalRows = Pick<RowReader, 'keys' | 'remote' | 'get'>;
  */
 export class Journal {
   readonly #rows: JournalRows;
-  readonly #featureLevel: () => number;
   /** The page that is being filled. Undefined while nothing is recorded. */
   #page: JournalPage | undefined;
   /** Pages that have filled up since the last batch. */
   readonly #fullPages: JournalPage[] = [];
-  /**
-   * Whether the feature level allows writing pages. A stored page proves that it does, which helps a starting node that
-   * has not learnt the level yet.
-   */
-  #isInUse = false;
 
-  constructor(rows: JournalRows, featureLevel: () => number) {
+  constructor(rows: JournalRows) {
     this.#rows = rows;
-    this.#featureLevel = featureLevel;
   }
 
   /** Continues the stored page if it reaches exactly to `appliedIndex`. */
@@ -40,7 +32,6 @@ export class Journal {
     if (this.#page === undefined || appliedIndex === 0) return;
     try {
       const stored = this.#pageAfter(appliedIndex - 1);
-      if (stored !== undefined) this.#isInUse = true;
       if (stored?.throughIndex === appliedIndex) this.#page = stored;
     } catch (thrown) {
       // An unreadable page is a gap. It is no reason to keep the partition from starting.
@@ -67,8 +58,7 @@ export class Journal {
   /** Writes the pending pages. `batch` must be the one that makes the entries up to `appliedIndex` durable. */
   put(batch: RowBatch, appliedIndex: number): void {
     const page = this.#advanceTo(appliedIndex);
-    this.#isInUse ||= this.#featureLevel() >= FEATURE_LEVELS.journal;
-    if (page !== undefined && this.#isInUse) {
+    if (page !== undefined) {
       for (const full of this.#fullPages) batch.put(this.#keyAfter(full.afterIndex), full.encode());
       batch.put(this.#keyAfter(page.afterIndex), page.encode());
     }

@@ -55,7 +55,6 @@ export interface ExportOptions {
   customerId: string | undefined;
   /** The position at which an earlier export stopped. */
   start: ExportCursor | undefined;
-  hasKnownAppends: boolean;
   /** The model's stages. */
   intake: readonly Stage[];
 }
@@ -66,7 +65,7 @@ export interface ExportOptions {
  */
 export async function* exportHistories(
   source: HistorySource,
-  { lastIndex, customerId, start, hasKnownAppends, intake }: ExportOptions,
+  { lastIndex, customerId, start, intake }: ExportOptions,
 ): AsyncGenerator<ExportChunk> {
   const { keys } = source.rows;
   const hash = customerId === undefined ? undefined : customerHash('', customerId);
@@ -86,19 +85,14 @@ export async function* exportHistories(
   const withValues = prefetching(source.rows, (page) => expectValues(source, page));
   const tombstones = open('tombstone');
   const [values, commits] = [open('value', withValues), open('commit', withCustomers)];
-  const appendIds = hasKnownAppends ? open('appendId') : undefined;
+  const appendIds = open('appendId');
   const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
   const isWanted = (history: CustomerHistory) =>
     customerId === undefined || isOf(history, customerId, source.digest);
   const chunks = new ChunkBuilder(source.digest, CHUNK_BYTES_MAX);
   const take = () => ({ customers: chunks.take(), cursor: encodeExportCursor(position) });
   for (;;) {
-    const next = [
-      await tombstones.peek(),
-      await values.peek(),
-      await commits.peek(),
-      await appendIds?.peek(),
-    ];
+    const next = [await tombstones.peek(), await values.peek(), await commits.peek(), await appendIds.peek()];
     const nextHash = Math.min(
       ...next.map((row) => (row === undefined ? Number.POSITIVE_INFINITY : hashOf(row.key))),
     );
@@ -124,8 +118,8 @@ export async function* exportHistories(
       if (chunks.isFull) yield take();
     }
     // Export append ids after their events, because an import ignores an id whose events it has not stored yet.
-    for (let row = await appendIds?.peek(); row && isOfHash(row); row = await appendIds!.peek()) {
-      const { history, lastKey } = await known.take(appendIds!);
+    for (let row = await appendIds.peek(); row && isOfHash(row); row = await appendIds.peek()) {
+      const { history, lastKey } = await known.take(appendIds);
       if (history !== undefined && isWanted(history)) chunks.add(history);
       position.appendId = keys.afterSlot(lastKey);
       if (chunks.isFull) yield take();

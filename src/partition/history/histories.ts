@@ -16,9 +16,7 @@ import type {
   RestoreResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import { isReserved } from '../../core/reserved-names.js';
 import type { Digest } from '../../ports/digest.js';
 import { checkGuard } from '../erasure/check-removal-guard.js';
 import type { PartitionCopy } from '../partition-copy.js';
@@ -27,21 +25,14 @@ import type { Positions } from '../read/session-positions.js';
 import { restoreStatesBefore, withStatesBefore } from '../retention/exported-truncations.js';
 import { hashAfterSlot } from '../rows/keys.js';
 import { movedOn } from '../split/moved-customer-error.js';
-import { checkRestoredEventLevels } from '../write/customer-event-levels.js';
 import { exportHistories, livingCustomer } from './export-history.js';
-import {
-  checkFeatureLevel,
-  type RestoredCounts,
-  type RestoreOptions,
-  restoreHistory,
-} from './restore-history.js';
+import { type RestoredCounts, type RestoreOptions, restoreHistory } from './restore-history.js';
 import { restoreValues } from './restore-values.js';
 import { snapshotHistories } from './snapshot-history.js';
 
 interface HistoriesEnvironment {
   model: Model;
   digest: Digest;
-  featureLevel: () => number;
 }
 
 /** Exports and restores the stored data of a partition's customers, unchanged. */
@@ -58,7 +49,7 @@ export class Histories {
 
   /** Exports one customer, or all, as of the call. @throws UNAVAILABLE when the partition is split meanwhile */
   async *export({ customerId, after, lastHash }: ExportRequest): AsyncIterable<ExportChunk> {
-    const { model, digest, featureLevel } = this.environment;
+    const { model, digest } = this.environment;
     const scope = new PartitionScope(this.copy);
     const { partition, range } = scope;
     const lastIndex = await scope.readIndex();
@@ -67,9 +58,7 @@ export class Histories {
     // The cursor of another partition means that all of this one is wanted.
     const start = cursor?.partition === partition ? cursor : undefined;
     if (start !== undefined) checkPlaces(scope, start);
-    // Until the upgrade an export has only lines that the older release can import.
-    const hasKnownAppends = featureLevel() >= FEATURE_LEVELS.keptVersions;
-    const options = { lastIndex, customerId, start, hasKnownAppends, intake: model.intake };
+    const options = { lastIndex, customerId, start, intake: model.intake };
     yield* scope.iterate(
       withStatesBefore(scope, exportHistories({ partition, rows: scope, digest }, options)),
     );
@@ -89,21 +78,13 @@ export class Histories {
   /** Stores an exported history. Like a write, it outlasts a split if its customer stays. */
   async restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult> {
     const { copy } = this;
-    const { model, digest } = this.environment;
-    const level = this.environment.featureLevel();
+    const { digest } = this.environment;
     copy.checkServing();
     if (!copy.keys.has(history.customerHash)) throw movedOn();
-    checkFeatureLevel(level, FEATURE_LEVELS.restoredHistories, 'restore histories');
-    if (history.values !== undefined) checkFeatureLevel(level, FEATURE_LEVELS.customerValues, 'keep values');
-    if ([...history.events, ...history.removals].some(({ aggregateType }) => isReserved(aggregateType)))
-      checkFeatureLevel(level, FEATURE_LEVELS.reservedAggregates, 'keep identifiers and links');
-    checkRestoredEventLevels(history.events, model, level);
-    checkGuard(history, history.customerHash, copy, level);
-    const options = { copy, digest, context, featureLevel: level, stampedAtMs: copy.clock.nowMs() };
-    if (history.events.some(({ stateBefore }) => stateBefore !== undefined)) {
-      checkFeatureLevel(level, FEATURE_LEVELS.retention, 'restore streams without their oldest events');
+    checkGuard(history, history.customerHash, copy);
+    const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs() };
+    if (history.events.some(({ stateBefore }) => stateBefore !== undefined))
       await restoreStatesBefore(history, options);
-    }
     const scope = new PartitionScope(copy);
     try {
       const counts = await restoreCustomer(history, options);

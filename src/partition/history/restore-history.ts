@@ -3,14 +3,12 @@ import { decodeCommit } from '../../codec/rows.js';
 import type {
   CallContext,
   CustomerHistory,
-  KnownAppend,
   RecordedEvent,
   RestoreResult,
   StoredEvent,
   StreamRemoval,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { redactionsAt } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
@@ -36,8 +34,6 @@ export interface RestoreOptions {
   digest: Digest;
   context: CallContext;
   stampedAtMs: number;
-  /** The cluster's feature level. What older members would not understand is left out of the entries. */
-  featureLevel: number;
 }
 
 /**
@@ -52,11 +48,7 @@ export async function restoreHistory(
   customerId: string,
   options: RestoreOptions,
 ): Promise<RestoredCounts> {
-  const { customerHash, removedAppends, knownAppends = [] } = history;
-  const removals =
-    options.featureLevel >= FEATURE_LEVELS.accounts
-      ? history.removals
-      : history.removals.map(({ audit: _, ...removal }) => removal);
+  const { customerHash, removals, removedAppends, knownAppends = [] } = history;
   const digest = customerId === '' ? history.customerDigest : customerDigest(options.digest, '', customerId);
   const entryOf = (commit?: RestoredCommit): RestoreEntry => ({
     kind: 'restore',
@@ -79,16 +71,11 @@ export async function restoreHistory(
     const entry = { ...entryOf(), removals: streams, removedAppends: appends };
     // Append ids are looked up only if the customer has a row or a tombstone. Without a removal, an empty
     // `knownAppends` makes the entry write that tombstone.
-    entries.push(
-      options.featureLevel >= FEATURE_LEVELS.keptVersions && removals.length === 0
-        ? { ...entry, knownAppends: [] }
-        : entry,
-    );
+    entries.push(removals.length === 0 ? { ...entry, knownAppends: [] } : entry);
   }
-  for (const commit of commitsOf(history, options.featureLevel >= FEATURE_LEVELS.importedEvents))
-    entries.push(entryOf(commit));
+  for (const commit of commitsOf(history)) entries.push(entryOf(commit));
   for (const appends of batchesOf(knownAppends, REMOVED_APPENDS_PER_ENTRY))
-    entries.push({ ...entryOf(), ...appendIdsOf(appends, options) });
+    entries.push({ ...entryOf(), knownAppends: appends });
 
   const address = customerAddress('', customerId, customerHash);
   const result = {
@@ -118,21 +105,6 @@ export async function restoreHistory(
     at += outcomes.length;
   }
   return result;
-}
-
-/**
- * Returns the fields of an entry that restore append ids. At an older feature level, an append without events is stored
- * as a removed append, which also makes its retry harmless.
- */
-function appendIdsOf(
-  knownAppends: readonly KnownAppend[],
-  { featureLevel }: RestoreOptions,
-): Pick<RestoreEntry, 'removedAppends' | 'knownAppends'> {
-  if (featureLevel >= FEATURE_LEVELS.keptVersions) return { removedAppends: [], knownAppends };
-  const removedAppends = knownAppends
-    .filter(({ hasNoEvents }) => hasNoEvents)
-    .map(({ appendId, requestDigest }) => ({ appendId, requestDigest, firstRevision: 0, lastRevision: 0 }));
-  return { removedAppends };
 }
 
 /** Returns the outcomes of the entries that the mailbox had room for, at least one. @throws what proposing failed with */
@@ -221,10 +193,7 @@ function parsed(json: Uint8Array): unknown {
 }
 
 /** Groups the events into their appends: consecutive events with one append id. */
-function* commitsOf(
-  { events, afterAppendId = NO_BYTES }: CustomerHistory,
-  keepsImportMarks: boolean,
-): Generator<RestoredCommit> {
+function* commitsOf({ events, afterAppendId = NO_BYTES }: CustomerHistory): Generator<RestoredCommit> {
   for (let start = 0; start < events.length; ) {
     const first = events[start]!;
     let end = start + 1;
@@ -233,7 +202,7 @@ function* commitsOf(
     for (const event of own) checkStoredEvent(event);
     const { aggregateType, revision: firstRevision, recordedAtMs, appendId } = first;
     const commit: Commit = { index: 0, recordedAtMs, appendId, actor: first.actor ?? '', events: own };
-    if (first.isImported && keepsImportMarks) commit.isImported = true;
+    if (first.isImported) commit.isImported = true;
     yield {
       aggregateType,
       firstRevision,

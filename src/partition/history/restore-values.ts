@@ -1,5 +1,4 @@
 import type { CustomerHistory, CustomerValue } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, removedValueVersion, type Tombstone } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -78,7 +77,7 @@ function entryOf(
   { space, customerId }: CustomerAddress,
   { name, value, version, expiresAtMs }: CustomerValue,
   revivesValues: boolean,
-  { copy, stampedAtMs, context: { principal }, featureLevel }: RestoreOptions,
+  { copy, stampedAtMs, context: { principal } }: RestoreOptions,
 ): AppendEntry {
   const appendId = revivesValues
     ? NO_BYTES
@@ -95,6 +94,6 @@ function entryOf(
     appendId,
     requestDigest: NO_BYTES,
     values: [{ name, value, expectedVersion: 0, expiresAtMs }],
-    ...(featureLevel >= FEATURE_LEVELS.keptVersions && version > 0 && { restoredVersion: version }),
+    ...(version > 0 && { restoredVersion: version }),
   };
 }

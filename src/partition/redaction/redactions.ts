@@ -11,7 +11,6 @@ import { decodeAppendRecord, decodeCommit } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { rewritingModel } from '../../core/model/rollout.js';
 import {
@@ -27,7 +26,6 @@ import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead, Tombstone } from '../../core/stream/records.js';
 import { compareBytes, hexText, utf8SizeBytes } from '../../lib/binary/bytes.js';
 import { redactedCommit } from '../backup/redacted-commit.js';
-import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Positions } from '../read/session-positions.js';
@@ -65,7 +63,6 @@ export class Redactions {
   async redact(request: RedactRequest, hash: number, context: CallContext): Promise<RedactResult> {
     const { copy, positions, writes, views } = this.parts;
     copy.checkServing();
-    checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.redactions, 'redact events');
     checkRequest(request);
     this.environment.model.aggregate(request.aggregateType);
     const scope = new PartitionScope(copy);

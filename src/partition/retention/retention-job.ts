@@ -11,7 +11,6 @@
 import { encodeCursor } from '../../codec/checkpoint.js';
 import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Retain } from '../../core/model/aggregate.js';
 import { beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
@@ -151,7 +150,7 @@ export class RetentionJob implements Job {
    * @throws the last failure, after the other streams are truncated
    */
   async step(scope: PartitionScope): Promise<void> {
-    if (this.byType.size === 0 || this.environment.featureLevel() < FEATURE_LEVELS.retention) return;
+    if (this.byType.size === 0) return;
     const nowMs = scope.clock.nowMs();
     const monotonicMs = scope.clock.monotonicMs();
     await this.holds.review(scope);

@@ -32,7 +32,7 @@ export class ValueVersions {
     return index + this.offset;
   }
 
-  /** Makes every entry after `index` write versions above `version`. Only entries of feature level 7 may call this. */
+  /** Makes every entry after `index` write versions above `version`. Entries from before feature level 7 never call this. */
   raise(batch: RowBatch, index: number, version: number): void {
     if (version <= this.at(index)) return;
     this.offset = version - index;

@@ -105,7 +105,7 @@ export function applyAppend(
   for (let at = 0; at < appendKeys.length; at++) {
     const { firstRevision = 0, lastRevision = 0, beganStream = false } = streams[at] ?? {};
     const record: AppendRecord = { firstRevision, lastRevision, index, requestDigest };
-    // The first release does not write this field, so it waits until no member runs that release.
+    // The first release did not write this field, and its entries must give the same rows on every replica.
     if (entry.isStamped && beganStream) record.beganStream = true;
     if (streams.length === 0) record.hasNoEvents = true;
     if (version !== index) record.valueVersion = version;

@@ -29,11 +29,10 @@ import type {
   WriteResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { FailedIn } from '../../core/model/model-fault.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { checkOrdinaryWrite, IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
-import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
+import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, goneOf, headOf } from '../../core/stream/records.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
@@ -45,7 +44,6 @@ import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { Random } from '../../ports/random.js';
 import { checkGuard, guardFailure } from '../erasure/check-removal-guard.js';
-import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerReads } from '../read/customer-reads.js';
 import type { Positions } from '../read/session-positions.js';
@@ -55,7 +53,6 @@ import { movedOn } from '../split/moved-customer-error.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { answeredStreams, firstAnswer, stagedDigest } from './answer-after-stages.js';
 import { checkStoredRequest } from './compare-retry.js';
-import { checkEventLevels } from './customer-event-levels.js';
 import { foreseenWrite } from './deferred-write.js';
 import { type Answerer, EntryRuns, type Pace, type WriteCall } from './entry-runs.js';
 import type { Outcome } from './outcome.js';
@@ -69,7 +66,6 @@ interface WriteEnvironment extends RuleEnvironment {
   clock: Clock;
   random: Random;
   digest: Digest;
-  featureLevel: () => number;
 }
 
 /**
@@ -104,21 +100,20 @@ export class CustomerWrites {
     this.copy.checkServing();
     const entry = prepareAppend(call.request, this.prepareOptions(call.context));
     if (call.request.guards !== undefined) entry.guards = call.request.guards;
-    if (call.request.isImported) this.markAsImported(entry);
+    if (call.request.isImported) entry.isImported = true;
     this.proposeAppend(entry, call, this.answerAppend);
   }
 
   write(call: WriteCall<WriteRequest, WriteResult>): void {
     this.copy.checkServing();
     const entry = prepareWrite(call.request, this.prepareOptions(call.context));
-    if (call.request.isImported) this.markAsImported(entry);
+    if (call.request.isImported) entry.isImported = true;
     this.proposeWrite(entry, call, this.answerWrite);
   }
 
   remove(call: WriteCall<RemoveRequest, RemoveResult>): void {
     this.copy.checkServing();
     const { customerId, aggregateType, expectedRevision } = call.request;
-    const featureLevel = this.environment.featureLevel();
     if (expectedRevision !== undefined && aggregateType === undefined) {
       const message = 'an expected revision belongs to one stream: name its aggregate type';
       throw new RingfoldError('INVALID_ARGUMENT', message);
@@ -128,16 +123,12 @@ export class CustomerWrites {
       space: '',
       customerId,
       stampedAtMs: this.environment.clock.nowMs(),
-      // Older members would leave the actor out of the tombstone.
-      actor: featureLevel >= FEATURE_LEVELS.accounts ? call.context.principal : '',
+      actor: call.context.principal,
       aggregateType,
       expectedRevision,
       // For the identity stream, this flag refuses the removal if the customer has other data. Without the identity,
       // nobody could find the events that a concurrent call has written.
-      isOfCustomer:
-        aggregateType === undefined
-          ? featureLevel >= FEATURE_LEVELS.customerValues
-          : aggregateType === IDENTITY_AGGREGATE && featureLevel >= FEATURE_LEVELS.removalGuards,
+      isOfCustomer: aggregateType === undefined || aggregateType === IDENTITY_AGGREGATE,
     };
     this.runs.add(entry, call, this.answerRemove);
   }
@@ -154,13 +145,13 @@ export class CustomerWrites {
    */
   deferred(request: WriteRequest, keepsInvalid = false): WriteRequest {
     checkOrdinaryWrite(request);
-    const { model, featureLevel } = this.environment;
+    const { model } = this.environment;
     const options = this.prepareOptions({ principal: '' });
     const incoming = meetsStages(model, request) ? new IncomingWrite(model, request) : undefined;
     const foreseen = incoming && foreseenWrite(incoming);
     try {
-      const entry = foreseen ? prepareStaged(foreseen, NO_BYTES, options) : prepareWrite(request, options);
-      checkEventLevels(entry.streams, model, featureLevel());
+      if (foreseen) prepareStaged(foreseen, NO_BYTES, options);
+      else prepareWrite(request, options);
     } catch (thrown) {
       // An invalid event may have a secret in a misspelt field, which no stage has hidden.
       const mayHaveSecrets = incoming?.arrivals.some(({ stages }) =>
@@ -237,33 +228,22 @@ export class CustomerWrites {
     });
   }
 
-  /** Returns the entry of a write that meets no stage. @throws as `prepareWrite` and `checkEventLevels` */
+  /** Returns the entry of a write that meets no stage. @throws as `prepareWrite` */
   checkedEntry(request: WriteRequest, context: Pick<CallContext, 'principal'>): AppendEntry {
-    const entry = prepareWrite(request, this.prepareOptions(context));
-    checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
-    return entry;
+    return prepareWrite(request, this.prepareOptions(context));
   }
 
   /** As `checkedEntry`. @param passed what the stages have made of `incoming` */
   stagedEntry(incoming: IncomingWrite, passed: WriteRequest, context: CallContext): AppendEntry {
-    const { digest, featureLevel } = this.environment;
     const areKept = passed.streams.map(({ events }) => events.length > 0);
-    if (!areKept.includes(true))
-      checkFeatureLevel(featureLevel(), FEATURE_LEVELS.customerValues, 'filter out all events of an append');
-    let entry: AppendEntry;
     try {
-      entry = prepareStaged(
-        passed,
-        stagedDigest(incoming.hidden, areKept, digest),
-        this.prepareOptions(context),
-      );
+      const digest = stagedDigest(incoming.hidden, areKept, this.environment.digest);
+      return prepareStaged(passed, digest, this.prepareOptions(context));
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       const isSpoilt = error.code === 'INVALID_EVENT' && this.isValid(incoming.withRemovalsOnly(), context);
       throw afterStages(error, incoming, isSpoilt);
     }
-    checkEventLevels(entry.streams, this.environment.model, featureLevel());
-    return entry;
   }
 
   /** @param passed what the stages have made of `incoming` */
@@ -275,7 +255,7 @@ export class CustomerWrites {
   ): Promise<WriteResult> {
     this.copy.checkServing();
     const entry = this.stagedEntry(incoming, passed, context);
-    if (passed.isImported) this.markAsImported(entry);
+    if (passed.isImported) entry.isImported = true;
     const result = await promised<WriteResult>((reply) =>
       this.proposeWrite(entry, { ...reply, request: passed, hash, context }, this.writeResult),
     );
@@ -293,14 +273,6 @@ export class CustomerWrites {
     } catch {
       return false;
     }
-  }
-
-  /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
-  private markAsImported(entry: AppendEntry): void {
-    const isAppend = entry.streams.length === 1 && entry.values.length === 0;
-    const appendLevel = entry.guards ? FEATURE_LEVELS.declaredHistory : FEATURE_LEVELS.importedEvents;
-    const level = isAppend ? appendLevel : FEATURE_LEVELS.profiles;
-    if (this.environment.featureLevel() >= level) entry.isImported = true;
   }
 
   /** @throws APPEND_ID_REUSED */
@@ -328,14 +300,13 @@ export class CustomerWrites {
   /** The requests of one caller share their options for a millisecond. */
   private prepareOptions({ principal }: Pick<CallContext, 'principal'>): PrepareOptions {
     const nowMs = this.environment.clock.nowMs();
-    const isStamped = this.environment.featureLevel() >= FEATURE_LEVELS.stampedAppends;
     const last = this.lastOptions;
-    if (last?.nowMs === nowMs && last.principal === principal && last.isStamped === isStamped) return last;
-    this.lastOptions = this.newOptions(nowMs, principal, isStamped);
+    if (last?.nowMs === nowMs && last.principal === principal) return last;
+    this.lastOptions = this.newOptions(nowMs, principal);
     return this.lastOptions;
   }
 
-  private newOptions(nowMs: number, principal: string, isStamped: boolean): PrepareOptions {
+  private newOptions(nowMs: number, principal: string): PrepareOptions {
     const { random, digest, model } = this.environment;
     return {
       aggregate: (type) => writingModel(model).aggregate(type),
@@ -343,7 +314,6 @@ export class CustomerWrites {
       nowMs,
       newAppendId: () => timedUuid(random.uuid(), nowMs),
       principal,
-      isStamped,
     };
   }
 
@@ -354,12 +324,7 @@ export class CustomerWrites {
     call: WriteCall<WriteRequest, WriteResult>,
     answer: Answerer<WriteRequest, WriteResult>,
   ): void {
-    const { streams, values } = call.request;
-    if (values.length > 0 || streams.length !== 1) {
-      const what = 'keep values or append to several aggregates at once';
-      checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
-    }
-    const mayLackRoom = values.length > 0 && !this.seemsToHaveRoom(call);
+    const mayLackRoom = call.request.values.length > 0 && !this.seemsToHaveRoom(call);
     this.proposeAppend(entry, call, answer, mayLackRoom ? () => this.refuseWithoutRoom(call) : undefined);
   }
 
@@ -370,18 +335,13 @@ export class CustomerWrites {
     ownCheck?: () => Promise<void>,
   ): void {
     if (!this.copy.keys.has(call.hash)) throw movedOn();
-    checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
     if (call.request.notRemovedAfter !== undefined) {
       entry.notRemovedAfter = call.request.notRemovedAfter;
-      checkGuard(entry, call.hash, this.copy, this.environment.featureLevel());
+      checkGuard(entry, call.hash, this.copy);
     }
     const isSlow = this.copy.storage.slowRows !== undefined;
     const check = isSlow ? this.#afterPreload(entry, call.hash, ownCheck) : ownCheck;
-    const expected = entry.streams[0]?.expected;
-    // Released imports, and any import before `ringfold upgrade`, probe with this revision instead of `checkAppends`.
-    const isProbe = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
-    if (isProbe) this.runs.add(entry, call, answer, this.probeCheck(entry, call.hash, check));
-    else if (this.rules?.concerns(entry)) this.rules.add(entry, call, answer, check);
+    if (this.rules?.concerns(entry)) this.rules.add(entry, call, answer, check);
     else this.runs.add(entry, call, answer, check);
   }
 
@@ -392,14 +352,6 @@ export class CustomerWrites {
     const expect: ExpectRows = (hold) => expectRowsOfCustomer(entry, address, { rows: copy.customers }, hold);
     const loading = preloadRows(copy, expect, hash);
     return loading === undefined ? check : () => loading.then(check);
-  }
-
-  private probeCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {
-    return async () => {
-      await before?.();
-      await this.catchUp(hash);
-      await withRows(this.copy, () => this.refuseUnlessRepeat(entry, hash));
-    };
   }
 
   /**
@@ -424,21 +376,6 @@ export class CustomerWrites {
     await this.copy.log.readBarrier();
     const latest = await this.latestCustomer(customerAddress('', request.customerId, hash));
     if (!hasValueRoom(latest, request.values)) throw tooManyValues(request.customerId);
-  }
-
-  /** Keeps the data of a probe out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
-  private refuseUnlessRepeat({ customerId, appendId, streams }: AppendEntry, hash: number): void {
-    this.checkHere(hash);
-    const { customers } = this.copy;
-    const address = customerAddress('', customerId, hash);
-    if (this.copy.guard(() => customers.latestAppend(customers.appendKey(address, appendId))) !== undefined)
-      return;
-    const { aggregateType, expected } = streams[0]!;
-    const actual = headOf(
-      this.copy.guard(() => customers.latest(address)),
-      aggregateType,
-    )?.lastRevision;
-    throw expectationFailure(expected, actual, { aggregateType, customerId });
   }
 
   // ---- from the outcome to the answer

@@ -40,8 +40,6 @@ export interface PrepareOptions {
   /** For a request without an append id. */
   newAppendId: () => Uint8Array;
   principal: string;
-  /** Whether all members know appends that say when their events were taken. */
-  isStamped: boolean;
 }
 
 /**
@@ -92,7 +90,7 @@ function entryOf(request: WriteRequest, digest: Uint8Array, options: PrepareOpti
     requestDigest: digest,
     streams,
     values: request.values.length === 0 ? NO_VALUES : valueWrites(request.values, nowMs),
-    isStamped: options.isStamped,
+    isStamped: true,
   };
 }
 

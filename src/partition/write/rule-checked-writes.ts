@@ -243,8 +243,7 @@ export class RuleCheckedWrites {
   }
 
   /**
-   * Hides a rule's reason from a caller who may not read the state. The owner does this, so it covers every port and
-   * older forwarding nodes.
+   * Hides a rule's reason from a caller who may not read the state. The owner does this, so it covers every port.
    */
   #shownTo(principal: string, error: RingfoldError): RingfoldError {
     try {

@@ -14,16 +14,13 @@ type Base = Checkpoint & Partial<ShortCheckpoint>;
 
 /** Makes the id of each message in a feed: the checkpoint after it, in a size that fits a request header. */
 export class FeedIds {
-  private readonly canShorten: () => boolean;
   /** The checkpoint before the current step; undefined: the feed has begun with this step. */
   private before: string | undefined;
   private base: Base | undefined;
   private readonly moved = new Map<number, Uint8Array>();
 
-  /** @param canShorten every node of the cluster can read a short checkpoint */
-  constructor(start: string | undefined, canShorten: () => boolean) {
+  constructor(start?: string) {
     this.before = start;
-    this.canShorten = canShorten;
   }
 
   /** Returns the id for an item that is not the last of its subscription step. */
@@ -44,18 +41,16 @@ export class FeedIds {
     if (checkpoint !== this.before) this.base = undefined;
     this.before = checkpoint;
     this.moved.clear();
-    if (remaining === undefined && !this.isTooLong(checkpoint)) return checkpoint;
+    if (remaining === undefined && checkpoint.length <= PLAIN_ID_LENGTH_MAX) return checkpoint;
     this.base ??= this.baseOf(checkpoint);
     return idOf({ ...this.base, remaining });
   }
 
   private baseOf(text: string): Base {
     const checkpoint = decodeCheckpoint(text);
-    return this.isTooLong(text) ? { ...checkpoint, ...shortenCheckpoint(checkpoint) } : checkpoint;
-  }
-
-  private isTooLong(checkpoint: string): boolean {
-    return checkpoint.length > PLAIN_ID_LENGTH_MAX && this.canShorten();
+    return text.length > PLAIN_ID_LENGTH_MAX
+      ? { ...checkpoint, ...shortenCheckpoint(checkpoint) }
+      : checkpoint;
   }
 }
 

@@ -5,7 +5,6 @@ import { checkEventType } from '../../core/check-names.js';
 import type { StreamRemoval, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { fieldOf, hasFields } from '../../core/display-fields.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { PartitionMap } from '../../core/partition-map.js';
 import { SEGMENTS_AGGREGATE } from '../../core/reserved-names.js';
@@ -105,7 +104,7 @@ function listLatestEvents(environment: HttpEnvironment): Operation {
       searches++;
       const searched = latestEvents(calls, clock, request, context).finally(() => searches--);
       const { events, checkpoint, isComplete } = await searched;
-      const ids = new FeedIds(undefined, () => canShorten(environment));
+      const ids = new FeedIds();
       return { events: events.map(eventJson), checkpoint: ids.afterStep(checkpoint), isComplete };
     },
   });
@@ -118,10 +117,6 @@ function checkFilter(
 ): void {
   for (const name of aggregates) if (name !== SEGMENTS_AGGREGATE) model.aggregate(name);
   for (const name of types) checkEventType(name);
-}
-
-function canShorten({ engine }: HttpEnvironment): boolean {
-  return (engine?.catalog.record?.featureLevel ?? 0) >= FEATURE_LEVELS.shortCheckpoints;
 }
 
 /** A subscription as Server-Sent Events. The id of each message is the checkpoint after it. */
@@ -193,7 +188,7 @@ function followEvents(environment: HttpEnvironment): Operation {
         await sendEventStream(environment, call, (context) => {
           const open = () => calls.subscribe(request, context);
           const steps = paced(control?.admission.watch(open) ?? open(), call.memory, environment.clock);
-          const ids = new FeedIds(checkpoint, () => canShorten(environment));
+          const ids = new FeedIds(checkpoint);
           return messagesOf(steps, ids, { ...parameters, limit });
         });
       } finally {

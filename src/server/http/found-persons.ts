@@ -6,7 +6,7 @@ import type { FoundCustomer } from './schemas.js';
 
 /**
  * Keeps the best match of each person, and replaces its state with the person's. A match stays as it is if its person cannot
- * be read, for example before the upgrade or without the right.
+ * be read, for example without the right.
  */
 export async function oncePerPerson(
   { calls, limits, logger }: HttpEnvironment,

@@ -60,39 +60,12 @@ export class ConsoleCookie {
   }
 }
 
-/** The secrets of a browser's unfinished sign-ins. Each has its own cookie, so that tabs do not overwrite each other's. */
-export class SignInCookies {
-  readonly #clusterId: string;
-  /**
-   * The cookie of the latest sign-in. Nodes of earlier releases know only this cookie, and may begin or finish a
-   * sign-in during an upgrade.
-   */
-  readonly #latest: ConsoleCookie;
-
-  constructor(clusterId: string) {
-    this.#clusterId = clusterId;
-    this.#latest = new ConsoleCookie('sign-in', clusterId);
-  }
-
-  add(reply: FastifyReply, state: string, secret: string): void {
-    for (const old of this.#latest.states(reply.request).slice(0, 1 - OPEN_SIGN_INS_MAX))
-      this.#cookieOf(old).delete(reply);
-    for (const cookie of [this.#latest, this.#cookieOf(state)]) cookie.set(reply, secret);
-  }
-
-  read(request: FastifyRequest, state: string): string | undefined {
-    return this.#cookieOf(state).read(request) ?? this.#latest.read(request);
-  }
-
-  delete(reply: FastifyReply, state: string): void {
-    const secret = this.read(reply.request, state);
-    for (const cookie of [this.#latest, this.#cookieOf(state)])
-      if (cookie.read(reply.request) === secret) cookie.delete(reply);
-  }
-
-  #cookieOf(state: string): ConsoleCookie {
-    return new ConsoleCookie('sign-in', this.#clusterId, state);
-  }
+/** Stores the secret of an unfinished sign-in. Each has its own cookie, so that tabs do not overwrite each other's. */
+export function addSignIn(reply: FastifyReply, clusterId: string, state: string, secret: string): void {
+  const open = new ConsoleCookie('sign-in', clusterId).states(reply.request);
+  for (const old of open.slice(0, 1 - OPEN_SIGN_INS_MAX))
+    new ConsoleCookie('sign-in', clusterId, old).delete(reply);
+  new ConsoleCookie('sign-in', clusterId, state).set(reply, secret);
 }
 
 /** Returns the session of a request without a token. @throws as `checkFromConsole` */

@@ -10,7 +10,7 @@ import type { HttpEnvironment } from './environment.js';
 import { RefusalLog } from './refusal-log.js';
 import { readJson } from './request-input.js';
 import { httpRequestOf } from './routed-request.js';
-import { ConsoleCookie, checkFromConsole, SignInCookies } from './session-cookies.js';
+import { addSignIn, ConsoleCookie, checkFromConsole } from './session-cookies.js';
 
 /** Size of the address with which a browser returns from the provider. Past this limit, the answer has status 413. */
 const RETURN_ADDRESS_BYTES_MAX = 16 * 1024;
@@ -54,16 +54,16 @@ function serveProvider(
       await sessions.prepare();
       return await provider.begin(page, sessions.needsGroups);
     });
-    new SignInCookies(sessions.clusterId).add(reply, state, secret);
+    addSignIn(reply, sessions.clusterId, state, secret);
     return { url };
   });
   app.post('/v1/sign-in/finish', FROM_CONSOLE, async (request, reply) => {
     const page = await pageOf(request);
     const state = page.searchParams.get('state') ?? '';
-    const begun = new SignInCookies(sessions.clusterId);
+    const begun = new ConsoleCookie('sign-in', sessions.clusterId, state);
     const session = await log.watch(async () => {
-      const user = await provider.finish(page, begun.read(request, state) ?? '', sessions.needsGroups);
-      begun.delete(reply, state);
+      const user = await provider.finish(page, begun.read(request) ?? '', sessions.needsGroups);
+      begun.delete(reply);
       return await sessions.startAs(user);
     });
     new ConsoleCookie('session', sessions.clusterId).set(reply, session);

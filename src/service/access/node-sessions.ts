@@ -1,7 +1,6 @@
 import { changedSessions } from '../../core/access/session-record.js';
 import { accountListing, type VerifiedUser } from '../../core/access/sign-in-lists.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
@@ -49,11 +48,10 @@ export class NodeSessions {
     return this.#options.gate.accounts.some(({ people }) => people?.some(({ kind }) => kind === 'group'));
   }
 
-  /** Creates the signing key if the cluster has none. @throws INVALID_ARGUMENT before the upgrade; UNAVAILABLE */
+  /** Creates the signing key if the cluster has none. @throws UNAVAILABLE */
   async prepare(): Promise<void> {
     const { gate, catalog, random } = this.#options;
     if (gate.sessionRecord !== undefined) return;
-    await catalog.requireLevel(FEATURE_LEVELS.signIn, 'keep sessions');
     const key = hexText(random.uuid()) + hexText(random.uuid());
     await gate.reach(await catalog.propose({ kind: 'set_session_key', key }));
   }

@@ -24,7 +24,6 @@ import { clusterChanged } from '../../core/backup-admin.js';
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
 import { shortId } from '../../core/short-id.js';
@@ -65,9 +64,8 @@ export class NodeBackups implements BackupAdmin {
 
   async begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment> {
     const { clusterId, fromHash, digestsOnly } = request;
-    const { model, random, engine } = this.options;
+    const { model, random } = this.options;
     this.recordOf(clusterId);
-    await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'back up rows');
     const momentId = hexText(random.uuid());
     const owned = this.partitionsByOwner(fromHash);
     try {

@@ -6,7 +6,7 @@
  */
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
-import { areAlike, covers, joinFilters } from '../../core/consumer-filter.js';
+import { covers, joinFilters } from '../../core/consumer-filter.js';
 import type {
   ChangeConsumerRequest,
   ConsumerInventory,
@@ -20,11 +20,9 @@ import type {
 } from '../../core/consumers.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { byName } from '../../lib/collections/by-name.js';
-import { checkAlike, checkFilter } from '../../partition/consumers/consumer-checkpoints.js';
-import { checkFeatureLevel } from '../../partition/history/restore-history.js';
+import { checkFilter } from '../../partition/consumers/consumer-checkpoints.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Engine } from '../../ports/engine.js';
 import { contextOfPeer } from '../routing/peer-context.js';
@@ -68,15 +66,6 @@ export class Consumers implements EventConsumers {
     if (this.isElsewhere(request)) return await this.forward(request.nodeId, 'takeEvents', request, context);
     if (this.engine.catalog.record === undefined)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
-    try {
-      return await this.takeHere(request, context);
-    } catch (error) {
-      throw await this.engine.catalog.confirmRefusal(error);
-    }
-  }
-
-  private async takeHere(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
-    checkFeatureLevel(this.engine.catalog.featureLevel, FEATURE_LEVELS.consumers, 'keep consumers');
     const known = this.groups.get(request.consumer.name);
     if (request.isLeaving) {
       known?.leave(request.sessionId);
@@ -248,51 +237,15 @@ export class Consumers implements EventConsumers {
     if (this.forgetting.has(name))
       throw new RingfoldError('UNAVAILABLE', `the consumer '${name}' is being forgotten`);
     const recorded = this.recorded().get(name);
-    if (settings.skipsImported)
-      checkFeatureLevel(
-        this.engine.catalog.featureLevel,
-        FEATURE_LEVELS.importedEvents,
-        'leave out imported events',
-      );
-    if (settings.refusalMode === 'handle')
-      checkFeatureLevel(
-        this.engine.catalog.featureLevel,
-        FEATURE_LEVELS.refusedWrites,
-        'hand refused writes to a consumer',
-      );
     // A recorded filter was checked before: if this node's model lacks a part of it, the model is at fault.
     const isUnchecked = recorded === undefined || !covers(recorded, settings);
     if (isUnchecked && this.options.partitions.owned().length > 0) checkFilter(this.options.model, settings);
-    if (!this.canChangeFilters) this.checkUnchanged(settings, recorded);
     return this.groupOf(settings);
   }
 
-  private get canChangeFilters(): boolean {
-    return this.engine.catalog.featureLevel >= FEATURE_LEVELS.consumerFilters;
-  }
-
-  /**
-   * Refuses a changed filter. Until a filter is recorded, a disagreement is only a temporary error, because the first
-   * process to call this node may be the wrong one.
-   */
-  private checkUnchanged(settings: ConsumerSettings, recorded: ConsumerSettings | undefined): void {
-    const known = this.groups.get(settings.name);
-    if (recorded !== undefined) checkAlike(settings, recorded);
-    else if (known !== undefined && !areAlike(known.settings, settings))
-      throw new RingfoldError(
-        'UNAVAILABLE',
-        `processes of the consumer '${settings.name}' disagree about its options`,
-      );
-  }
-
-  /**
-   * Finds or creates the consumer's group. If the cluster cannot change filters yet, a group with another filter is
-   * replaced.
-   */
   private groupOf(settings: ConsumerSettings): ConsumerGroup {
     const known = this.groups.get(settings.name);
-    if (known !== undefined && (this.canChangeFilters || areAlike(known.settings, settings))) return known;
-    void known?.close();
+    if (known !== undefined) return known;
     const group = new ConsumerGroup(settings, this.options);
     this.groups.set(settings.name, group);
     return group;

@@ -1,7 +1,6 @@
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import { hasNewFolds, type RecordedFolds, sameVersionIn } from '../../core/cluster/recorded-folds.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type ChangedFold, changedFoldText } from '../../core/fold-problems.js';
 import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import { changedEvents } from '../../core/model/fold-fingerprints.js';
@@ -40,9 +39,8 @@ export class ChangedFolds {
 
   /** Logs each change once, and records new folds. Call it at intervals. */
   poll(): void {
-    const { record, featureLevel } = this.#catalog;
-    if (record === undefined || record === this.#complete || featureLevel < FEATURE_LEVELS.foldFingerprints)
-      return;
+    const { record } = this.#catalog;
+    if (record === undefined || record === this.#complete) return;
     for (const change of this.status) {
       const { aggregate } = change;
       if (!this.#loggedAggregates.has(aggregate)) this.#logger.warn({ aggregate }, changedFoldText(change));

@@ -4,7 +4,6 @@
  * installs the backup's accounts. The restored partitions open only after that, even if the command has died.
  */
 
-import { hasNarrowRights } from '../../core/access/fine-grained-rights.js';
 import type {
   BackupRestores,
   ClusterRestoreStep,
@@ -16,7 +15,6 @@ import type {
 } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { summaryOf } from '../../core/model/model-summary.js';
@@ -152,21 +150,13 @@ export class NodeRestores implements BackupRestores {
 
   private async finish(step: StepOf<'finish'>, context: CallContext): Promise<RestoreAnswer> {
     const { engine, clock, logger } = this.options;
-    const { restoreId, accounts } = step;
+    const { restoreId, accounts, folds = [] } = step;
     // Check that the restore has begun in every partition, which only an empty cluster allows. Otherwise this step
     // could install accounts in a cluster that is in use.
     const partitions = await this.atAll('inspect', restoreId, context);
     if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
-    if (this.options.gate.accounts.length === 0 && accounts.some(({ rights }) => hasNarrowRights(rights)))
-      await engine.catalog.requireLevel(
-        FEATURE_LEVELS.narrowRights,
-        "restore the rights of this backup's accounts",
-      );
-    if (this.options.gate.accounts.length === 0 && accounts.some(({ people }) => people !== undefined))
-      await engine.catalog.requireLevel(FEATURE_LEVELS.signIn, 'restore accounts that list people');
     const atMs = Math.floor(clock.nowMs());
     const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
-    const folds = engine.catalog.featureLevel < FEATURE_LEVELS.foldFingerprints ? [] : (step.folds ?? []);
     await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins, folds });
     logger.info({ restoreId, by: context.principal }, 'a backup was restored');
     return await this.open(restoreId, context);

@@ -1,16 +1,13 @@
 import { CALLS } from '../../api/calls.js';
 import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import type { Catalog } from '../../ports/engine.js';
 import { lacksModel, type ModelFailures } from './model-failures.js';
 import type { Refolds } from './refolds.js';
 import type { FailedCall, Fallback } from './router.js';
 import type { StandIns } from './stand-ins.js';
 
 interface FallbackParts {
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly model: Model;
   readonly refolds: Refolds;
   readonly standIns: StandIns;
@@ -55,16 +52,11 @@ export class ModelFallback implements Fallback {
     if (!request.needsOwnModel) this.#parts.failures.record(lack, result);
   }
 
-  get #isAvailable(): boolean {
-    return this.#parts.catalog.featureLevel >= FEATURE_LEVELS.standIns;
-  }
-
   async #atOwnerOrHere(failed: FailedCall): Promise<unknown> {
     const { call, request, failure } = failed;
     const needsOwnModel = this.checksAnswerTo(request);
     if (lacksModel(failure) && needsOwnModel) throw failure;
-    if (lacksModel(failure) || call.route === 'any_node' || !this.#isAvailable)
-      return await failed.askOwner();
+    if (lacksModel(failure) || call.route === 'any_node') return await failed.askOwner();
     // Compute an explanation on this node, because the owner's answer would not say which model it comes from.
     if (needsOwnModel && call.methodName === CALLS.explain.methodName) return await this.#refold(failed);
     try {
@@ -96,7 +88,6 @@ export class ModelFallback implements Fallback {
   }
 
   async #askStandIns({ call, request, context }: FailedCall, lack: RingfoldError) {
-    if (!this.#isAvailable) return undefined;
     try {
       return await this.#parts.standIns.ask(call, request, context);
     } catch (thrown) {

@@ -13,7 +13,7 @@ const COUNT_INTERVAL_MS = 250;
 
 interface RouteSources {
   readonly ownership: Pick<Ownership, 'map' | 'owns' | 'hasContact' | 'hearsOwner'>;
-  readonly catalog: Pick<Catalog, 'record'>;
+  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly health: Pick<NodeHealth, 'isSick'>;
 }
 
@@ -57,7 +57,7 @@ export async function* routeUpdates(
         const { done, value: change } = await next;
         if (done) return;
         beat = { ...beat, clusterId: change.clusterId, version: change.version, ownerlessCount };
-        const facts = { featureLevel: catalog.record?.featureLevel ?? 0, ...(isDemo && { isDemo }) };
+        const facts = { featureLevel: catalog.featureLevel, ...(isDemo && { isDemo }) };
         yield { ...change, ownerlessCount, ...(change.isComplete && facts) };
         next = nextChange();
       } else {
@@ -78,8 +78,6 @@ async function* changesOf(
   ownership: Pick<Ownership, 'map'>,
 ): AsyncGenerator<RouteUpdate> {
   const known = new Map<string, string>();
-  /** The current partitions, by the number of the founding partition that they descend from, then by first hash. */
-  const parts = new Map<number, Map<number, RoutePartition>>();
   const isNew = (key: string, value: object) => {
     const text = JSON.stringify(value);
     if (known.get(key) === text) return false;
@@ -87,23 +85,11 @@ async function* changesOf(
     return true;
   };
   for await (const { clusterId, version, isComplete, members, partitions } of updates) {
-    if (isComplete) {
-      known.clear();
-      parts.clear();
-    }
+    if (isComplete) known.clear();
     const nodes = members.map(nodeOf).filter((node) => isNew(`n ${node.nodeId}`, node));
-    const changed = new Set<number>();
-    for (const view of partitions) {
-      const number = ownership.map.foundedNumberOf(view.start);
-      const siblings = parts.get(number) ?? new Map<number, RoutePartition>();
-      parts.set(number, siblings.set(view.start, partitionOf(view, number)));
-      changed.add(number);
-    }
-    // The first release keeps the last row of each number and reads its start, so that row must be the first part.
-    const rows = [...changed].flatMap((number) => {
-      const siblings = [...parts.get(number)!.values()].sort((one, other) => other.start - one.start);
-      return isNew(`p ${number}`, siblings) ? siblings : [];
-    });
+    const rows = partitions
+      .map((view) => partitionOf(view, ownership.map.foundedNumberOf(view.start)))
+      .filter((row) => isNew(`p ${row.start}`, row));
     if (isComplete || nodes.length > 0 || rows.length > 0)
       yield { clusterId, version, isComplete, nodes, partitions: rows };
   }

@@ -11,7 +11,6 @@ import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute, Submit } from '
 import { DATA_CALLS } from '../../api/data-calls.js';
 import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { promised, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
@@ -165,8 +164,7 @@ export class Router {
       };
       // Send a lookup of a past state alone. A batch repeats slow lookups, and past states are not cached, so it would
       // be folded twice.
-      if (request.asOf !== undefined || this.engine.catalog.featureLevel < FEATURE_LEVELS.lookupRuns)
-        alone(request, context, reply);
+      if (request.asOf !== undefined) alone(request, context, reply);
       else this.#runs.add(owner, { call, request, context, settle });
     };
   }
@@ -232,15 +230,12 @@ export class Router {
   #directOwner(route: OwnerRoute<unknown>, request: unknown): string | undefined {
     const customer = route.customer(request);
     if (!route.skipsCopies?.(request) || typeof customer !== 'string') return undefined;
-    const { ownership, catalog, nodeId } = this.engine;
+    const { ownership, nodeId } = this.engine;
     const partition = this.routes.partitionOf(customer);
     const owner = ownership.ownerOf(partition);
     if (owner === nodeId || ownership.owns(partition) || !isWellFormed(request as CustomerRequest))
       return undefined;
-    if (route.effect(request) === 'none') return owner;
-    return catalog.featureLevel >= FEATURE_LEVELS.directWrites && !this.#triedWrites.has(customer)
-      ? owner
-      : undefined;
+    return route.effect(request) === 'none' || !this.#triedWrites.has(customer) ? owner : undefined;
   }
 
   #counted(customer: CustomerKey, reply: Reply<unknown>): Reply<unknown> {

@@ -37,12 +37,7 @@ export class StandIns {
       (handler: Handler): Handler =>
       (request, context) =>
         handler({ ...(request as FoldedRequest), needsOwnModel: true }, context);
-    const access: Access = {
-      model,
-      get: withOwnModel(routed.get as Handler) as Access['get'],
-      callerOf: () => undefined,
-      logRead: () => undefined,
-    };
+    const access: Access = { model, callerOf: () => undefined, logRead: () => undefined };
     for (const [name, call] of FOLDED_CALLS) {
       const plain = withOwnModel(routed[name] as Handler);
       serveCall(this.#peers, standInCall(call, false), plain, room, this.#clock);

@@ -36,11 +36,6 @@ const ROUND_ENTRIES = [64, 512, 4096, 32_768, SEARCHED_ENTRIES_MAX];
 const PROBE_ENTRIES = 4096;
 /** After this time, the last round would only add work for a node that is busy already. */
 const BEFORE_LAST_ROUND_MS_MAX = SEARCH_MS_MAX / 8;
-/**
- * Errors that end the search with a partial answer. A node below feature level 7 refuses a cursor without its term
- * mark.
- */
-const ENDS_OF_SEARCH = new Set(['DEADLINE_EXCEEDED', 'INVALID_CHECKPOINT']);
 
 export interface LatestRequest extends Pick<SubscribeRequest, 'aggregateTypes' | 'eventTypes'> {
   /** A further filter. It gets the events as the caller may see them. */
@@ -100,7 +95,7 @@ export async function latestEvents(
       isSparse = entryCount === PROBE_ENTRIES && round.seenCount < request.limit;
     }
   } catch (thrown) {
-    if (!ENDS_OF_SEARCH.has(RingfoldError.from(thrown).code)) throw thrown;
+    if (RingfoldError.from(thrown).code !== 'DEADLINE_EXCEEDED') throw thrown;
     found = round!.completedBy(found);
   }
   return { ...found, events: found.events.map(({ event }) => event) };

@@ -1,7 +1,6 @@
 import { decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkpoint.js';
-import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
+import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { shortId } from '../../core/short-id.js';
 import type { WakeUp } from '../../lib/async/wake-up.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { AvoidedServers } from './avoided-servers.js';
@@ -256,9 +255,9 @@ export class SubscriptionSources {
     };
     const open = (signal: AbortSignal) => {
       const context = { ...this.context, deadlineMs: Number.POSITIVE_INFINITY, signal };
-      if (nodeId === engine.nodeId) return local.subscribe(request, context);
-      const steps = remote.subscribe(nodeId, request, context);
-      return request.removals ? withRemovals(steps, nodeId) : steps;
+      return nodeId === engine.nodeId
+        ? local.subscribe(request, context)
+        : remote.subscribe(nodeId, request, context);
     };
     this.sources.push(new SubscriptionSource({ nodeId, partitions, checkpoint }, open, this.wakeUp));
   }
@@ -268,23 +267,5 @@ export class SubscriptionSources {
       ...decodeCursor(cursor),
       appliedIndexMin: this.committed.get(this.originOf(number))!,
     });
-  }
-}
-
-/**
- * Checks the steps of another node that was asked for removals. An earlier version ignores the request, and its silence
- * must not be taken to mean that nothing was removed.
- * @throws UNAVAILABLE: another copy, or the same node after an upgrade, may send removals
- */
-export async function* withRemovals(
-  steps: AsyncIterable<SubscriptionStep>,
-  nodeId: string,
-): AsyncGenerator<SubscriptionStep> {
-  for await (const step of steps) {
-    if (!step.tellsRemovals) {
-      const message = `node ${shortId(nodeId)} runs an earlier version, which does not tell of removals; upgrade it`;
-      throw new RingfoldError('UNAVAILABLE', message, { details: { nodeId } });
-    }
-    yield step;
   }
 }

@@ -32,8 +32,8 @@ class Pages {
   delete(): void {}
 
   /** Starts a journal and writes one batch, in which each index is its own hash. */
-  run(afterIndex: number, throughIndex: number, level = 8): Journal {
-    const journal = new Journal(this, () => level);
+  run(afterIndex: number, throughIndex: number): Journal {
+    const journal = new Journal(this);
     journal.startAt(afterIndex);
     for (let index = afterIndex + 1; index <= throughIndex; index++) journal.record(index, index);
     journal.put(this, throughIndex);
@@ -48,16 +48,10 @@ describe('a journal', () => {
     expect(pages.putCount).toBe(1);
   });
 
-  it('writes nothing below feature level 8', () => {
-    const pages = new Pages();
-    expect(pages.run(0, 100, 7).hashesBetween(90, 100)).toBeUndefined();
-    expect(pages.putCount).toBe(0);
-  });
-
-  it.each([63, 64, 65])('continues after a start at index %i, before the node knows its level', (index) => {
+  it.each([63, 64, 65])('continues after a start at index %i', (index) => {
     const pages = new Pages();
     pages.run(0, index);
-    expect(pages.run(index, 70, 1).hashesBetween(62, 66)).toEqual(Uint32Array.of(63, 64, 65, 66));
+    expect(pages.run(index, 70).hashesBetween(62, 66)).toEqual(Uint32Array.of(63, 64, 65, 66));
   });
 
   it.each([10, 63, 64])('has a gap if the entry after %i was applied without it', (index) => {

@@ -7,7 +7,6 @@ import { encodeCursor } from '../../../src/codec/checkpoint.js';
 import { decodeCustomerKeys, decodePosting } from '../../../src/codec/derived-rows.js';
 import { decodeLogEntry, encodeLogEntry } from '../../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../../src/codec/rows.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../../src/core/model/ordered-key.js';
 import type { LogEntry, SetEntry } from '../../../src/core/stream/log-entry.js';
@@ -324,7 +323,6 @@ async function replicaOf(
     clock: new ManualClock(),
     digest: sha256Digest,
     tailSizeBytesMax: 1000,
-    featureLevel: () => FEATURE_LEVEL,
     customerCache: new ChunkPool(SMALL_CACHE_BYTES, 1),
     filterMemory: new FilterMemory(),
     served: { reads: 0, writes: 0 },

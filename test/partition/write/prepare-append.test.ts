@@ -24,7 +24,6 @@ function storedData(schema: ZodType, data: Uint8Array): Uint8Array {
       nowMs: 1,
       newAppendId: () => NO_BYTES,
       principal: '',
-      isStamped: true,
     },
   );
   return entry.streams[0]!.events[0]!.data;

@@ -10,7 +10,6 @@ import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { askHttp, type HttpOptions, messagesIn, openHttp } from '../../support/http-api.js';
 import { silentLogger } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { CookieJar, newSigningKey, TestProvider } from '../../support/openid-provider.js';
 import { startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -217,14 +216,6 @@ describe('a sign-in at the provider', () => {
     for (let open = 2; open <= OPEN_SIGN_INS_MAX; open++) await visitor.begin();
     expect(await visitor.finish(oldest)).toMatchObject(problem(401, '"state"'));
     expect((await visitor.finish(next)).status).toBe(204);
-  });
-
-  it('can be finished with the one cookie that earlier releases know', async () => {
-    const visitor = new Visitor();
-    const page = await visitor.logIn();
-    const cookie = visitor.cookies.header.split('; ').find((pair) => /^[^.]+=/.test(pair))!;
-    const answer = await visitor.ask('POST /v1/sign-in/finish', { json: { page }, headers: { cookie } });
-    expect(answer.status).toBe(204);
   });
 
   it('finds the method that the client is registered for, and remembers it', async () => {
@@ -447,15 +438,4 @@ it('`ringfold access` lists people, and revokes them without their account', asy
   const { stdout } = await access('list');
   expect(stdout).toMatch(/desk .*read customer .*email ed@desk.example.*\n.*group cn=a,dc=b/);
   expect(stdout).not.toContain('di@');
-});
-
-it('keeps neither people nor sessions before the upgrade', async () => {
-  stayAtFeatureLevel(7);
-  const old = await startGuardedNode(provider.nodeOptions);
-  onTestFinished(old.stop);
-  expect((await access(`grant support --email ${ANA}`, old)).stderr).toMatch(/ringfold\s+upgrade/);
-  const visitor = new Visitor(old.node);
-  for (const answer of [await visitor.begin(), await visitor.ask('POST /v1/session', bearer(old.rootToken))])
-    expect(answer).toMatchObject(problem(400, 'ringfold upgrade'));
-  expect((await visitor.ask('GET /v1/me', bearer(old.rootToken))).status).toBe(200);
 });

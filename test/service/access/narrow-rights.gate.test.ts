@@ -1,6 +1,5 @@
 /** test/server/grpc/access-table.gate.test.ts tries each call under each role. These are the indirect ways to append. */
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { changeAccess } from '../../../src/client/admin/change-access.js';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client, Rights } from '../../../src/client/index.js';
 import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import { ROLES } from '../../../src/core/access/roles.js';
@@ -9,7 +8,6 @@ import { collect } from '../../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { day, orderReport, paymentReport } from '../../support/reports.js';
 import { anAppend, anEvent, anOrder, eventsOf } from '../../support/store-requests.js';
 import { CUSTOMER_IDS, guarded as guardedCalls, ownedBy } from '../routing/mixed-models.js';
@@ -179,26 +177,4 @@ describe('`ringfold access`', () => {
     expect((await access(`grant wrong ${options}`)).stderr).toContain(message);
     expect(await rightsOf('wrong')).toBeUndefined();
   });
-});
-
-it('keeps narrow rights only after the upgrade', async () => {
-  const upgrade = stayAtFeatureLevel(7);
-  const { access, stop } = await startGuardedNode();
-  onTestFinished(stop);
-  const narrow = [NOTES_ONLY, { links: true }, { segments: true }, { writeValues: ['cart'] }];
-  await access.grant('early', ROLES.analyst);
-  for (const rights of narrow)
-    await expect(access.grant('early', rights)).rejects.toThrow('ringfold upgrade');
-  upgrade();
-  for (const rights of narrow) await access.grant('early', rights);
-});
-
-it('sends no narrow right to a node that would ignore it', async () => {
-  const send = vi.fn();
-  const members = async () => ({ featureLevel: 7, members: [{ featureLevelMax: 7 }] as never });
-  const change = { kind: 'revoke', name: 'a', rights: { ...NO_RIGHTS, links: true } } as const;
-  await expect(changeAccess(change, undefined, { send, members, list: async () => [] })).rejects.toThrow(
-    'too old',
-  );
-  expect(send).not.toHaveBeenCalled();
 });

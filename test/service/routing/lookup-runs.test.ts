@@ -70,7 +70,7 @@ function forwardingNode() {
     ownerOf: (partition: number) => owners.get(partition) ?? 'b',
     follow: (listener: () => void) => listeners.push(listener),
   };
-  const catalog = { featureLevel: 8, confirmRefusal: async (error: unknown) => error };
+  const catalog = { confirmRefusal: async (error: unknown) => error };
   const engine = { nodeId: 'a', peers, ownership, catalog } as never;
   const watch = new OwnerWatch(engine, clock);
   const router = new Router(
@@ -91,7 +91,6 @@ function forwardingNode() {
     sent,
     outcomes,
     silent,
-    catalog,
     router,
     ask(customerId: string, context: Partial<CallContext> = {}) {
       const at = outcomes.push('waits') - 1;
@@ -130,11 +129,9 @@ it('the lookups of one turn take one call for each owner and principal', async (
 });
 
 it.each([
-  ['at feature level 7', 7, 'ada', 2, ['Get b', 'Get b']],
-  ['past the length of a run', 8, 'ada', 65, ['GetRun b', 'Get b']],
-  ['past the size of an answer', 8, 'large', 3, ['GetRun b', 'Get b']],
-])('a lookup travels alone %s', async (_, featureLevel, id, count, sent) => {
-  node.catalog.featureLevel = featureLevel;
+  ['past the length of a run', 'ada', 65, ['GetRun b', 'Get b']],
+  ['past the size of an answer', 'large', 3, ['GetRun b', 'Get b']],
+])('a lookup travels alone %s', async (_, id, count, sent) => {
   for (let at = 0; at < count; at++) node.ask(id);
   await node.pass();
   expect(node.sent).toEqual(sent);

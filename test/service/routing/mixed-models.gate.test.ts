@@ -118,15 +118,3 @@ it('a lookup that no model can answer fails after each node was asked once', asy
     "Did you mean 'list'",
   );
 });
-
-it('below feature level 8, only the owner answers for an outdated replica', async () => {
-  const { one, third, restart } = await start(NEW_MODEL);
-  await add(one.node, 'c0', 'list');
-  await restart([third], OLD_MODEL);
-  vi.spyOn(third.node.engine.catalog, 'featureLevel', 'get').mockReturnValue(7);
-  expect(await lookUp(third.node.store, 'c0', { consistency: 'eventual' })).toMatchObject({ items: 2 });
-  const masked = lookUp(third.node.store, 'c0', { consistency: 'eventual', isMasked: true });
-  await expect(masked).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
-  await restart([one], OLD_MODEL);
-  await expect(lookUp(third.node.store, 'c0')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
-});

@@ -18,7 +18,6 @@ let there: RingfoldError | undefined;
 let owner: string | undefined;
 /** Whether this node leads when a request arrives. `owner` is whom it knows after a failure. */
 let isLeading: boolean;
-let featureLevel: number;
 let triedCount: number;
 let hasOthers: boolean;
 let passedOn: string[];
@@ -37,7 +36,7 @@ const failing = (code: ConstructorParameters<typeof RingfoldError>[0]) =>
 
 beforeEach(() => {
   call = anyCall;
-  [isLeading, featureLevel, triedCount] = [true, 8, 0];
+  [isLeading, triedCount] = [true, 0];
   [here, there, owner, hasOthers, passedOn] = [failing('NOT_OWNER'), undefined, 'b', true, []];
   const ask = async (method: string, nodeId: string) => {
     passedOn.push(`${method} ${nodeId}`);
@@ -78,9 +77,6 @@ beforeEach(() => {
       follow: () => undefined,
     },
     catalog: {
-      get featureLevel() {
-        return featureLevel;
-      },
       confirmRefusal: async (error: unknown) => error,
     },
   } as never;
@@ -142,11 +138,6 @@ describe('a request for a partition that another node owns', () => {
     call = { ...anyCall, isForOwner: true };
     expect(await outcomes()).toEqual(all('here NOT_OWNER'));
     expect(triedCount).toBe(7);
-  });
-
-  it('is checked here if it writes and the owner may have older software', async () => {
-    [featureLevel, here] = [7, failing('INVALID_ARGUMENT')];
-    expect(await outcomes()).toEqual({ ...all('here INVALID_ARGUMENT'), get: 'there', read: 'there' });
   });
 
   it.each([

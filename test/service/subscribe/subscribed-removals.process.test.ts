@@ -2,11 +2,9 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect, customerDigest } from '../../../src/client/index.js';
 import type { RemovalItem, Subscription, SubscriptionItem } from '../../../src/client/types.js';
 import { startNode } from '../../../src/embedded.js';
-import { grpcPairs } from '../../support/grpc-pair.js';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
-const pairs = grpcPairs();
 const note = (text: string) => ({ type: 'note-added', data: { text } });
 
 async function openNode(dataDir?: string) {
@@ -93,18 +91,6 @@ describe('a subscriber that asks for removals', () => {
       aggregate: 'customer',
       lastRevision: 0,
       lastRecordedAt: expect.stringMatching(/^\d{4}-.*Z$/),
-    });
-  });
-
-  it('hears from a node of an earlier version that this one does not tell of them', async () => {
-    // It answers as if it had never heard of the wish.
-    const { server } = await pairs.open();
-    const client = connect({ address: server.address, deadlineMs: 300 });
-    onTestFinished(() => client.close());
-    const items = client.subscribe({ from: 'beginning', removals: true })[Symbol.asyncIterator]();
-    await expect(items.next()).rejects.toMatchObject({
-      code: 'UNAVAILABLE',
-      message: expect.stringContaining('does not tell of removals; upgrade it'),
     });
   });
 });
