@@ -41,7 +41,12 @@ describe('ringfold-client', () => {
   it('has the version of ringfold, and depends on nothing native', () => {
     const root = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
     expect(manifest).toMatchObject({ name: 'ringfold-client', version: root.version });
-    expect(Object.keys(manifest.dependencies).toSorted()).toEqual(['@grpc/grpc-js', 'protobufjs', 'zod']);
+    expect(Object.keys(manifest.dependencies).toSorted()).toEqual([
+      '@grpc/grpc-js',
+      'fastest-levenshtein',
+      'protobufjs',
+      'zod',
+    ]);
     for (const [name, range] of Object.entries(manifest.dependencies))
       expect(range).toBe(root.dependencies[name]);
     const files = readdirSync(join(ROOT, 'dist-client', 'dist'), { recursive: true }) as string[];

@@ -237,6 +237,7 @@ export const FURTHER_GUARDS: Files = {
   'An import can be repeated, and a dry run stores nothing': [
     'tools/import/again',
     'tools/import/dry-run',
+    'tools/import/encodings',
     'tools/import/failed-calls',
     'tools/import/import',
   ],

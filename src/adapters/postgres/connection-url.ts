@@ -17,8 +17,6 @@ export interface ConnectionSettings {
   readonly servers: readonly Server[];
   readonly user: string;
   readonly password: string | undefined;
-  /** The path of libpq's password file, which is read only if `password` is undefined. The file need not exist. */
-  readonly passwordFile: string;
   readonly database: string;
   readonly applicationName: string;
   readonly options: string | undefined;
@@ -42,7 +40,6 @@ const PARAMETERS = {
   port: 'PGPORT',
   user: 'PGUSER',
   password: 'PGPASSWORD',
-  passfile: 'PGPASSFILE',
   dbname: 'PGDATABASE',
   application_name: 'PGAPPNAME',
   options: 'PGOPTIONS',
@@ -96,7 +93,6 @@ export function connectionSettings(url: string, environment: Environment): Conne
     servers: serversOf(given),
     user,
     password: given.password,
-    passwordFile: given.passfile ?? join(homedir(), '.pgpass'),
     database: given.dbname ?? user,
     applicationName: given.application_name ?? 'ringfold',
     options: given.options,
@@ -141,6 +137,8 @@ function parametersOf(url: string): Parameters {
 
 function unsupported(name: string, mayBePassword: boolean): RingfoldError {
   if (name === 'ssl') return invalidUrl('the parameter ssl can only be true. Use sslmode instead');
+  if (name === 'passfile')
+    return invalidUrl('the parameter passfile is not supported. Set PGPASSFILE instead');
   const isShown = OTHER_LIBPQ_PARAMETERS.test(name) || (!mayBePassword && /^[\w.-]{1,64}$/.test(name));
   const problem = isShown
     ? `the parameter ${name} is not supported. Remove it from the URL`

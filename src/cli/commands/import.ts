@@ -13,7 +13,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .description('Import a file. Importing it again changes nothing.')
     .argument('<file>', 'the file, or - for stdin')
     .addOption(new Option('--format <format>', 'file format (default: detected)').choices(IMPORT_FORMATS))
-    .option('--encoding <name>', 'text encoding, like windows-1251 (default: detected)')
+    .option('--encoding <name>', 'text encoding, like windows-1252 (default: utf-8)')
     .option('--sheet <name>', 'sheet of a workbook (default: detected)')
     .option('--mapping <name|file>', 'meaning of the columns of a table (default: detected)')
     .option('--customer-id <column>', 'column with the customer id (default: from the mapping)')

@@ -1,5 +1,4 @@
 import { utf8Text } from '../../lib/binary/bytes.js';
-import type { LineDecoder } from './line-decoder.js';
 
 export interface Line {
   /** The line number, starting at 1. */
@@ -19,13 +18,11 @@ const BEGINNING_BYTES = 200;
 /** Collects the bytes of one line after another. A line is refused as soon as it is too long; its rest is dropped. */
 export class BoundedLine {
   readonly #bytesMax: number;
-  readonly #decoder: LineDecoder;
   #parts: Uint8Array[] = [];
   #sizeBytes = 0;
 
-  constructor(bytesMax: number, decoder: LineDecoder) {
+  constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
-    this.#decoder = decoder;
   }
 
   get isEmpty(): boolean {
@@ -47,8 +44,7 @@ export class BoundedLine {
   end(number: number, terminated: boolean, lines: Line[]): void {
     if (this.#sizeBytes <= this.#bytesMax) {
       const bytes = this.#parts.length === 1 ? this.#parts[0]! : Buffer.concat(this.#parts);
-      const { text = utf8Text(bytes), problem } = this.#decoder.decode(bytes, number);
-      lines.push({ number, text, problem, terminated });
+      lines.push({ number, text: utf8Text(bytes), terminated });
     }
     this.#parts = [];
     this.#sizeBytes = 0;

@@ -1,9 +1,8 @@
 /**
  * This directory reads what a user gives to a command: arguments, files and the standard input. Small inputs are read
  * whole, up to a size limit. A large one is opened here and streamed through `decompressed`, `utf8Input` and
- * `LineReader`, none of which keeps more than a chunk or a bounded line. `LineDecoder` may fall back from UTF-8 to
- * Windows-1252. Text that cannot be decoded, and JSON numbers that would lose digits, are refused with a message that
- * names the file, line or argument.
+ * `LineReader`, none of which keeps more than a chunk or a bounded line. Text that cannot be decoded, and JSON numbers
+ * that would lose digits, are refused with a message that names the file, line or argument.
  */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';

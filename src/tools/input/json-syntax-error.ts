@@ -1,70 +1,31 @@
-/** Where a text stops being JSON, and why. */
-export interface JsonFault {
-  /** Lines and columns start at 1. */
-  readonly line: number;
-  readonly column: number;
-  readonly reason: string;
-}
-
-/** Matches the next token after white space. A string ends within its line. An unknown character is a token. */
-const TOKEN = /[ \t\r\n]*("[^"\\\n]*(?:\\.[^"\\\n]*)*"|[-+.\w]+|.|$)/sy;
-
-type Expected = 'a value' | 'a name in double quotes' | 'a colon' | 'a comma or a closing bracket';
+import { printParseErrorCode, visit } from 'jsonc-parser';
+import { RingfoldError } from '../../core/errors.js';
 
 /**
- * Finds the first fault of a JSON text. `JSON.parse` gives no position for many faults, and has no bound on nesting.
- * @returns undefined when the text is JSON
+ * Checks the syntax of a JSON file. `JSON.parse` gives no position for many faults, and has no bound on nesting.
+ * @throws INVALID_ARGUMENT with the line and the column of the first fault
  */
-export function jsonFaultOf(text: string, depthMax: number): JsonFault | undefined {
-  const tokens = new RegExp(TOKEN);
-  const closers: string[] = [];
-  let expected: Expected = 'a value';
-  let previous = { token: '', at: 0 };
-  for (;;) {
-    const token = tokens.exec(text)![1]!;
-    const at = tokens.lastIndex - token.length;
-    const isAfterValue: boolean = expected === 'a comma or a closing bracket';
-    if (isAfterValue && closers.length === 0)
-      return token === '' ? undefined : faultAt(text, at, 'text follows the end of the JSON');
-    if (token === '') return faultAt(text, at, 'the JSON ends too early');
-    const isClosing = token === closers.at(-1);
-    if (isClosing && previous.token === ',')
-      return faultAt(text, previous.at, `JSON allows no comma before ${token}: delete it`);
-    if (isClosing && (isAfterValue || previous.token === '{' || previous.token === '[')) {
-      closers.pop();
-      expected = 'a comma or a closing bracket';
-    } else if (expected === 'a value' && (token === '{' || token === '[')) {
-      if (closers.push(token === '{' ? '}' : ']') > depthMax)
-        return faultAt(text, at, `it is nested more than ${depthMax} levels deep`);
-      expected = token === '{' ? 'a name in double quotes' : 'a value';
-    } else if (expected === 'a value' && isScalar(token)) expected = 'a comma or a closing bracket';
-    else if (expected === 'a name in double quotes' && token[0] === '"' && isScalar(token))
-      expected = 'a colon';
-    else if (expected === 'a colon' && token === ':') expected = 'a value';
-    else if (isAfterValue && token === ',')
-      expected = closers.at(-1) === '}' ? 'a name in double quotes' : 'a value';
-    else return faultAt(text, at, unexpected(token, expected));
-    previous = { token, at };
-  }
-}
-
-function unexpected(token: string, expected: Expected): string {
-  if (token === '/' || token === '#') return 'JSON allows no comments: delete it';
-  if (token === '"') return 'a quote is not closed on its line';
-  if (token[0] === '"' && !isScalar(token)) return 'a text has a tab or an unknown escape: write \\t or \\\\';
-  return `expected ${expected}`;
-}
-
-function isScalar(token: string): boolean {
-  try {
-    JSON.parse(token);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function faultAt(text: string, at: number, reason: string): JsonFault {
-  const lines = text.slice(0, at).split(/\r\n?|\n/);
-  return { line: lines.length, column: lines.at(-1)!.length + 1, reason };
+export function checkJsonSyntax(text: string, path: string, depthMax: number): void {
+  const refuse = (reason: string, line: number, column: number) => {
+    throw new RingfoldError('INVALID_ARGUMENT', `${path} line ${line + 1}, column ${column + 1}: ${reason}`);
+  };
+  let depth = 0;
+  const enter = (_offset: number, _length: number, line: number, column: number) => {
+    if (++depth > depthMax) refuse(`it is nested more than ${depthMax} levels deep`, line, column);
+  };
+  const leave = () => void depth--;
+  visit(
+    text,
+    {
+      onObjectBegin: enter,
+      onArrayBegin: enter,
+      onObjectEnd: leave,
+      onArrayEnd: leave,
+      onError: (code, _offset, _length, line, column) => {
+        const fault = printParseErrorCode(code).replace(/\B[A-Z]/g, ' $&');
+        refuse(`${fault.toLowerCase()}\nJSON allows no comments, and no comma before } or ]`, line, column);
+      },
+    },
+    { disallowComments: true },
+  );
 }

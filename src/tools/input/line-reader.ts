@@ -1,5 +1,4 @@
 import { BoundedLine, type Line } from './bounded-line.js';
-import { LineDecoder } from './line-decoder.js';
 
 export type { Line };
 
@@ -7,7 +6,7 @@ const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\ufeff';
 
-/** Splits a stream of bytes into lines, with bounded memory. Line ends are LF, CRLF or CR. */
+/** Splits a stream of UTF-8 into lines, with bounded memory. Line ends are LF, CRLF or CR. */
 export class LineReader implements AsyncIterable<Line[]> {
   readonly #input: AsyncIterable<Uint8Array>;
   readonly #line: BoundedLine;
@@ -15,9 +14,9 @@ export class LineReader implements AsyncIterable<Line[]> {
   /** The last chunk ended in a CR, so an LF at the start of the next chunk belongs to the same line end. */
   #isAfterReturn = false;
 
-  constructor(input: AsyncIterable<Uint8Array>, lineBytesMax: number, decoder = new LineDecoder(false)) {
+  constructor(input: AsyncIterable<Uint8Array>, lineBytesMax: number) {
     this.#input = input;
-    this.#line = new BoundedLine(lineBytesMax, decoder);
+    this.#line = new BoundedLine(lineBytesMax);
   }
 
   /** Yields the lines that each chunk completes. */

@@ -1,57 +1,64 @@
-import iconv from 'iconv-lite';
+// The decoder of Node.js 20 reads € and „ wrongly in Windows-1252.
+import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding.js';
 import { RingfoldError } from '../../core/errors.js';
-import { asBuffer } from '../../lib/binary/bytes.js';
 import { peek } from './decompressed.js';
 
-const SAMPLE_BYTES = 512;
-/** The decoder puts this in place of invalid bytes. */
-const REPLACEMENT = '\ufffd';
+const BYTE_ORDER_MARK_BYTES_MAX = 3;
+const NEWLINE = 0x0a;
+const BEYOND_ASCII = /\P{ASCII}/u;
 
 /**
- * Converts UTF-16, or the named encoding, to UTF-8. Other input passes through unchanged.
- * @param encoding a name like `windows-1251`, or undefined to detect UTF-16
- * @throws INVALID_ARGUMENT if the encoding is unknown, or the text is not valid in it
+ * Converts a text to UTF-8. A byte order mark names its encoding, or else `encoding` does. The default is UTF-8.
+ * @param encoding a label of https://encoding.spec.whatwg.org, like `windows-1251`
+ * @throws INVALID_ARGUMENT at the first byte that is not valid in the encoding
  */
 export async function* utf8Input(
   input: AsyncIterable<Uint8Array>,
   name: string,
-  encoding: string | undefined,
+  encoding = 'utf-8',
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, all } = await peek(input, SAMPLE_BYTES);
-  const used = encoding ?? utf16Of(beginning);
-  if (used === undefined || isUtf8Name(used)) {
-    yield* all;
-    return;
-  }
-  const decoder = iconv.getDecoder(used);
-  const recode = (text: string) => {
-    if (!text.includes(REPLACEMENT)) return Buffer.from(text);
-    const message = `${name}: some of it is not ${used}: it is damaged, or --encoding should name another one`;
-    throw new RingfoldError('INVALID_ARGUMENT', message);
+  const { beginning, all } = await peek(input, BYTE_ORDER_MARK_BYTES_MAX);
+  const marked = getBOMEncoding(beginning);
+  const decoder = new TextDecoder(marked ?? encoding, { fatal: true });
+  let lineNumber = 1;
+  let wasAscii = marked === null;
+  const decode = (bytes: Uint8Array, stream: boolean) => {
+    try {
+      return decoder.decode(bytes, { stream });
+    } catch (cause) {
+      // Another encoding would change the letters of the lines before, and an import would store those again.
+      const advice = wasAscii
+        ? 'Save the file as UTF-8, or name its encoding, such as --encoding windows-1252'
+        : `The text before it is valid ${decoder.encoding}, so correct this line`;
+      // Lines that end in CR alone are not counted.
+      const place = lineNumber === 1 ? name : `${name} line ${lineNumber}`;
+      throw new RingfoldError('INVALID_ARGUMENT', `${place} is not ${decoder.encoding}. ${advice}`, {
+        cause,
+      });
+    }
   };
-  for await (const chunk of all) yield recode(decoder.write(asBuffer(chunk)));
-  yield recode(decoder.end() ?? '');
+  for await (const chunk of all) {
+    let text = '';
+    // The decoder does not say where it fails, so it gets one line at a time.
+    for (let start = 0; start < chunk.length; ) {
+      const line = chunk.subarray(start, chunk.indexOf(NEWLINE, start) + 1 || chunk.length);
+      const decoded = decode(line, true);
+      text += decoded;
+      start += line.length;
+      wasAscii &&= !BEYOND_ASCII.test(decoded);
+      if (line.at(-1) === NEWLINE) lineNumber++;
+    }
+    yield Buffer.from(text);
+  }
+  yield Buffer.from(decode(new Uint8Array(), false));
 }
 
 /** @throws INVALID_ARGUMENT */
 export function checkEncoding(encoding: string): void {
-  if (iconv.encodingExists(encoding)) return;
-  const message = `there is no encoding ${encoding}; there are utf-8, utf-16le, windows-1252, windows-1251, cp850, shift_jis and others`;
-  throw new RingfoldError('INVALID_ARGUMENT', message);
-}
-
-function isUtf8Name(encoding: string): boolean {
-  return /^utf-?8$/i.test(encoding);
-}
-
-/** Detects UTF-16 by its byte-order mark, or by zeros in every other byte. */
-function utf16Of(beginning: Uint8Array): string | undefined {
-  if (beginning[0] === 0xff && beginning[1] === 0xfe) return 'utf-16le';
-  if (beginning[0] === 0xfe && beginning[1] === 0xff) return 'utf-16be';
-  const zeros = [0, 0];
-  for (const [at, byte] of beginning.subarray(0, SAMPLE_BYTES).entries()) if (byte === 0) zeros[at % 2]!++;
-  const [even, odd] = zeros as [number, number];
-  const needed = Math.min(beginning.length, SAMPLE_BYTES) / 4;
-  if (odd > needed && even === 0) return 'utf-16le';
-  return even > needed && odd === 0 ? 'utf-16be' : undefined;
+  try {
+    new TextDecoder(encoding);
+  } catch (cause) {
+    const message = `there is no encoding ${encoding}; there are utf-8, utf-16le, windows-1252, windows-1250, shift_jis and others`;
+    throw new RingfoldError('INVALID_ARGUMENT', message, { cause });
+  }
 }

@@ -43,7 +43,6 @@ describe('the URL of --postgres', () => {
       PGUSER: 'ops',
       PGPASSWORD: 'theirs',
       PGCONNECT_TIMEOUT: '9',
-      PGPASSFILE: '/secrets/passwords',
     };
     expect(connectionSettings(SHOP, environment)).toMatchObject({
       servers: [{ host: 'db', port: 6432 }],
@@ -51,7 +50,6 @@ describe('the URL of --postgres', () => {
       password: 'hunter2',
       database: 'orders',
       connectTimeoutMs: 9000,
-      passwordFile: '/secrets/passwords',
     });
     expect(connectionSettings('postgres://', environment)).toMatchObject({
       servers: [{ host: 'other', port: 6432 }],

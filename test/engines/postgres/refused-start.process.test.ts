@@ -124,6 +124,9 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       onTestFinished(() => warn.mockRestore());
       vi.stubEnv('PGPASSFILE', join(home, '.pgpass'));
       await connects(urlOf('shop'));
+      // Docker Compose sets the variable even when it has no value.
+      vi.stubEnv('PGPASSWORD', '');
+      await connects(urlOf('shop'));
       vi.stubEnv('PGPASSFILE', undefined);
       vi.stubEnv('HOME', home);
       await connects(urlOf('shop'));
@@ -137,7 +140,9 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       for (const user of ['shop', 'cleartext'])
         expect(await refusal(urlOf(user))).toMatch(/^INVALID_CONF.*asks for a password.*PGPASSWORD/);
       writeFileSync(file, `*:*:*:*:${SECRET}`, { mode: 0o640 });
-      expect(await refusal(urlOf('shop'))).toMatch(/^INVALID_CONF.*chmod 600 .*passwords/);
+      expect(await refusal(urlOf('shop'))).toMatch(
+        /^INVALID_CONF.*passwords" has group or world access.*0600/,
+      );
     });
 
     it('ends at once with exit code 2, and prints no password', async () => {

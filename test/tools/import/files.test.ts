@@ -38,8 +38,6 @@ describe('the same events', () => {
     ['a byte-order mark', `\ufeff${LINES}`],
     ['UTF-16 with a byte-order mark', utf16(`\ufeff${LINES}`)],
     ['UTF-16, big-endian with a byte-order mark', utf16(`\ufeff${LINES}`, true)],
-    ['UTF-16 without one', utf16(LINES)],
-    ['UTF-16, big-endian without one', utf16(LINES, true)],
     ['CRLF', LINES.replaceAll('\n', '\r\n')],
     ['CR', LINES.replaceAll('\n', '\r')],
     ['gzip', gzipSync(LINES)],
@@ -58,14 +56,6 @@ describe('the same events', () => {
     expect(stderr).toBe('');
     expect(exitCode).toBe(0);
     expect(storedIn(client)).toEqual(EVENTS.map(({ occurredAt: _at, ...event }) => event));
-  });
-
-  it('are read from Windows-1252, which is told', async () => {
-    const { stderr, client } = await importing(Buffer.from(LINES, 'latin1'));
-    expect(stderr).toContain(
-      'not UTF-8 (line 1) and was read as Windows-1252. If letters are wrong, set --encoding',
-    );
-    expect(storedIn(client)[0]?.data).toEqual({ name: 'Anaïs Öztürk' });
   });
 
   it('are the same when they come in another form', async () => {

@@ -7,7 +7,7 @@ import { FileNotes } from '../../../src/tools/import/read/file-notes.js';
 import { readFile } from '../../../src/tools/import/read/read-file.js';
 import { RefusedLine } from '../../../src/tools/import/read/read-lines.js';
 import { TableRecords } from '../../../src/tools/import/read/table/table-records.js';
-import { jsonFaultOf } from '../../../src/tools/input/json-syntax-error.js';
+import { checkJsonSyntax } from '../../../src/tools/input/json-syntax-error.js';
 import { run } from '../../support/command-line.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -55,16 +55,6 @@ describe('quotes in a table', () => {
       ).toBe(text);
     });
     fc.assert(property, { numRuns: 2000 });
-  });
-
-  it('keep a row together of which one line is in another encoding', async () => {
-    const bytes = Buffer.concat([
-      Buffer.from('ticket,guest,remark\n1,zoë,fine\n2,ann,"first\n'),
-      Buffer.from('café\nx,y,z\nlast"\n', 'latin1'),
-    ]);
-    const { client, stderr } = await importing(bytes, VISITS, '--keep-going');
-    expect(stderr).toContain('line 3: it is not UTF-8');
-    expect(client.log.map(({ customerId }) => customerId)).toEqual(['zoë']);
   });
 });
 
@@ -189,10 +179,10 @@ describe('records in the answer of an API', () => {
 
 describe('a mapping that is no JSON', () => {
   it.each([
-    ['{\n  "customerId": "guest",\n}', 'line 2, column 24: JSON allows no comma before }'],
-    ['{\n  "customerId": ["a",]\n}', 'line 2, column 21: JSON allows no comma before ]'],
-    ['{\n  "a": 1\n  "b": 2\n}', 'line 3, column 3: expected a comma'],
-    ['{ // visits\n}', 'line 1, column 3: JSON allows no comments'],
+    ['{\n  "customerId": "guest",\n}', 'line 3, column 1: property name expected'],
+    ['{\n  "customerId": ["a",]\n}', 'line 2, column 22: value expected'],
+    ['{\n  "a": 1\n  "b": 2\n}', 'line 3, column 3: comma expected'],
+    ['{ // visits\n}', 'line 1, column 3: invalid comment token'],
     [`{"metadata":${'{"members":'.repeat(9000)}1${'}'.repeat(9001)}`, 'nested more than 64 levels deep'],
   ])('is refused with the place (%#)', async (text, message) => {
     const { exitCode, stderr } = await importing('ticket,guest\n', text);
@@ -219,8 +209,13 @@ describe('a mapping that is no JSON', () => {
     );
     const text = fc.oneof(fc.json(), fc.string({ unit: token, maxLength: 7 }));
     const property = fc.property(text, (json) => {
-      if (jsonFaultOf(json, 64) === undefined) JSON.parse(json);
-      else expect(() => JSON.parse(json)).toThrow();
+      try {
+        checkJsonSyntax(json, 'mapping.json', 64);
+      } catch {
+        expect(() => JSON.parse(json)).toThrow();
+        return;
+      }
+      JSON.parse(json);
     });
     fc.assert(property, { numRuns: 5000 });
   });

@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LineDecoder } from '../../../src/tools/input/line-decoder.js';
 import { type Line, LineReader } from '../../../src/tools/input/line-reader.js';
 
 async function linesOf(pieces: readonly (string | Uint8Array)[], lineBytesMax = 100): Promise<Line[]> {
@@ -72,45 +71,6 @@ describe('LineReader', () => {
         const pieces = text.match(new RegExp(`[^]{1,${size}}`, 'g'))!;
         expect(texts(await linesOf(pieces))).toEqual(['a', 'b', '', 'c']);
       }
-    }
-  });
-});
-
-describe('the letters of a line', () => {
-  const latin = (text: string) => Buffer.from(text, 'latin1');
-  const greeting = 'Grüße aus Nîmes';
-
-  it('are Windows-1252 when they are no UTF-8', async () => {
-    const euro = Buffer.from([0x80, 0x0a]);
-    const lines = await linesOf(['plain\n', latin(`${greeting}\n`), euro, 'plain\n']);
-    expect(texts(lines)).toEqual(['plain', greeting, '€', 'plain']);
-  });
-
-  it.each([
-    ['one of them in a file of UTF-8', [`${greeting}\n`, latin('Çelik\n')], 'it is not UTF-8, unlike line 1'],
-    ['UTF-8 after Windows-1252', [latin('Çelik\n'), `${greeting}\n`], 'it is UTF-8, unlike line 1'],
-    [
-      'both in one line',
-      [Buffer.concat([latin('Çelik '), Buffer.from('Grüße\n')])],
-      'some of its letters are UTF-8',
-    ],
-    [
-      'Cyrillic ones of Windows-1251',
-      [latin('\xcf\xf0\xe8\xe2\xe5\xf2\n')],
-      'neither UTF-8 nor Windows-1252',
-    ],
-  ])('are not guessed at: %s', async (_, pieces, problem) => {
-    const last = (await linesOf(pieces)).at(-1);
-    expect(last?.problem).toContain(problem);
-    expect(last?.problem).toContain('name its --encoding');
-  });
-
-  it('are refused with a strict decoder', async () => {
-    async function* input() {
-      yield latin('Çelik\n');
-    }
-    for await (const lines of new LineReader(input(), 100, new LineDecoder(true))) {
-      expect(lines).toMatchObject([{ problem: 'it is not UTF-8' }]);
     }
   });
 });

@@ -1,6 +1,6 @@
+import { uncompress } from 'snappyjs';
 import { ByteReader, FormatError } from './byte-reader.js';
 import { hasCrc } from './masked-crc.js';
-import { unpackSnappy } from './snappy.js';
 
 /**
  * Blocks of a table (LevelDB, doc/table_format.md): contents, then a trailer of one byte for the compression
@@ -8,6 +8,8 @@ import { unpackSnappy } from './snappy.js';
  */
 export const BLOCK_TRAILER_SIZE_BYTES = 5;
 export const COMPRESSION = { none: 0, snappy: 1 } as const;
+/** Largest block that is unpacked: the index of a table of some gigabytes. */
+const UNPACKED_SIZE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Where a block's contents are. */
 export interface BlockHandle {
@@ -35,7 +37,7 @@ export function isIntactBlock(table: Buffer, handle: BlockHandle): boolean {
   return hasCrc(table.subarray(handle.offset, crcOffset), table.readUInt32LE(crcOffset));
 }
 
-/** The entries of an intact block, in order. */
+/** The entries of a block, in order. Verify its checksum first: snappyjs fills a truncated block with zeros. */
 export function readBlock(table: Buffer, handle: BlockHandle): BlockEntry[] {
   const contentsEnd = handle.offset + handle.sizeBytes;
   const contents = unpacked(table.subarray(handle.offset, contentsEnd), table[contentsEnd]!);
@@ -44,8 +46,13 @@ export function readBlock(table: Buffer, handle: BlockHandle): BlockEntry[] {
 
 function unpacked(contents: Buffer, compression: number): Buffer {
   if (compression === COMPRESSION.none) return contents;
-  if (compression === COMPRESSION.snappy) return unpackSnappy(contents);
-  throw new FormatError(`a block has the unknown compression ${compression}`);
+  if (compression !== COMPRESSION.snappy)
+    throw new FormatError(`a block has the unknown compression ${compression}`);
+  try {
+    return uncompress(contents, UNPACKED_SIZE_BYTES_MAX);
+  } catch (cause) {
+    throw new FormatError(`a block cannot be unpacked: ${(cause as Error).message}`, { cause });
+  }
 }
 
 /**

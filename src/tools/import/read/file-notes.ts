@@ -17,8 +17,6 @@ export class FileNotes {
   nextPageMark: string | undefined;
   /** Further lists of records in a JSON file, which are not read. */
   otherLists: readonly string[] = [];
-  /** The first line that was read as Windows-1252 because it is not UTF-8. */
-  legacyLine: number | undefined;
   /** The mapping's time zone. Set once it was applied to a time without a zone. */
   assumedZone: string | undefined;
   /** Remarks about values that the mapping had to guess or leave out. */

@@ -1,5 +1,4 @@
 import { BoundedLine, type Line } from '../../input/bounded-line.js';
-import type { LineDecoder } from '../../input/line-decoder.js';
 import { type Envelope, RECORD_FIELDS } from './json-envelope.js';
 
 /** Bounds a field name such as `"orders":` before an array. Fields that hold records have short names. */
@@ -39,14 +38,9 @@ export class JsonElements implements AsyncIterable<Line[]> {
   #element: { lineNumber: number; isScalar: boolean } | undefined;
 
   /** @param envelope undefined if the records are not inside an object */
-  constructor(
-    input: AsyncIterable<Uint8Array>,
-    elementBytesMax: number,
-    decoder: LineDecoder,
-    envelope: Envelope | undefined,
-  ) {
+  constructor(input: AsyncIterable<Uint8Array>, elementBytesMax: number, envelope: Envelope | undefined) {
     this.#input = input;
-    this.#bytes = new BoundedLine(elementBytesMax, decoder);
+    this.#bytes = new BoundedLine(elementBytesMax);
     this.#envelope = envelope;
   }
 

@@ -5,7 +5,7 @@ import { columnsOf } from '../../../sources/column-roles.js';
 import { MAPPING, type Mapping, webhookProblemOf } from '../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from '../../../sources/ready/index.js';
 import { firstIssue } from '../../input/event-input.js';
-import { jsonFaultOf } from '../../input/json-syntax-error.js';
+import { checkJsonSyntax } from '../../input/json-syntax-error.js';
 import { readTextFile } from '../../input/text-file.js';
 
 /** Size of a mapping file. Past this limit, the file is refused. */
@@ -29,7 +29,9 @@ export async function loadMapping(nameOrPath: string): Promise<NamedMapping> {
         : `Did you mean '${meant}'?`;
     throw new RingfoldError('INVALID_ARGUMENT', `there is no mapping '${nameOrPath}'. ${advice}`);
   }
-  const result = MAPPING.safeParse(parseJson(await readTextFile(nameOrPath, MAPPING_BYTES_MAX), nameOrPath));
+  const text = await readTextFile(nameOrPath, MAPPING_BYTES_MAX);
+  checkJsonSyntax(text, nameOrPath, MAPPING_DEPTH_MAX);
+  const result = MAPPING.safeParse(JSON.parse(text));
   if (!result.success)
     throw new RingfoldError('INVALID_ARGUMENT', `${nameOrPath}: ${firstIssue(result.error)}`);
   // Require every column that the mapping names. Otherwise a misspelt name would silently drop data.
@@ -48,11 +50,4 @@ export async function loadWebhookMapping(path: string): Promise<Mapping> {
   if (mapping.timeZone !== undefined && timeZone(mapping.timeZone) === undefined)
     throw invalid(`there is no time zone ${mapping.timeZone}`);
   return mapping;
-}
-
-function parseJson(text: string, path: string): unknown {
-  const fault = jsonFaultOf(text, MAPPING_DEPTH_MAX);
-  if (fault === undefined) return JSON.parse(text);
-  const { line, column, reason } = fault;
-  throw new RingfoldError('INVALID_ARGUMENT', `${path} line ${line}, column ${column}: ${reason}`);
 }

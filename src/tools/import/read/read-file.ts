@@ -17,7 +17,6 @@ import { BadLine } from '../../../sources/bad-line.js';
 import { placeholdersIn } from '../../../sources/column-roles.js';
 import { parseRecord } from '../../../sources/json-record.js';
 import { decompressed, isZip, peek } from '../../input/decompressed.js';
-import { LineDecoder } from '../../input/line-decoder.js';
 import { type Line, LineReader } from '../../input/line-reader.js';
 import { checkEncoding, utf8Input } from '../../input/utf8-input.js';
 import { AppendIds } from '../append-ids.js';
@@ -36,7 +35,7 @@ import type { WorkbookOptions } from './workbook/read-workbook.js';
 export interface FileOptions extends WorkbookOptions {
   /** The file's format. It is detected if this is undefined. */
   format?: ImportFormat;
-  /** A name like `windows-1251`. Detected if undefined. */
+  /** A name like `windows-1251`. The default is UTF-8. A byte order mark takes precedence. */
   encoding?: string;
 }
 
@@ -68,19 +67,20 @@ export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGe
 
 async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
   const { input, fileName, encoding } = options;
-  const decoder = new LineDecoder(encoding !== undefined);
   const { beginning, all } = await peek(utf8Input(input, fileName, encoding), BEGINNING_BYTES);
+  // UTF-16 of ASCII letters is also valid UTF-8, so the decoder does not refuse it.
+  if (beginning.subarray(0, 2).includes(0)) {
+    const message = `${fileName} has zero bytes. Save the file as UTF-8, or name its encoding, such as --encoding utf-16le`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
   const sample = cleaned(utf8Text(beginning.subarray(0, BEGINNING_BYTES)));
   const fields = mappedFieldsOf(options);
   const envelope = envelopeOf(sample, fields);
   const format = options.format ?? (envelope === undefined ? guessFormat(fileName, sample) : 'json');
   const lines =
-    format === 'json'
-      ? new JsonElements(all, LINE_BYTES_MAX, decoder, envelope)
-      : new LineReader(all, LINE_BYTES_MAX, decoder);
+    format === 'json' ? new JsonElements(all, LINE_BYTES_MAX, envelope) : new LineReader(all, LINE_BYTES_MAX);
   async function* recorded(): AsyncGenerator<Line[]> {
     for await (const some of lines) {
-      notes.legacyLine = decoder.legacyLine;
       notes.linesRead = some.at(-1)?.number ?? notes.linesRead;
       yield format === 'json' || format === 'jsonl'
         ? some.map((line) => unwrapped(line, fields.customer))

@@ -27,7 +27,7 @@ export function warningsOf({
   isRemovalExpected,
 }: Imported): string[] {
   const { notes, times } = read;
-  const { otherSheets, legacyLine, assumedZone } = notes;
+  const { otherSheets, assumedZone } = notes;
   const { backwards, backwardsCount, future, futureCount } = times;
   const { fates, removedCustomers, revivedCustomers } = written;
   const mended = compared.unsent.firstMended ?? fates.firstMended;
@@ -41,8 +41,6 @@ export function warningsOf({
     ...remarks.map(remarkText),
     otherSheets.length > 0 &&
       `The workbook has ${counted(otherSheets.length, 'other sheet')}, not imported: ${shorten(`"${otherSheets.join('", "')}"`, 200)}.`,
-    legacyLine !== undefined &&
-      `The file is not UTF-8 (line ${legacyLine}) and was read as Windows-1252. If letters are wrong, set --encoding.`,
     notes.nextPageMark &&
       `The file says ${notes.nextPageMark}, so it is only a part of the list. Import the next pages too.`,
     assumedZone !== undefined &&

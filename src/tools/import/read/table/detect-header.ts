@@ -51,9 +51,7 @@ export function layoutOf(
       return { separator, headerLine: lastLineNumber, columns: new Columns(cells, chosen.mapping), chosen };
     }
   }
-  const unreadable = beginning.find(
-    ({ problem, isTooLong }, at) => isTooLong || (at === 0 && problem !== undefined),
-  );
+  const unreadable = beginning.find(({ isTooLong }) => isTooLong);
   if (unreadable !== undefined)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
