@@ -94,7 +94,7 @@ export interface OpenMoment {
 export interface BackupAdmin {
   /**
    * Opens a snapshot of each partition, which together form one moment of the cluster.
-   * @throws INVALID_ARGUMENT (another cluster, a feature level below 7, or a restore in progress), UNAVAILABLE
+   * @throws INVALID_ARGUMENT (another cluster or a restore in progress), UNAVAILABLE
    */
   begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment>;
   /**

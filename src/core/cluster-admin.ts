@@ -25,7 +25,7 @@ export interface MemberView {
   /** How many partitions it leads and holds. `replicas` includes the partitions that it leads. */
   readonly leaders: number;
   readonly replicas: number;
-  /** The highest feature level that its software knows. 0 if the answering node is too old to report it. */
+  /** The highest feature level that its software knows. */
   readonly featureLevelMax: number;
 }
 
@@ -64,7 +64,7 @@ export interface ReplicaStatus {
   readonly lagEntries: number;
   /** Why the replica serves no requests. Empty if it works. */
   readonly problem: string;
-  /** Its approximate size on disk. 0 if the node is too old to report it. */
+  /** Its approximate size on disk. */
   readonly sizeBytes: number;
   /** Requests that it has served since the node started. */
   readonly operations: number;
@@ -79,7 +79,7 @@ export interface ClusterView {
   /** Grows with every change to this node's view. */
   readonly version: number;
   readonly replicationFactor: number;
-  /** The level that all members may use. 0 if the answering node is too old to report it. */
+  /** The level that all members may use. */
   readonly featureLevel: number;
   readonly members: readonly MemberView[];
   readonly partitions: readonly PartitionView[];
@@ -109,33 +109,32 @@ export interface NodeView {
   readonly replicas: readonly ReplicaStatus[];
   /** Replica moves that this node's leaders have under way. */
   readonly movesInProgress: number;
-  /** A summary of its model. Empty if the node is too old to report it. */
+  /** A summary of its model. */
   readonly model: ModelSummary;
   /** Indexes and projections that are being built, or have a problem. */
   readonly derived: readonly DerivedStatus[];
-  /** How far all its indexes and projections are. Absent if the node is too old to report it. */
+  /** How far all its indexes and projections are. */
   readonly builds?: NodeBuilds | undefined;
   /** What its externally reachable data ports lack: `access control`, `TLS`, or both. Absent if nothing. */
   readonly portsLack?: readonly string[];
-  /** Absent if there are none, or the node is too old to report them. */
+  /** Absent if there are none. */
   readonly consumers?: readonly ConsumerProgress[];
-  /** Absent if there are none, or the node is too old to report them. */
+  /** Absent if there are none. */
   readonly retentionHolds?: readonly RetentionHold[];
   /** Absent unless the node keeps its data in PostgreSQL. */
   readonly database?: DatabaseStatus;
-  /** Absent if the node is too old to report it. */
   readonly modelStatus?: ModelStatus;
-  /** Absent if there are none, or the node is too old to report them. */
+  /** Absent if there are none. */
   readonly stalledJobs?: readonly StalledJob[];
-  /** Absent if the node has never heard of a lost webhook, or is too old to report it. */
+  /** Absent if the node has never heard of a lost webhook. */
   readonly webhookLosses?: WebhookLosses;
-  /** Absent if there are none, or if the node is too old to report them. */
+  /** Absent if there are none. */
   readonly unfinishedSales?: UnfinishedSales | undefined;
   /** The same for customers whose consents wait for the check after an append or a removal. Each has one mark. */
   readonly unfinishedConsents?: UnfinishedSales | undefined;
-  /** Absent without TLS, or if the node is too old to report it. */
+  /** Absent without TLS. */
   readonly tls?: TlsStatus;
-  /** Absent if the node is well, or too old to report it. */
+  /** Absent if the node is well. */
   readonly sicknesses?: readonly Sickness[];
   /** Other nodes that this node has seen fail several times in a row. Absent if there are none. */
   readonly unsteadyNodeIds?: readonly string[];
@@ -146,9 +145,8 @@ export interface NodeView {
   readonly rolledBackPartitions?: readonly number[];
   /** Absent unless the node's clock differs from those of the others by five seconds or more. */
   readonly clockOffset?: ClockOffset | undefined;
-  /** The busiest customers of the partitions that the node leads. Absent unless it was asked for, or if the node is too old. */
+  /** The busiest customers of the partitions that the node leads. Absent unless it was asked for. */
   readonly busiest?: { readonly customers: readonly BusyCustomer[] };
-  /** Absent if the node is too old to report it. */
   readonly erasure?: ErasureStatus | undefined;
   /** The size of LevelDB's MANIFEST. Absent unless it is too large, and the node cannot shrink it. */
   readonly overgrownManifestBytes?: number | undefined;
@@ -341,7 +339,7 @@ export interface SnapshotMoment extends MarkedPosition {
 export interface SnapshotPiece {
   /** Set in the first chunk, which holds nothing else. */
   readonly moment?: SnapshotMoment;
-  /** Set beside `moment` if `withSuppressions` is obeyed. A node of an earlier release ignores that option. */
+  /** Set beside `moment` if `withSuppressions` is obeyed. */
   readonly hasSuppressions?: boolean;
   /** An encoded `ExportResponse`, so that a caller can store it without decoding. */
   readonly histories: Uint8Array;
@@ -394,7 +392,7 @@ export interface ClusterAdmin {
   setReplicationFactor(replicationFactor: number, context: CallContext): Promise<void>;
   /**
    * Records a backup as the cluster's last good one.
-   * @throws INVALID_ARGUMENT (another cluster, or one below feature level 7), UNAVAILABLE
+   * @throws INVALID_ARGUMENT (another cluster), UNAVAILABLE
    */
   recordBackup(request: RecordBackupRequest, context: CallContext): Promise<void>;
 }

@@ -4,7 +4,7 @@ export interface ConsumerFilter {
   readonly aggregateTypes: readonly string[];
   /** Empty: all. */
   readonly eventTypes: readonly string[];
-  /** Imported events are left out. From feature level 7 on. */
+  /** Imported events are left out. */
   readonly skipsImported?: boolean;
 }
 

@@ -2,7 +2,7 @@ import type { ConsumerFilter } from './consumer-filter.js';
 import type { CallContext, RecordedEvent, WriteRequest } from './customer-store.js';
 import type { RingfoldError } from './errors.js';
 
-/** A consumer's name and filter. Below feature level 7, all its processes must have the same. */
+/** A consumer's name and filter. */
 export interface ConsumerSettings extends ConsumerFilter {
   readonly name: string;
   /** Belongs to one process, and is not stored. */
@@ -133,10 +133,7 @@ export interface TimerRequest {
   readonly data: Uint8Array;
 }
 
-/**
- * A delay between attempts that stands for "until an operator retries it". Older nodes treat it as a real delay of 95
- * years.
- */
+/** A delay between attempts that stands for "until an operator retries it". */
 export const UNTIL_RETRIED_MS = 3e12;
 
 export interface DeliveryFailed {
@@ -179,7 +176,7 @@ export interface ConsumerView extends ConsumerSettings {
   readonly waitingCount: number;
   readonly parkedCount: number;
   readonly events: readonly TroubledEvent[];
-  /** What the consumer keeps. Absent without `withInventory`, or if a node is too old to count it. */
+  /** What the consumer keeps. Absent without `withInventory`. */
   readonly inventory?: ConsumerInventory;
 }
 
@@ -211,7 +208,6 @@ export interface ChangeConsumerRequest {
  * customers run concurrently. All methods fail with RingfoldError.
  */
 export interface EventConsumers {
-  /** @throws INVALID_ARGUMENT when the filter needs a feature level that the cluster lacks */
   takeEvents(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]>;
   /**
    * Returns one result per delivery, in order: undefined for success, CANCELLED if another process has the delivery by

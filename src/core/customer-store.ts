@@ -127,7 +127,7 @@ export interface AppendRequest extends StreamEvents, RemovalGuarded {
   customerId: string;
   /** 16 bytes; empty: the node makes one. */
   appendId: Uint8Array;
-  /** Marks the events as imported, from feature level 7 on. The mark is not part of the request's digest. */
+  /** Marks the events as imported. The mark is not part of the request's digest. */
   isImported?: boolean;
   /**
    * Expected revisions of the customer's other streams. If one does not hold, the append fails like one with a wrong
@@ -151,7 +151,7 @@ export interface AppendResult {
   lastRevision: number;
   sessionToken: string;
   repeated: boolean;
-  /** The stream had no events before. An older node does not report this. */
+  /** The stream had no events before. */
   beganStream?: boolean;
   /**
    * The number of events that a stage dropped, or undefined. If it dropped all, `firstRevision` is `lastRevision` + 1.
@@ -170,7 +170,7 @@ export interface WriteRequest extends RemovalGuarded {
   streams: readonly StreamEvents[];
   /** Each name at most once. */
   values: readonly ValueChange[];
-  /** Marks the events as imported. A write with several streams or with values keeps the mark from feature level 8 on. */
+  /** Marks the events as imported. */
   isImported?: boolean;
 }
 
@@ -230,7 +230,7 @@ export type Consistency = 'linearizable' | 'session' | 'eventual';
 /** A request whose answer a model folds. The flags matter while nodes have different models, and no codec carries them. */
 export interface FoldedRequest {
   aggregateType: string;
-  /** The answer must have the state version of this node's model. Below feature level 8 it may have the owner's. */
+  /** The answer must have the state version of this node's model. */
   needsOwnModel?: boolean;
   /** This node will mask the answer. If it comes from another model, that model's node masks it instead. */
   isMasked?: boolean;
@@ -295,7 +295,7 @@ export interface ReadRequest {
 
 export interface ReadBatch {
   events: readonly RecordedEvent[];
-  /** The stream's last revision when the read began. Undefined for an empty stream, and from an older node. */
+  /** The stream's last revision when the read began. Undefined for an empty stream. */
   lastRevision: number | undefined;
 }
 
@@ -359,7 +359,7 @@ export interface SubscribedRemoval {
 export interface SubscriptionStep {
   /** Present only on request. They come before the events. */
   removals?: readonly SubscribedRemoval[];
-  /** Removals were requested, and the serving node supports them. An older node does not. */
+  /** Removals were requested. */
   tellsRemovals?: boolean;
   events: readonly SubscribedEvent[];
   checkpoint: string;
@@ -435,7 +435,7 @@ export interface CustomerHistory extends RemovalGuarded {
   earlierStates?: readonly EarlierState[];
   /** Appends whose retries must still be recognized. An export lists them after the customer's events. */
   knownAppends?: readonly KnownAppend[];
-  /** Also store values that were deleted or removed here. From feature level 7 on. */
+  /** Also store values that were deleted or removed here. */
   revivesValues?: boolean;
   /** For `restore`: afterwards, bring each of the customer's sales to one holder. A restored copy may have moved since. */
   settlesSales?: boolean;

@@ -13,11 +13,11 @@ export interface ReadableModel {
   readonly masked?: true;
   /** The aggregates that the caller may read. */
   readonly aggregates: readonly ReadableAggregate[];
-  /** Only with `withOutline`, and not from a node of an earlier release. */
+  /** Only with `withOutline`. */
   readonly outline?: RunningModel;
-  /** Only with `withNames`, and not from a node of an earlier release. */
+  /** Only with `withNames`. */
   readonly names?: ModelNames;
-  /** Only with `withBuilds`, and not from a cluster of an earlier release. Its form may change. */
+  /** Only with `withBuilds`. Its form may change. */
   readonly builds?: ClusterBuilds | undefined;
 }
 

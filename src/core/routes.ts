@@ -1,16 +1,15 @@
 /** The owners of the partitions, as sent to smart clients. */
 export interface RouteUpdate {
-  /** Empty: the node is too old to say. */
   readonly clusterId: string;
   /** The version of the sending node's table. It grows with every change. */
   readonly version: number;
   /** The update replaces everything known before. Otherwise it holds only the changes. */
   readonly isComplete: boolean;
-  /** Set in complete updates. Absent: the node is too old to say. */
+  /** Set in complete updates. */
   readonly featureLevel?: number;
   /** Set in complete updates of `ringfold demo`. */
   readonly isDemo?: boolean;
-  /** The partitions whose owner the sending node does not hear. Absent: the node is too old to say. */
+  /** The partitions whose owner the sending node does not hear. */
   readonly ownerlessCount?: number;
   readonly nodes: readonly RouteNode[];
   readonly partitions: readonly RoutePartition[];

@@ -4,7 +4,7 @@ import { RingfoldError } from '../errors.js';
 export interface RemovalGuarded {
   /**
    * The write fails if its customer was removed after this index of the partition's log. It is not part of the
-   * request's digest. From feature level 8 on.
+   * request's digest.
    */
   notRemovedAfter?: number | undefined;
 }

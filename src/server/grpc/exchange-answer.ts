@@ -25,7 +25,7 @@ export async function buildAnswer(
   if (context.isCancelled) throw callerCancelled();
   const result = handler(request, context);
   const answer = await (call.responseStream ? onlyResponse(call, result as AsyncIterable<unknown>) : result);
-  // Pages have no such limit: older clients request them on this stream, and would not fall back to a separate call.
+  // Pages have limits of their own, and a separate call would run the query again.
   if (call.kind !== 'page' && answerSizeBytes(answer) > ANSWER_BYTES_MAX) throw tooLarge(call);
   return answer;
 }

@@ -168,6 +168,14 @@ describe('an aggregate of a program that starts a node', () => {
     expect(thrownBy(() => adopted.fold({}, recorded({ type: 'emptied', data: {} })))).toMatchObject(refusal);
   });
 
+  it('is refused if that copy is too old', async () => {
+    const cart = { ...customer, type: 'cart', schemaOf: undefined as never };
+    await expect(loadModel([], [cart])).rejects.toMatchObject({
+      code: 'INVALID_MODEL',
+      message: expect.stringContaining("aggregate 'cart': it was defined with an outdated Ringfold package"),
+    });
+  });
+
   it('must be one', async () => {
     await expect(loadModel([], [{ type: 'cart' } as Aggregate])).rejects.toMatchObject({
       code: 'INVALID_MODEL',

@@ -65,7 +65,11 @@ export const READ_BUGS: readonly PlantedBug[] = [
         "if (this.raft.role !== 'leader') return undefined;",
       ),
       // Otherwise few reads would reach a follower's copy.
-      replace('src/service/routing/router.ts', "=== 'none') return owner;", "=== 'none') return undefined;"),
+      replace(
+        'src/service/routing/router.ts',
+        "=== 'none' || !this.#triedWrites",
+        "!== 'none' && !this.#triedWrites",
+      ),
     ],
     caughtBy: ['reads-fresh'],
   },
