@@ -1,3 +1,5 @@
+import { RingfoldError } from './errors.js';
+
 /**
  * Data that older nodes cannot read is written only after the cluster record says that all members know it (`ringfold
  * upgrade`). Level 1 is the first release.
@@ -167,7 +169,18 @@ export const FEATURE_LEVELS = {
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
-export const FEATURE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));
+export const FEATURE_LEVEL = 12;
 
-/** The level of the previous release, and the lowest at which a node runs. */
-export const PREVIOUS_LEVEL = 11;
+/** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */
+export const PREVIOUS_LEVEL = FEATURE_LEVEL - 1;
+
+/** The error of a node that has found a running node below the previous level, and does not start. */
+export function olderNodeRuns(address: string, featureLevel: number): RingfoldError {
+  return new RingfoldError(
+    'INVALID_CONFIGURATION',
+    `the node at ${address} runs an older release at feature level ${featureLevel}, and this release can only run ` +
+      `beside nodes at level ${PREVIOUS_LEVEL}. The cluster is unchanged. To upgrade it, make a backup with the older ` +
+      'release, stop all nodes, and then start them with this one',
+    { details: { address, featureLevel } },
+  );
+}

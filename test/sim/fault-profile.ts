@@ -1,4 +1,4 @@
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { DRIFT_MARGIN } from '../../src/engines/raft/commit/read-leases.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
@@ -145,7 +145,7 @@ export function drawFaultProfile(random: Prng): FaultProfile {
     nodeCount,
     founderCount,
     beginsWhole,
-    featureLevel: isOld ? FEATURE_LEVELS.writeAheadLog - 1 : FEATURE_LEVEL,
+    featureLevel: isOld ? PREVIOUS_LEVEL : FEATURE_LEVEL,
     upgradeAfterMs: isOld && random.chance(0.75) ? random.between(1, 1000) : 0,
     aimedCrashProbability: maybe(random, () => 0.7),
     clientCount: random.between(12, 20),
@@ -203,7 +203,7 @@ const HUNG_SHARE = 0.4;
 /** The share of seeds in which partitions are split. */
 const DIVIDED_SHARE = 0.2;
 
-/** The share of small clusters that begin without a write-ahead log. Each further size would have to be founded. */
+/** The share of small clusters that begin at the previous level. Each further size would have to be founded. */
 const OLD_SHARE = 0.3;
 const OLD_NODES_MAX = 4;
 

@@ -119,11 +119,6 @@ export class RingfoldSimNode implements SimNode {
     const node = await RingfoldNode.open(engine, SHOP, parts, settings);
     this.node = node;
     await node.start({ client: `${ports.nodeId}.sim:1`, control: `${ports.nodeId}.sim:2` });
-    if (this.foundsOldCluster)
-      await raftOf(node).catalog.propose({
-        kind: 'raise_feature_level',
-        featureLevel: this.options.featureLevel,
-      });
   }
 
   async append(append: SimAppend, deadlineMs: number): Promise<SimAppended> {
@@ -367,7 +362,7 @@ export class RingfoldSimNode implements SimNode {
     if (storage.getSync(FOUNDING_KEY) !== undefined) return;
     const { nodeId, clock } = this.ports;
     const batch = storage.batch();
-    // With partitions in the identity, the cluster is founded at the first feature level, and otherwise at the newest.
+    // With partitions in the identity, the cluster is founded at the previous feature level, and otherwise at the newest.
     const partitionCount = this.foundsOldCluster ? this.options.partitions : 0;
     const identity = { clusterId: '', nodeId, partitionCount, foundedAtMs: clock.nowMs() };
     batch.put(FOUNDING_KEY, encodeFounding(identity));

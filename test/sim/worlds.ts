@@ -1,7 +1,7 @@
 // A world changes the faults and clients that a seed drew, so that a rare bug shows within a few seeds.
 // Every export of this file is a world, and `npm run sim -- --world` knows it by its name.
 
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { DISTANT_MS } from './checkers/majority-time.js';
 import {
   ELECTION_TIMEOUT_MS,
@@ -365,11 +365,6 @@ export function removalsInSnapshots(profile: FaultProfile): FaultProfile {
   return manyRemovals(manySnapshots(profile));
 }
 
-/** Clients remove often, and entries are rows, because the cluster never gets the write-ahead log. */
-export function removalsBeforeUpgrade(profile: FaultProfile): FaultProfile {
-  return { ...manyRemovals(profile), featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 0 };
-}
-
 /** Streams keep their latest events, and get many. */
 export function manyCuts(profile: FaultProfile): FaultProfile {
   return {
@@ -512,10 +507,10 @@ export function damagedLogs(profile: FaultProfile): FaultProfile {
   };
 }
 
-/** The cluster begins without a write-ahead log, and is upgraded under the faults that the seed drew. */
+/** The cluster begins at the previous level, and is upgraded under the faults that the seed drew. */
 export function upgrades(profile: FaultProfile): FaultProfile {
   const cluster = { nodeCount: 3, founderCount: 3, beginsWhole: true };
-  return { ...profile, ...cluster, featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 200 };
+  return { ...profile, ...cluster, featureLevel: PREVIOUS_LEVEL, upgradeAfterMs: 200 };
 }
 
 /**

@@ -7,7 +7,7 @@ import type { DataDirectoryLayout } from './layout.js';
 
 /** A power loss during the first start can leave this file and nothing else. */
 const LEFT_BY_A_CRASH = 'ringfold.json.new';
-/** The format of a new directory. `raiseFormat` raises it to the cluster's feature level. */
+/** The format of a new directory. A node raises it to its feature level before it writes, with `raiseFormat`. */
 const DIRECTORY_FORMAT = 1;
 
 /**

@@ -107,7 +107,10 @@ async function open(
       writeDurably(layout.suspectFile, `${JSON.stringify({ reason, lostPath })}\n`);
     const hasRoom = () => hasRoomToReopen(layout.store);
     const freeBytes = () => freeBytesOf(layout.root);
-    const keepOlderSoftwareOut = (featureLevel: number) => raiseFormat(layout, featureLevel);
+    const keepOlderSoftwareOut = (featureLevel: number) =>
+      raiseFormat(layout, featureLevel).catch((thrown: unknown) =>
+        Promise.reject(directoryError(root, thrown)),
+      );
     return guarded(held, {
       storage: await openStore(),
       reopen: () =>

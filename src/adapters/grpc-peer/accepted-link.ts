@@ -145,14 +145,11 @@ export class AcceptedLink {
     }
   };
 
-  private warn({ reason, message, refusal }: LinkFailure): void {
-    const { warnings, onProtocolMismatch } = this.environment;
+  private warn({ reason, message }: LinkFailure): void {
+    const { warnings } = this.environment;
     const host = this.remote.slice(0, this.remote.lastIndexOf(':'));
     const fields = { from: this.remote, reason };
     warnings.warn(`from ${host} ${reason}`, fields, `refused a link from ${this.remote}: ${message}`);
-    if (refusal?.reason === 'protocol' && refusal.theirProtocol !== undefined) {
-      onProtocolMismatch({ message, ours: PROTOCOL, theirs: refusal.theirProtocol });
-    }
   }
 
   /** Sends the reason as the last message, and ends the stream. */

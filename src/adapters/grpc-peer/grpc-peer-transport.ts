@@ -25,7 +25,8 @@ import type {
 import type { Random } from '../../ports/random.js';
 import { AddressLinks } from './address-links.js';
 import { ClusterKeys } from './handshake/cluster-keys.js';
-import type { LinkEnvironment, ProtocolMismatch } from './link-environment.js';
+import type { LinkIdentity } from './handshake/identity.js';
+import type { LinkEnvironment } from './link-environment.js';
 import { PEER_BOUNDS, type PeerBounds } from './link-limits.js';
 import { LinkListener } from './link-listener.js';
 import { PeerLinks } from './peer-links.js';
@@ -35,11 +36,7 @@ import { ThrottledWarnings } from './throttled-warnings.js';
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
-  self: {
-    nodeId: string;
-    /** The current cluster id; empty while the node belongs to no cluster. */
-    clusterId: () => string;
-  };
+  self: Pick<LinkIdentity, 'nodeId' | 'clusterId' | 'admitsPreviousRelease'>;
   /**
    * The cluster's keys, 32 bytes each. The first is used, and all are accepted. Without keys, every caller is trusted.
    */
@@ -50,8 +47,6 @@ export interface GrpcPeerTransportOptions {
   logger: Logger;
   random: Random;
   bounds?: Partial<PeerBounds>;
-  /** Called when another node shares no protocol version with this one. */
-  onProtocolMismatch?: (mismatch: ProtocolMismatch) => void;
 }
 
 /**
@@ -141,11 +136,12 @@ class GrpcPeerTransport implements PeerTransport {
 }
 
 function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
-  const { self, keys, tls, clock, logger, random, onProtocolMismatch } = options;
+  const { self, keys, tls, clock, logger, random } = options;
   return {
     identity: {
       nodeId: self.nodeId,
       clusterId: self.clusterId,
+      admitsPreviousRelease: self.admitsPreviousRelease,
       keys: new ClusterKeys(keys),
       random,
     },
@@ -155,7 +151,6 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     warnings: new ThrottledWarnings(logger, clock),
     tls,
     ...linkCredentials(tls),
-    onProtocolMismatch: onProtocolMismatch ?? (() => {}),
     traffic: { framesSent: 0, framesReceived: 0, framesDropped: 0, sentBytes: 0, receivedBytes: 0 },
   };
 }

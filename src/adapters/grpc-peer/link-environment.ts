@@ -4,7 +4,6 @@ import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { PeerTraffic } from '../../ports/peer-transport.js';
 import type { LinkIdentity } from './handshake/identity.js';
-import type { ProtocolRange } from './handshake/refusal.js';
 import type { PeerBounds } from './link-limits.js';
 import type { ThrottledWarnings } from './throttled-warnings.js';
 
@@ -18,14 +17,5 @@ export interface LinkEnvironment {
   readonly tls?: TlsSource;
   readonly channelCredentials: ChannelCredentials;
   readonly serverCredentials: ServerCredentials;
-  readonly onProtocolMismatch: (mismatch: ProtocolMismatch) => void;
   readonly traffic: PeerTraffic;
-}
-
-/** Two nodes that share no version of the protocol. */
-export interface ProtocolMismatch {
-  /** Names both nodes and their versions. */
-  readonly message: string;
-  readonly ours: ProtocolRange;
-  readonly theirs: ProtocolRange;
 }

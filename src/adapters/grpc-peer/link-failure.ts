@@ -7,16 +7,15 @@ export interface LinkFailure {
   /** The cause as a code for programs: one of the values of `RefusalReason`. */
   readonly reason: string;
   readonly message: string;
-  readonly refusal: HandshakeRefusal | undefined;
 }
 
 /** Classifies an error from reading the other side's data. @throws the error if it is not the other side's fault */
 export function linkFailureOf(thrown: unknown): LinkFailure {
   if (thrown instanceof HandshakeRefusal) {
-    return { reason: thrown.reason, message: thrown.message, refusal: thrown };
+    return { reason: thrown.reason, message: thrown.message };
   }
   if (thrown instanceof LinkViolation || thrown instanceof NotALinkMessage) {
-    return { reason: 'malformed', message: `the other side ${thrown.message}`, refusal: undefined };
+    return { reason: 'malformed', message: `the other side ${thrown.message}` };
   }
   throw thrown;
 }

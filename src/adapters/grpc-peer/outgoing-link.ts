@@ -8,7 +8,6 @@ import { OutgoingCalls } from './calls/outgoing-calls.js';
 import { asIs, PEER_CHANNEL_OPTIONS } from './grpc-options.js';
 import type { Established } from './handshake/identity.js';
 import { OpenerHandshake } from './handshake/opener-handshake.js';
-import { PROTOCOL } from './handshake/refusal.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { linkFailureOf } from './link-failure.js';
 import { LinkReader } from './link-reader.js';
@@ -162,11 +161,7 @@ export class OutgoingLink {
   }
 
   private fail(thrown: unknown): void {
-    const { reason, message, refusal } = linkFailureOf(thrown);
-    if (refusal?.reason === 'protocol' && refusal.theirProtocol !== undefined) {
-      const mismatch = { message, ours: PROTOCOL, theirs: refusal.theirProtocol };
-      this.environment.onProtocolMismatch(mismatch);
-    }
+    const { reason, message } = linkFailureOf(thrown);
     this.finish(message, reason);
   }
 

@@ -10,8 +10,6 @@ export const CLOCK_WARNING_MS = 5000;
 export interface ClockVotes {
   /** How far each clock that was read is ahead of this node's. */
   readonly offsetsMs: readonly number[];
-  /** Voters that answer without a time, as nodes of earlier releases do. */
-  readonly abstainingCount: number;
   /** Voters that have not answered. */
   readonly silentCount: number;
 }
@@ -33,9 +31,9 @@ export interface TimeVerdict {
  * node would go back to its clock whenever a peer restarts.
  */
 export function agreeOnTime(votes: ClockVotes, correctionMs: number): TimeVerdict {
-  const { offsetsMs, abstainingCount, silentCount } = votes;
+  const { offsetsMs, silentCount } = votes;
   const sorted = [0, ...offsetsMs].sort((one, other) => one - other);
-  const quorum = Math.floor((sorted.length + abstainingCount + silentCount) / 2) + 1;
+  const quorum = Math.floor((sorted.length + silentCount) / 2) + 1;
   const hasMajority = sorted.slice(quorum - 1).some((last, at) => last - sorted[at]! <= CLOCK_TOLERANCE_MS);
   const isComplete = silentCount === 0;
   // The median lies within any majority. Of two middle votes, the one that blames this node counts only if none is missing.

@@ -1,4 +1,3 @@
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import type { ClusterRecord, Member } from './cluster-record.js';
 import type { WantedReplicas } from './placement.js';
 
@@ -32,11 +31,8 @@ function voterCount(record: ClusterRecord, members: readonly Member[]): number {
  * voters have their majority in one zone. Partitions of three replicas survive the loss of that zone, so the record
  * must too.
  */
-function areThreeSafer(
-  { featureLevel, replicationFactor }: ClusterRecord,
-  members: readonly Member[],
-): boolean {
-  if (featureLevel < FEATURE_LEVELS.zonesBeforeBalance || replicationFactor !== 3) return false;
+function areThreeSafer({ replicationFactor }: ClusterRecord, members: readonly Member[]): boolean {
+  if (replicationFactor !== 3) return false;
   return (
     hasMajorityInOneZone(spreadOverZones(members, 5)) && !hasMajorityInOneZone(spreadOverZones(members, 3))
   );

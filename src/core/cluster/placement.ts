@@ -1,15 +1,3 @@
-/**
- * A plain hash ring moves the fewest replicas when nodes change, but loads the nodes unevenly. So the placement follows
- * the ring only within a bound on each node's load (`assign-replicas.ts`). Zones outrank that bound
- * (`spread-replicas.ts`).
- *
- * The bound causes extra moves. With at least 24 replicas on each node, adding or removing a node moves at most 1.5
- * times the minimum. With three replicas, that takes 8 partitions for each node. In three zones it takes twice as many.
- * A property test checks both on random clusters of up to 50 nodes.
- *
- * The placement does not remember earlier positions, because they would have to be part of the replicated record.
- */
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
@@ -35,7 +23,7 @@ const LOAD_MAX = 1.25;
 
 /**
  * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree. Ring preference
- * decides within the load bounds. A partition's replicas are spread evenly over zones: from feature level 8 even if that
+ * decides within the load bounds. A partition's replicas are spread evenly over zones: even if that
  * exceeds the bounds, and below it only as far as they allow.
  *
  * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
@@ -62,10 +50,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
     owner,
     ...replicas[partition]!.filter((node) => node !== owner),
   ]);
-  const spread =
-    record.featureLevel < FEATURE_LEVELS.zonesBeforeBalance
-      ? balanced
-      : spreadReplicas({ replicas: balanced, preferences, zones, loadMax });
+  const spread = spreadReplicas({ replicas: balanced, preferences, zones, loadMax });
   const kept = keptPlaces(record, nodes.length);
   return spread.map((held, partition) => {
     const living = held.map((node) => nodes[node]!.nodeId);
@@ -104,15 +89,13 @@ export function oddAtMost(count: number): number {
 
 /**
  * Returns the most partitions that one node should lead. Leaders are spread as evenly as the replicas allow, because
- * with few partitions 25 % above the average is a whole partition. Lower feature levels use `LOAD_MAX`, because older
- * nodes do, and all nodes must agree.
+ * with few partitions 25 % above the average is a whole partition.
  */
 function ownedMax(
-  { featureLevel, partitions }: ClusterRecord,
+  { partitions }: ClusterRecord,
   replicas: readonly (readonly number[])[],
   nodeCount: number,
 ): number {
-  if (featureLevel < FEATURE_LEVELS.partitionSplits) return loadMax(partitions.length, nodeCount);
   const held = new Array<number>(nodeCount).fill(0);
   for (const nodes of replicas) for (const node of nodes) held[node] = held[node]! + 1;
   const replicaCount = replicas[0]?.length ?? 1;

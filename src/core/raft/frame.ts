@@ -43,7 +43,6 @@ export interface HealthReport {
   readonly unheardNodeIds: readonly string[];
   /** The members that it does not vouch for: they are out of its reach, are sick, or send no reports. */
   readonly doubtedNodeIds: readonly string[];
-  /** Earlier releases send none. */
   readonly clock?: ClockReport | undefined;
 }
 

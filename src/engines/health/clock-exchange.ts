@@ -13,8 +13,6 @@ export class ClockExchange {
   readonly #beganAtMs: number;
   #received: { readonly wallMs: number; readonly atMs: number } | undefined;
   #reading: { readonly offsetMs: number; readonly atMs: number } | undefined;
-  /** The voter runs an earlier release, which reports no time. */
-  isAbstaining = false;
   /** The voter lacks a reading of this node's clock, and waits for a report. */
   isAsking = false;
 
@@ -42,10 +40,7 @@ export class ClockExchange {
     };
   }
 
-  /** @param report undefined if the voter's health report has no time */
-  receive(nowMs: number, report: ClockReport | undefined): void {
-    this.isAbstaining = report === undefined;
-    if (report === undefined) return;
+  receive(nowMs: number, report: ClockReport): void {
     this.#received = { wallMs: report.wallMs, atMs: nowMs };
     this.isAsking ||= report.isAsking;
     if (report.echoedWallMs !== 0) this.read(report.echoedWallMs, report.wallMs, nowMs, report.heldMs);

@@ -163,8 +163,7 @@ export class ClusterClock implements ClusterTime {
     return this.#exchangeWith(nodeId).report(wallMs, !this.#hasVoted(nodeId));
   }
 
-  /** @param report undefined if the node has sent a health report without a time */
-  receive(nodeId: string, report: ClockReport | undefined): void {
+  receive(nodeId: string, report: ClockReport): void {
     const wallMs = this.#steadyWallMs();
     this.#exchangeWith(nodeId).receive(wallMs, report);
   }
@@ -195,13 +194,12 @@ export class ClusterClock implements ClusterTime {
   }
 
   #hasVoted(voterId: string): boolean {
-    return this.#offsetMsOf(voterId) !== undefined || this.#exchanges.get(voterId)?.isAbstaining === true;
+    return this.#offsetMsOf(voterId) !== undefined;
   }
 
   #votesOf(voterIds: readonly string[]): ClockVotes {
     const offsetsMs = voterIds.flatMap((voterId) => this.#offsetMsOf(voterId) ?? []);
-    const silentCount = voterIds.filter((voterId) => !this.#hasVoted(voterId)).length;
-    return { offsetsMs, silentCount, abstainingCount: voterIds.length - offsetsMs.length - silentCount };
+    return { offsetsMs, silentCount: voterIds.length - offsetsMs.length };
   }
 
   /** Returns the wall clock, after a step of it has been dealt with. */

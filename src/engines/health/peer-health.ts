@@ -2,10 +2,7 @@ import type { HealthReport } from '../../core/raft/frame.js';
 
 /** A node that reports its health is silent after this many intervals without a frame. */
 const SILENT_INTERVALS = 2.5;
-/**
- * A report is believed for this long. A node without one is silent only after this long: it may have just started, or
- * run an earlier version, which sends frames less often.
- */
+/** A report is believed for this long. A node without one is silent only after this long, because it may have just started. */
 export const UNKNOWN_INTERVALS = 8;
 /** A node's complaint that it does not hear this one counts after this long. After a pause here, it ends sooner. */
 const COMPLAINT_INTERVALS = 1.5;

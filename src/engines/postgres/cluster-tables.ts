@@ -15,8 +15,8 @@ export interface StoredRecord {
 }
 
 export interface NodeProfile extends MemberProfile {
-  /** The node reaches too few peers to take over from one that is cut off. Absent if its release does not watch links. */
-  readonly lacksPeers?: boolean;
+  /** The node reaches too few peers to take over from one that is cut off. */
+  readonly lacksPeers: boolean;
 }
 
 export interface NodeRow {
@@ -112,6 +112,13 @@ export class ClusterTables {
     return rows.length > 0;
   }
 
+  async nodes(): Promise<Pick<NodeRow, 'profile' | 'beat'>[]> {
+    const rows = await this.queries.query<[NodeProfile, number]>(
+      `select profile, beat from ${this.schema}.nodes`,
+    );
+    return rows.map(([profile, beat]) => ({ profile, beat }));
+  }
+
   async register(profile: NodeProfile): Promise<void> {
     await this.queries.query(
       `insert into ${this.schema}.nodes (node_id, profile) values ($1, $2) on conflict do nothing`,
@@ -148,8 +155,7 @@ export class ClusterTables {
   /**
    * Renews a lease in few bytes, for an idle node. Returns `known` with the new beats, or undefined if anything else
    * may have changed. Marks are random, so their sum, weighted by the counts of batches, stands for all rows. It does
-   * not notice a change of `lacksPeers`. A function in the database would need a migration, which released nodes
-   * refuse.
+   * not notice a change of `lacksPeers`.
    */
   async renewIfUnchanged(
     nodeId: string,

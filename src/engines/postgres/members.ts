@@ -150,13 +150,11 @@ export class Members extends PeerCalls implements Peers {
 
   /** Asks the other nodes to read the database now. A node that misses the call polls soon anyway. */
   async nudge(): Promise<void> {
-    await Promise.allSettled(this.otherNodeIds().map((nodeId) => this.nudgeOne(nodeId, NUDGE_MS_MAX)));
-  }
-
-  /** Also tries a node that is out of reach. @throws as `call` */
-  async nudgeOne(nodeId: string, withinMs: number): Promise<void> {
-    const options = { principal: '', deadlineMs: this.clock.monotonicMs() + withinMs };
-    await super.call(nodeId, NUDGE_METHOD, NO_BYTES, options);
+    const options = { principal: '', deadlineMs: this.clock.monotonicMs() + NUDGE_MS_MAX };
+    // Unlike `call`, this also tries a node that is out of reach.
+    await Promise.allSettled(
+      this.otherNodeIds().map((id) => super.call(id, NUDGE_METHOD, NO_BYTES, options)),
+    );
   }
 
   /**

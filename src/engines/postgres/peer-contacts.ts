@@ -68,7 +68,7 @@ export class PeerContacts {
   recordFrame(fromNodeId: string, frame: Uint8Array): void {
     const report = reportOf(frame);
     this.#contacts.get(fromNodeId)?.recordFrame(report);
-    if (report !== undefined) this.#clock.receive(fromNodeId, report.clock);
+    if (report?.clock) this.#clock.receive(fromNodeId, report.clock);
   }
 
   advance(intervals: number): void {
@@ -103,26 +103,13 @@ export class PeerContacts {
     const isDue = text !== this.#sentText || nowMs - this.#sentAtMs >= INTERVAL_MS;
     this.#sentText = text;
     if (isDue) this.#sentAtMs = nowMs;
-    for (const contact of this.#contacts.values()) {
-      const row = this.#members.rowOf(contact.nodeId);
-      if (row !== undefined && row.profile.lacksPeers === undefined) {
-        this.#clock.receive(contact.nodeId, undefined);
-        if (isDue) this.#probe(contact);
-      } else if (isDue || this.#clock.isReportDue(contact.nodeId)) this.#send(contact.nodeId, health);
-    }
+    for (const nodeId of this.#contacts.keys())
+      if (isDue || this.#clock.isReportDue(nodeId)) this.#send(nodeId, health);
   }
 
   #send(nodeId: string, report: HealthReport): void {
     const health = { ...report, clock: this.#clock.reportTo(nodeId) };
     this.#transport.send(nodeId, encodePeerFrame({ messages: [], troubles: [], leaders: [], health }));
-  }
-
-  /** A node of an earlier release sends no frames, so its answer to a call stands in for one. */
-  #probe(contact: Contact): void {
-    this.#members.nudgeOne(contact.nodeId, UNKNOWN_INTERVALS * INTERVAL_MS).then(
-      () => contact.recordFrame(undefined),
-      () => undefined,
-    );
   }
 }
 

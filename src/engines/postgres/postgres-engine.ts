@@ -15,7 +15,7 @@ import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
 import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { PartitionMap } from '../../core/partition-map.js';
 import { markOf } from '../../core/stream/term-marks.js';
 import { assert } from '../../lib/assert.js';
@@ -45,6 +45,7 @@ import { PostgresCatalog } from './postgres-catalog.js';
 import { PostgresOwnership } from './postgres-ownership.js';
 import { PostgresStorage } from './postgres-storage.js';
 import { prepareSchema, quoted, type SchemaLayout } from './schema.js';
+import { raiseStore } from './store-raise.js';
 
 export interface PostgresParts {
   /** The engine owns this database, and closes it. */
@@ -114,10 +115,13 @@ export class PostgresEngine implements Engine<LocalPartitions> {
       const layout = await prepareSchema(database, settings.postgresSchema);
       const tables = new ClusterTables(database, layout);
       const proposed = { mark: markOf(random.uuid()), record: newRecord(random, settings) };
-      const { peerKey, ...stored } = await tables.found(
-        proposed,
-        Buffer.concat([random.uuid(), random.uuid()]),
-      );
+      const proposedKey = Buffer.concat([random.uuid(), random.uuid()]);
+      let found = await tables.found(proposed, proposedKey);
+      while (found.record.featureLevel < PREVIOUS_LEVEL) {
+        await raiseStore(tables, found, parts);
+        found = await tables.found(proposed, proposedKey);
+      }
+      const { peerKey, ...stored } = found;
       checkRecord(stored, stored.record.clusterId);
       return new PostgresEngine(parts, settings, { layout, tables, stored, peerKey });
     } catch (thrown) {

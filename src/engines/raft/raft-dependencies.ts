@@ -70,5 +70,7 @@ export interface NodeSelf {
   readonly nodeId: string;
   /** Returns an empty string until the node belongs to a cluster. */
   readonly clusterId: () => string;
+  /** Whether that node gets a link if it runs older software. */
+  readonly admitsPreviousRelease: (nodeId: string) => boolean;
   readonly zone: string;
 }

@@ -10,6 +10,7 @@
 import type { Founding } from '../../codec/rows.js';
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../core/errors.js';
+import { PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { summaryOf } from '../../core/model/model-summary.js';
 import { assert } from '../../lib/assert.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
@@ -38,6 +39,7 @@ import { RaftCatalog } from './cluster/raft-catalog.js';
 import { RaftOwnership } from './cluster/raft-ownership.js';
 import { RaftPeers } from './cluster/raft-peers.js';
 import { RaftReadiness } from './cluster/raft-readiness.js';
+import { StoreRaise } from './cluster/store-raise.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from './cluster/supported-levels.js';
 import { BackgroundWriter } from './commit/background-writer.js';
 import { GroupCommit } from './commit/group-commit.js';
@@ -90,6 +92,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly reconciler: Reconciler;
   private readonly splitter: PartitionSplitter;
   private readonly member: ClusterMembership;
+  private readonly raise: StoreRaise;
   private readonly watch: MemberHealthMonitor;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
@@ -107,7 +110,12 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const { clock, logger, random } = parts;
     const { nodeId } = identity;
     const cluster = new KnownCluster(identity);
-    const self: NodeSelf = { nodeId, clusterId: () => cluster.clusterId, zone: settings.zone };
+    const self: NodeSelf = {
+      nodeId,
+      clusterId: () => cluster.clusterId,
+      admitsPreviousRelease: (otherNodeId) => cluster.admitsPreviousRelease(otherNodeId),
+      zone: settings.zone,
+    };
     const peers = parts.peers(self);
     const membership = parts.membership(self);
     this.nodeId = nodeId;
@@ -183,10 +191,11 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const ownership = new RaftOwnership({ nodeId, groups, judge, gossip: membership, placement });
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
-    const commands = new PartitionCommands({ clock, groups, proposals, catalog, ownership });
+    const commands = new PartitionCommands({ clock, groups, proposals, ownership });
+    const raise = new StoreRaise({ ...common, proposals });
     // A node with `--previous-model` does not compare models with others, because they differ on purpose in a rollout.
     const model = parts.model.previous === undefined ? summaryOf(parts.model) : [];
-    const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals });
+    const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals, raise });
     const { replaceAfterMs, concurrentMoves, splitSizeBytes } = settings;
     const reconciler = new Reconciler({
       ...common,
@@ -199,6 +208,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.ownership = ownership;
     this.catalog = catalog;
     this.member = member;
+    this.raise = raise;
     this.reconciler = reconciler;
     this.watch = new MemberHealthMonitor({ ...common, groups, ownership, proposals, replaceAfterMs });
     this.readiness = new RaftReadiness({
@@ -241,7 +251,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
 
     // Calls from other nodes.
     this.peers = new RaftPeers({ transport: peers, gossip: membership, cluster, member, groups, judge });
-    this.peers.handle(SOFTWARE_QUESTION, () => softwareAnswer(cluster.featureLevel));
+    this.peers.handle(SOFTWARE_QUESTION, () => softwareAnswer(cluster.agreedLevel));
     this.peers.handle(COPY_QUESTION, (question) => this.splitter.answer(question));
     this.peers.follow(() => reconciler.markChanged());
     const { introductions } = member;
@@ -351,6 +361,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
   async open(partitions: LocalPartitions): Promise<void> {
     this.localPartitions = partitions;
     try {
+      await this.raise.checkMembers();
+      await this.parts.keepOlderSoftwareOut?.(PREVIOUS_LEVEL);
       this.oldCopy.open();
       await this.opening.begin();
       this.oldCopy.tick();
@@ -362,6 +374,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       this.stopping.abort();
       this.opening.close();
       this.groups.close(error);
+      await this.transport.close();
       throw error;
     }
   }
@@ -485,6 +498,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private checkCluster(): void {
     this.member.keepRecordTrue();
     this.member.keepOlderSoftwareOut();
+    this.raise.poll();
     this.watch.poll();
   }
 }

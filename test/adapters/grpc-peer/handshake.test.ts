@@ -23,10 +23,16 @@ interface Said {
   nodeId?: string;
   clusterId?: string;
   keys?: readonly Uint8Array[];
+  admitsPreviousRelease?: (nodeId: string) => boolean;
 }
 
-function identity({ nodeId = 'n1', clusterId = 'c', keys = [KEY] }: Said): LinkIdentity {
-  return { nodeId, clusterId: () => clusterId, keys: new ClusterKeys(keys), random };
+function identity({
+  nodeId = 'n1',
+  clusterId = 'c',
+  keys = [KEY],
+  admitsPreviousRelease,
+}: Said): LinkIdentity {
+  return { nodeId, clusterId: () => clusterId, keys: new ClusterKeys(keys), random, admitsPreviousRelease };
 }
 
 interface Ends {
@@ -169,11 +175,26 @@ describe('a handshake is refused', () => {
       const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }));
       return refusalOf(() => acceptor.receive(encodeHello({ ...hello.hello, protocolMin, protocolMax })));
     };
-    const newer = refused(2, 3);
-    expect(newer.message).toContain('node n1 speaks versions 2 to 3');
-    expect(newer).toMatchObject({ reason: 'protocol', theirProtocol: { min: 2, max: 3 } });
+    const newer = refused(3, 4);
+    expect(newer.message).toContain('node n1 speaks versions 3 to 4');
+    expect(newer.reason).toBe('protocol');
     expect(refused(0, 0).reason).toBe('protocol');
     expect(refused(3, 1).reason).toBe('protocol');
+  });
+
+  test('a node of an older release that is not admitted, whichever side opens the link', () => {
+    const helloOf = (said: Said) =>
+      (decodeLinkMessage(new OpenerHandshake(identity(said), 'n2', true).hello) as { hello: LinkHello })
+        .hello;
+    const acceptor = (admitted: string) =>
+      new AcceptorHandshake(identity({ nodeId: 'n2', admitsPreviousRelease: (id) => id === admitted }));
+    const older = encodeHello({ ...helloOf({}), protocolMax: 1 });
+    expect(acceptor('n1').receive(older).replies).toHaveLength(2);
+    expect(refusalOf(() => acceptor('n3').receive(older)).message).toContain('Stop all nodes of the older');
+    expect(helloOf({ admitsPreviousRelease: (id) => id === 'n2' }).protocolMin).toBe(1);
+    expect(helloOf({ admitsPreviousRelease: () => false }).protocolMin).toBe(2);
+    const strict = { admitsPreviousRelease: () => false };
+    expect(shakeHands(strict, strict).opener?.nodeId).toBe('n2');
   });
 
   test('by the opener too, when the other side does not care whom it wanted', () => {
@@ -195,7 +216,7 @@ describe('a handshake is refused', () => {
     const message = 'x'.repeat(10_000);
     const told = encodeRefusal({ reason: 'brand new', message, protocolMin: 4, protocolMax: 5 });
     const refusal = refusalOf(() => opener.receive(told));
-    expect(refusal).toMatchObject({ reason: 'unknown', theirProtocol: { min: 4, max: 5 } });
+    expect(refusal).toMatchObject({ reason: 'unknown' });
     expect(refusal.message.length).toBeLessThan(1_000);
   });
 });

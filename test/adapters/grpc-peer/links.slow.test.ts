@@ -138,9 +138,7 @@ describe('who does not belong is refused, and both logs say why', () => {
     await expect(wrong.transport.call(N2, numbered(4), UNHURRIED)).rejects.toMatchObject({ details });
   });
 
-  test('a node that speaks another protocol: both sides tell whoever asked to know', async () => {
-    const mismatches: unknown[] = [];
-    optionsOf = { n2: { onProtocolMismatch: (mismatch) => mismatches.push(mismatch) } };
+  test('a node that speaks another protocol is told why it gets no link', async () => {
     const other = await nodes.start('n2');
     const link = rawLink(other.transport.address);
     const hello = {
@@ -153,8 +151,7 @@ describe('who does not belong is refused, and both logs say why', () => {
     link.write(encodeHello({ ...hello, protocolMin: 7, protocolMax: 9, carriesFrames: true }));
     await waitUntil(() => link.isOver, 'the end of the link');
     expect(link.refusal?.reason).toBe('protocol');
-    const message = expect.stringContaining('node n7 speaks versions 7 to 9');
-    expect(mismatches).toEqual([{ message, ours: { min: 1, max: 1 }, theirs: { min: 7, max: 9 } }]);
+    expect(link.refusal?.message).toContain('node n7 speaks versions 7 to 9');
   });
 });
 

@@ -5,15 +5,12 @@ import { agreeOnTime } from '../../../src/core/cluster/agree-on-time.js';
 const DAY = 86_400_000;
 
 /** Each of the others is an offset to this node's clock, silent, or of an earlier release. */
-type Other = number | 'silent' | 'old';
+type Other = number | 'silent';
 
 function verdictOf(others: readonly Other[], correctionMs = 0) {
   const countOf = (kind: Other) => others.filter((other) => other === kind).length;
   const offsetsMs = others.filter((other) => typeof other === 'number');
-  return agreeOnTime(
-    { offsetsMs, silentCount: countOf('silent'), abstainingCount: countOf('old') },
-    correctionMs,
-  );
+  return agreeOnTime({ offsetsMs, silentCount: countOf('silent') }, correctionMs);
 }
 
 it.each<
@@ -33,8 +30,6 @@ it.each<
   ['two against two', [0, DAY, DAY], 0, 0, -DAY, true],
   ['three against two', [0, DAY, DAY, DAY], 0, DAY, -DAY, true],
   ['two of five', [DAY, DAY, 'silent', 'silent'], 0, 0, 0, false],
-  ['an earlier release beside a clock that differs', [DAY, 'old'], 0, 0, -DAY, true],
-  ['only earlier releases', ['old', 'old'], 0, 0, 0, true],
   ['a corrected node that is cut off', ['silent', 'silent'], DAY, DAY, -DAY, false],
   ['a corrected node that one other supports', [DAY], DAY, DAY, -DAY, true],
   ['a corrected node that nobody supports', [2 * DAY, 3 * DAY], DAY, 0, -2 * DAY, true],

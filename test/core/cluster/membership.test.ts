@@ -19,13 +19,11 @@ let answers: Record<string, Promise<Partial<IdentityAnswer>>>;
 let asked: string[];
 let fatal: RingfoldError[];
 let markedLevels: number[];
-let usesEntryLog: boolean;
 let cluster: KnownCluster;
 let membership: ClusterMembership;
 
 beforeEach(() => {
   [featureLevel, others, answers, asked, fatal, markedLevels] = [1, ['a', 'b'], {}, [], [], []];
-  usesEntryLog = false;
   cluster = knownCluster('self', () => ({
     ...recordOf(['self', ...others].map((id) => member(id))),
     featureLevel,
@@ -46,8 +44,7 @@ beforeEach(() => {
   // Gossip hears all members, so that none is searched for.
   const gossip = { ...nobodyKnown, members: () => others.map((nodeId) => ({ nodeId, health: 'alive' })) };
   const writes = { write: async () => undefined };
-  const groupCommit = { useEntryLog: () => (usesEntryLog = true) };
-  const options = { parts, cluster, peers, writes, groupCommit, membership: gossip, model: [] };
+  const options = { parts, cluster, peers, writes, membership: gossip, model: [] };
   membership = new ClusterMembership(options as unknown as ClusterMembershipOptions);
 });
 
@@ -56,24 +53,13 @@ const settle = () => new Promise<void>((resolve) => setImmediate(resolve));
 it('a node keeps older software out once its cluster is upgraded, and tries again when the disk refused', async () => {
   membership.applyRecord(cluster.record!);
   expect(markedLevels).toEqual([]);
-  featureLevel = 2;
+  featureLevel = FEATURE_LEVEL;
+  cluster.learn(cluster.record!);
   membership.applyRecord(cluster.record!);
   await settle();
   for (let poll = 0; poll < 3; poll++) membership.keepOlderSoftwareOut();
-  expect(markedLevels).toEqual([2, 2]);
+  expect(markedLevels).toEqual([FEATURE_LEVEL, FEATURE_LEVEL]);
   expect(fatal).toEqual([]);
-  await settle();
-  expect(usesEntryLog).toBe(false);
-});
-
-it('a node starts its write-ahead log only after older software is kept out', async () => {
-  featureLevel = FEATURE_LEVEL;
-  membership.applyRecord(cluster.record!);
-  await settle();
-  expect(usesEntryLog).toBe(false);
-  membership.keepOlderSoftwareOut();
-  await settle();
-  expect(usesEntryLog).toBe(true);
 });
 
 it('a node whose software is too old for its cluster ends, and says what to do', () => {

@@ -19,7 +19,7 @@ function clusterOf(
     const zone = 'abcdef'[at]!;
     return Array.from({ length: size }, (_, node) => member(`${zone}${node}-${seed}`, { zone }));
   });
-  return { ...recordOf(members, { partitionCount, replicationFactor }), featureLevel: 8 };
+  return recordOf(members, { partitionCount, replicationFactor });
 }
 
 const clusters = fc
@@ -72,20 +72,6 @@ describe('placement over zones of any sizes', () => {
     );
   });
 
-  it('changes no owner at the upgrade, and moves no replica of a partition that is spread already', () => {
-    fc.assert(
-      fc.property(clusters, (record) => {
-        const after = placed(record);
-        placed({ ...record, featureLevel: 7 }).forEach((before, partition) => {
-          expect(after[partition]![0]).toBe(before[0]);
-          if (spreadOf(before).join() === bestSpread(record, before.length).join())
-            expect(after[partition]!.toSorted()).toEqual(before.toSorted());
-        });
-      }),
-      runs,
-    );
-  });
-
   it('loads no node with more than 1.25 times the average of the busiest zone', () => {
     fc.assert(
       fc.property(clusters, (record) => {
@@ -102,14 +88,13 @@ describe('placement over zones of any sizes', () => {
     );
   });
 
-  it('is exactly that of commit 55a4617b below feature level 8', () => {
+  it('is exactly that of the previous release, because all nodes must agree during an upgrade', () => {
     const digest = createHash('sha256');
     for (const sizes of [[4, 4, 2], [3, 1, 1], [2, 1, 1], [8, 1], [5], [6, 3, 2, 1]])
-      for (const replicationFactor of [1, 3, 5])
-        for (const featureLevel of [3, 7]) {
-          const record = { ...clusterOf(sizes, 80, replicationFactor), featureLevel };
-          digest.update(JSON.stringify([placed(record), clusterGroupPlacement(record)]));
-        }
+      for (const replicationFactor of [1, 3, 5]) {
+        const record = clusterOf(sizes, 80, replicationFactor);
+        digest.update(JSON.stringify([placed(record), clusterGroupPlacement(record)]));
+      }
     expect(digest.digest('hex').slice(0, 16)).toBe('34b552dc9acfdcfe');
   });
 });

@@ -238,7 +238,7 @@ describe('owners of few partitions', () => {
     [6, 3, 2],
     [16, 5, 4],
   ])('of %i on %i nodes lead %i at most', (partitionCount, nodeCount, most) => {
-    const record = { ...recordOf(nodesOf(nodeCount), { partitionCount }), featureLevel: 4 };
+    const record = recordOf(nodesOf(nodeCount), { partitionCount });
     const owners = placementOf(record, makeHashringRing).map(([owner]) => owner!);
     const counts = new Map(owners.map((owner) => [owner, owners.filter((one) => one === owner).length]));
     expect(Math.max(...counts.values())).toBeLessThanOrEqual(most);

@@ -31,8 +31,7 @@ export class CutScene {
   #clientErrors = '';
   #haveClientsEnded = false;
 
-  /** @param wrappers by node number, what starts another release in its place */
-  static async start(count: number, wrappers: readonly (readonly string[])[] = []): Promise<CutScene> {
+  static async start(count: number): Promise<CutScene> {
     const places = await NamespaceHosts.open(count + 1);
     const { network } = places;
     const url = await startPostgresOn(network, places.hostOf(count), { user: 'shop', password: 'secret' });
@@ -40,7 +39,7 @@ export class CutScene {
       reach: (address) => places.reach(address),
       place: async (number) => ({
         args: ['--listen', `${network.addressOf(places.hostOf(number))}:7400`],
-        wrapper: [...network.wrapper(places.hostOf(number)), ...(wrappers[number] ?? [])],
+        wrapper: network.wrapper(places.hostOf(number)),
       }),
     };
     const args = ['--postgres', `postgres://shop:secret@${network.addressOf(places.hostOf(count))}/shop`];

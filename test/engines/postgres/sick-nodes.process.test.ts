@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import type { LocalNode } from '../../support/local-cluster.js';
 import { hasNamespaces } from '../../support/network-namespaces.js';
 import { installedPostgres } from '../../support/postgres-server.js';
-import { Release } from '../../support/releases.js';
 import { CutScene } from './cut-scene.js';
 import { until } from './outage-scene.js';
 
@@ -37,16 +36,6 @@ describe.runIf(installedPostgres() && hasNamespaces(true))('on PostgreSQL', { ti
     'one of two nodes steps aside if it loses %s',
     async (fault) => await expectToStepAside(await CutScene.start(2), fault),
   );
-
-  it('nodes of an earlier release take over from a node that loses its peers', async () => {
-    const release = await Release.build('fifth');
-    if (release === undefined) return;
-    const scene = await CutScene.start(3, [release.wrapper]);
-    const owners = await scene.owners();
-    await pause(OBSERVED_MS);
-    expect(await scene.owners()).toEqual(owners);
-    await expectToStepAside(scene, 'its peers', scene.cluster.nodes[2]);
-  });
 
   it.for([2, 3])('owners stay if all links between %i nodes are down', async (count) => {
     const scene = await CutScene.start(count);

@@ -109,6 +109,9 @@ export class ReplicasAlone {
   private readonly logFiles: LogFiles;
   private current: Storage;
 
+  /** Until this is set, entries are rows, as in a store of an early release. */
+  hasEntryLog = false;
+
   static async open(): Promise<ReplicasAlone> {
     const store = new CrashStore({ seed: 1 });
     const logFiles = new MemoryLogFiles();
@@ -287,12 +290,13 @@ export class ReplicasAlone {
 
   private shownStorage(): Storage {
     const storage = () => this.current;
+    const hasEntryLog = () => this.hasEntryLog;
     return {
       get state() {
         return storage().state;
       },
       get entryLog() {
-        return storage().entryLog;
+        return hasEntryLog() ? storage().entryLog : undefined;
       },
       getSync: (key) => {
         const isThisOne = this.unreadableKey !== undefined && Buffer.compare(key, this.unreadableKey) === 0;

@@ -47,7 +47,7 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
     name: 'removed data stays in the log',
     patches: [insertAfter('src/engines/raft/replica/replicated-log.ts', 'dropApplied(): void {', 'return;')],
     caughtBy: ['removed-stays-removed'],
-    world: 'removalsBeforeUpgrade',
+    world: 'manyRemovals',
   },
   {
     name: 'removed data stays in the rows',

@@ -9,7 +9,14 @@ import { shortId } from '../../../core/short-id.js';
 import type { ForeignGreeting } from '../../../ports/peer-transport.js';
 import { checkCluster, checkNodeId, checkNonce } from './checks.js';
 import type { ClusterKey } from './cluster-keys.js';
-import { type Established, type LinkIdentity, mayTalk, nonceFrom, sealPair } from './identity.js';
+import {
+  type Established,
+  type LinkIdentity,
+  mayTalk,
+  nonceFrom,
+  protocolMinFor,
+  sealPair,
+} from './identity.js';
 import { isProofOf, isSigned, proofOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL } from './refusal.js';
 
@@ -73,7 +80,7 @@ export class AcceptorHandshake {
     const own = this.identity.nodeId;
     checkNodeId(nodeId);
     checkNonce(hello.nonce);
-    checkProtocol(hello, own);
+    checkProtocol(hello, own, protocolMinFor(this.identity, nodeId));
     const key = this.keyOf(hello);
     if (nodeId === own) {
       throw new HandshakeRefusal('self', `node ${shortId(own)} reached itself, or another with its id`);
@@ -132,13 +139,13 @@ export class AcceptorHandshake {
   }
 }
 
-function checkProtocol({ nodeId, protocolMin, protocolMax }: LinkHello, own: string): void {
-  if (protocolMin <= PROTOCOL.max && protocolMax >= PROTOCOL.min && protocolMin <= protocolMax) return;
+function checkProtocol({ nodeId, protocolMin, protocolMax }: LinkHello, own: string, ownMin: number): void {
+  if (protocolMin <= PROTOCOL.max && protocolMax >= ownMin && protocolMin <= protocolMax) return;
   throw new HandshakeRefusal(
     'protocol',
     `node ${shortId(nodeId)} speaks versions ${protocolMin} to ${protocolMax} of the protocol between nodes, ` +
-      `node ${shortId(own)} versions ${PROTOCOL.min} to ${PROTOCOL.max}; upgrade the older one`,
-    { min: protocolMin, max: protocolMax },
+      `node ${shortId(own)} versions ${ownMin} to ${PROTOCOL.max}: their releases cannot share this cluster. ` +
+      'Stop all nodes of the older release, and start them with the newer one',
   );
 }
 

@@ -2,12 +2,15 @@ import type { Random } from '../../../ports/random.js';
 import { Seals } from '../packet-authentication.js';
 import type { ClusterKey, ClusterKeys } from './cluster-keys.js';
 import { type Side, sessionSecrets } from './proofs.js';
+import { PROTOCOL } from './refusal.js';
 
 /** How this node introduces itself on a link. */
 export interface LinkIdentity {
   readonly nodeId: string;
   /** Returns this node's cluster id, which is empty until the node belongs to a cluster. */
   readonly clusterId: () => string;
+  /** Whether that node gets a link if it runs older software. By default it does. */
+  readonly admitsPreviousRelease?: ((nodeId: string) => boolean) | undefined;
   readonly keys: ClusterKeys;
   readonly random: Random;
 }
@@ -32,6 +35,11 @@ export function sealPair(own: Side, key: ClusterKey, transcript: Buffer): SealPa
   const secrets = sessionSecrets(key, transcript);
   const other = own === 'opener' ? 'acceptor' : 'opener';
   return { sent: new Seals(secrets[own]), received: new Seals(secrets[other]) };
+}
+
+/** Returns the lowest protocol version that this node speaks with that one. */
+export function protocolMinFor({ admitsPreviousRelease }: LinkIdentity, nodeId: string): number {
+  return admitsPreviousRelease?.(nodeId) === false ? PROTOCOL.max : PROTOCOL.min;
 }
 
 /** Returns a nonce of 32 bytes, of which 244 bits are random. */

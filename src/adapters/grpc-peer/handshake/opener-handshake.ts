@@ -19,7 +19,7 @@ import { shortId } from '../../../core/short-id.js';
 import { assert } from '../../../lib/assert.js';
 import { shorten } from '../../../lib/text/shorten.js';
 import { checkCluster, checkNodeId, checkNonce } from './checks.js';
-import { type Established, type LinkIdentity, nonceFrom, sealPair } from './identity.js';
+import { type Established, type LinkIdentity, nonceFrom, protocolMinFor, sealPair } from './identity.js';
 import { isProofOf, proofOf, signatureOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL, refusalReasonOf } from './refusal.js';
 
@@ -40,6 +40,7 @@ export class OpenerHandshake {
   private readonly expectedNodeId: string;
   private readonly carriesFrames: boolean;
   private readonly ownClusterId: string;
+  private readonly protocolMin: number;
   readonly hello: Buffer;
   private welcome: { readonly content: LinkWelcome; readonly transcript: Buffer } | undefined;
 
@@ -49,9 +50,10 @@ export class OpenerHandshake {
     this.expectedNodeId = expectedNodeId;
     this.carriesFrames = carriesFrames;
     this.ownClusterId = identity.clusterId();
+    this.protocolMin = protocolMinFor(identity, expectedNodeId);
     const key = identity.keys.used;
     const hello = {
-      protocolMin: PROTOCOL.min,
+      protocolMin: this.protocolMin,
       protocolMax: PROTOCOL.max,
       clusterId: this.ownClusterId,
       nodeId: identity.nodeId,
@@ -83,7 +85,7 @@ export class OpenerHandshake {
   private check({ protocol, nodeId, clusterId, nonce }: LinkWelcome): void {
     checkNodeId(nodeId);
     checkNonce(nonce);
-    if (protocol < PROTOCOL.min || protocol > PROTOCOL.max) {
+    if (protocol < this.protocolMin || protocol > PROTOCOL.max) {
       throw new HandshakeRefusal(
         'malformed',
         `node ${shortId(nodeId)} chose version ${protocol} of the protocol`,
@@ -129,14 +131,8 @@ export class OpenerHandshake {
 }
 
 /** Turns the other side's refusal into an error. A refusal is not authenticated, so use it only for reporting. */
-export function receivedRefusal({
-  reason,
-  message,
-  protocolMin,
-  protocolMax,
-}: LinkRefusal): HandshakeRefusal {
-  const text = shorten(message, REFUSAL_MESSAGE_LENGTH_MAX);
-  return new HandshakeRefusal(refusalReasonOf(reason), text, { min: protocolMin, max: protocolMax });
+export function receivedRefusal({ reason, message }: LinkRefusal): HandshakeRefusal {
+  return new HandshakeRefusal(refusalReasonOf(reason), shorten(message, REFUSAL_MESSAGE_LENGTH_MAX));
 }
 
 function unexpected(message: LinkMessage): HandshakeRefusal {

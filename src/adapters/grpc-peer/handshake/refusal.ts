@@ -15,20 +15,17 @@ export interface ProtocolRange {
   readonly max: number;
 }
 
-/** The protocol versions that this software speaks on a link. */
-export const PROTOCOL: ProtocolRange = { min: 1, max: 1 };
+/** The protocol versions that this software speaks on a link. Version 2 only differs in that earlier releases lack it. */
+export const PROTOCOL: ProtocolRange = { min: 1, max: 2 };
 
 /** One of the two sides refuses the link. */
 export class HandshakeRefusal extends Error {
   override readonly name = 'HandshakeRefusal';
   readonly reason: RefusalReason;
-  /** The other side's versions, if they are the reason. */
-  readonly theirProtocol: ProtocolRange | undefined;
 
-  constructor(reason: RefusalReason, message: string, theirProtocol?: ProtocolRange) {
+  constructor(reason: RefusalReason, message: string) {
     super(message);
     this.reason = reason;
-    this.theirProtocol = theirProtocol;
   }
 }
 

@@ -8,28 +8,27 @@
 
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../core/feature-levels.js';
 import { shortId } from '../../../core/short-id.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { ServiceAddresses } from '../../../ports/engine.js';
 import type { Storage } from '../../../ports/storage.js';
-import type { GroupCommit } from '../commit/group-commit.js';
 import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
 import type { ReplicaOpener } from '../replica/replica-opener.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import { type Enrollment, Joining } from './joining.js';
-import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 import { MemberSearch } from './member-search.js';
 import { foundCluster, joinCluster, leaveCluster, nodeRemoved, softwareTooOld } from './node-identity.js';
 import { Introductions, type IntroductionsOptions } from './node-introductions.js';
+import type { StoreRaise } from './store-raise.js';
 
 export interface ClusterMembershipOptions extends IntroductionsOptions {
   parts: RaftParts;
   settings: RaftSettings;
   storage: Storage;
   writes: BackgroundWrites;
-  groupCommit: Pick<GroupCommit, 'useEntryLog'>;
+  raise: Pick<StoreRaise, 'checkNodesAt'>;
   slots: SlotRegistry;
   opening: ReplicaOpener;
   proposals: ClusterProposals;
@@ -50,7 +49,7 @@ export class ClusterMembership implements Enrollment {
   private lastAsked = 0;
   private isRemoved = false;
   /** The feature level that the data directory demands of software that opens it. */
-  private levelOnDisk = FEATURE_LEVEL_MIN;
+  private levelOnDisk = PREVIOUS_LEVEL;
   private isStopped = false;
 
   constructor(options: ClusterMembershipOptions) {
@@ -165,25 +164,16 @@ export class ClusterMembership implements Enrollment {
     proposals.propose({ kind: 'update_member', member: profile }).catch(() => undefined);
   }
 
-  /**
-   * Marks the data directory after an upgrade, even if the node was down during the upgrade. The write-ahead log starts
-   * only then, because older software would ignore it.
-   */
+  /** Marks the data directory after an upgrade, even if the node was down during the upgrade. */
   keepOlderSoftwareOut(): void {
-    const featureLevel = this.options.cluster.record?.featureLevel ?? FEATURE_LEVEL_MIN;
-    if (featureLevel <= this.levelOnDisk) return;
+    const { parts, cluster } = this.options;
     const before = this.levelOnDisk;
-    this.levelOnDisk = featureLevel;
-    const { parts, groupCommit } = this.options;
-    Promise.resolve(parts.keepOlderSoftwareOut?.(featureLevel)).then(
-      () => {
-        if (featureLevel >= FEATURE_LEVELS.writeAheadLog) groupCommit.useEntryLog();
-      },
-      () => {
-        // The disk may be full. The next call retries.
-        this.levelOnDisk = before;
-      },
-    );
+    if (cluster.featureLevel <= before) return;
+    this.levelOnDisk = cluster.featureLevel;
+    parts.keepOlderSoftwareOut?.(cluster.featureLevel).catch(() => {
+      // The disk may be full. The next call retries.
+      this.levelOnDisk = before;
+    });
   }
 
   /**

@@ -5,6 +5,7 @@ import type { GossipMember, Membership } from '../../../ports/membership.js';
 import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import type { Introductions } from './node-introductions.js';
+import type { StoreRaise } from './store-raise.js';
 
 /** The two ways in which a node gets a cluster. Both store the result before they resolve. */
 export interface Enrollment {
@@ -18,6 +19,7 @@ export interface JoiningOptions {
   membership: Membership;
   introductions: Pick<Introductions, 'profile' | 'ask'>;
   proposals: Pick<ClusterProposals, 'proposeAt'>;
+  raise: Pick<StoreRaise, 'checkNodesAt'>;
   enrollment: Enrollment;
 }
 
@@ -59,9 +61,10 @@ export class Joining {
   }
 
   private async attempt(): Promise<boolean> {
-    const { parts, settings, membership, introductions, proposals, enrollment } = this.options;
+    const { parts, settings, membership, introductions, proposals, raise, enrollment } = this.options;
     const members = membership.members().filter(({ health }) => health === 'alive');
     const founded = members.filter(({ clusterId }) => clusterId !== '');
+    await raise.checkNodesAt(founded.map(({ peerAddress }) => peerAddress));
     let failure: RingfoldError | undefined;
     for (const { peerAddress } of founded) {
       // A member that has just joined may not know the leader yet, so try each one.

@@ -3,12 +3,10 @@ import type { ClusterCommandOutcome } from '../../../core/cluster/apply-command.
 import type { ClusterRecord, Member } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { PREVIOUS_LEVEL } from '../../../core/feature-levels.js';
 import { shortId } from '../../../core/short-id.js';
 import type { PartitionLog } from '../../../ports/partition-log.js';
 import { PartitionTable } from '../replica/partition-table.js';
-
-/** The level that every released version supports. It applies until the cluster record is known. */
-export const FEATURE_LEVEL_MIN = 1;
 
 /** This node's replica of the cluster group. */
 export interface ClusterReplica {
@@ -26,7 +24,8 @@ export class KnownCluster {
   /** Changes when the node founds or joins a cluster. */
   identity: Founding;
   replica: ClusterReplica | undefined;
-  private highestLevel = FEATURE_LEVEL_MIN;
+  /** The highest level that the cluster is known to have, or 0. The record can be missing for a while, or lag. */
+  agreedLevel = 0;
 
   constructor(identity: Founding) {
     this.identity = identity;
@@ -43,13 +42,28 @@ export class KnownCluster {
     return this.replica?.record;
   }
 
-  /** The highest level seen so far. A level is never lowered, and the record can be missing for a while. */
+  /** The level at which this node behaves. */
   get featureLevel(): number {
-    return this.highestLevel;
+    return Math.max(this.agreedLevel, PREVIOUS_LEVEL);
+  }
+
+  learnLevel(featureLevel: number): void {
+    this.agreedLevel = Math.max(this.agreedLevel, featureLevel);
+  }
+
+  /**
+   * Whether this node may link to a node whose software is older than its own. At any other level than the previous one,
+   * that node would misread what it receives. A link cannot tell the previous release from earlier ones, so the record does.
+   * @param nodeId empty for a question to whichever node is at an address
+   */
+  admitsPreviousRelease(nodeId: string): boolean {
+    if (nodeId === '' || this.clusterId === '') return true;
+    const featureLevelMax = this.member(nodeId)?.featureLevelMax ?? PREVIOUS_LEVEL;
+    return this.agreedLevel === PREVIOUS_LEVEL && featureLevelMax >= PREVIOUS_LEVEL;
   }
 
   learn({ featureLevel, partitions }: ClusterRecord): void {
-    this.highestLevel = Math.max(this.highestLevel, featureLevel);
+    this.learnLevel(featureLevel);
     if (this.clusterId !== '' && this.identity.partitionCount === 0)
       this.identity = { ...this.identity, partitionCount: partitions.length };
   }

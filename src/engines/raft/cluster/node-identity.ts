@@ -9,7 +9,7 @@ import { decodeApplied, decodeFounding, encodeFounding, type Founding } from '..
 import { applyClusterCommand } from '../../../core/cluster/apply-command.js';
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../core/feature-levels.js';
 import { equalKeyRanges } from '../../../core/key-range.js';
 import type { Position } from '../../../core/raft/types.js';
 import { shortId } from '../../../core/short-id.js';
@@ -31,7 +31,6 @@ import type { ByteRange, RowBatch, Storage } from '../../../ports/storage.js';
 import { CLUSTER_GROUP } from '../group-ids.js';
 import type { RaftParts, RaftSettings } from '../raft-dependencies.js';
 import { refusalToStart } from '../replica/fatal-damage.js';
-import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 
 export interface IdentityOptions {
   storage: Storage;
@@ -180,9 +179,8 @@ export async function foundCluster(
   }
   putReplica(batch, storage, CLUSTER_GROUP, clusterSlot, nodeId);
   const { replicationFactor } = options;
-  // An existing store gets the lowest feature level, so that the software that created it can still read it.
-  const featureLevel =
-    identity !== undefined && identity.partitionCount > 0 ? FEATURE_LEVEL_MIN : FEATURE_LEVEL;
+  // An existing store is only raised to the previous level, like any other.
+  const featureLevel = identity !== undefined && identity.partitionCount > 0 ? PREVIOUS_LEVEL : FEATURE_LEVEL;
   const cluster = { clusterId, nodeId, partitionCount, replicationFactor, zone, featureLevel };
   const record = foundingRecord(cluster, 0);
   batch.put(new SlotKeys(clusterSlot).record(), encodeClusterRecord(record));

@@ -76,9 +76,7 @@ export class Introductions {
     return answer;
   }
 
-  /**
-   * Logs what the other node's model has and this node's lacks. Older versions send an empty model, which logs nothing.
-   */
+  /** Logs what the other node's model has and this node's lacks. */
   private compareModels({ nodeId, model }: IdentityAnswer): void {
     if (this.options.model.length === 0) return;
     const gaps = modelGaps(this.options.model, model);

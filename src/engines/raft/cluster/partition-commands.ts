@@ -1,10 +1,9 @@
 import type { ReplicaMove } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import { shortId } from '../../../core/short-id.js';
 import { type Clock, sleep } from '../../../ports/clock.js';
-import type { Catalog, Ownership } from '../../../ports/engine.js';
+import type { Ownership } from '../../../ports/engine.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 
@@ -12,7 +11,6 @@ export interface PartitionCommandsOptions {
   clock: Clock;
   groups: GroupRuntime;
   proposals: ClusterProposals;
-  catalog: Pick<Catalog, 'requireLevel'>;
   ownership: Pick<Ownership, 'map'>;
 }
 
@@ -30,7 +28,6 @@ export class PartitionCommands {
 
   /** Resolves when the cluster has reserved the split. Without a hash, it splits in the middle. */
   async split(partition: number, asked: number | undefined): Promise<{ child: number; atHash: number }> {
-    await this.options.catalog.requireLevel(FEATURE_LEVELS.partitionSplits, 'split partitions');
     const { start, end } = this.options.ownership.map.ranges[partition] ?? { start: 0, end: 0 };
     const atHash = asked ?? Math.floor((start + end) / 2);
     await this.options.proposals.propose({ kind: 'begin_split', partition, atHash });
@@ -48,7 +45,6 @@ export class PartitionCommands {
   }
 
   async move(move: ReplicaMove): Promise<void> {
-    await this.options.catalog.requireLevel(FEATURE_LEVELS.partitionSplits, 'move partitions by hand');
     await this.options.proposals.propose({ kind: 'move_replica', ...move });
   }
 

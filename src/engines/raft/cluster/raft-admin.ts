@@ -179,7 +179,8 @@ export class RaftAdmin implements EngineAdmin {
 
   async upgrade({ checkOnly }: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
     const { catalog, nodeId: ownNodeId, clock, transport } = this.options;
-    const { featureLevel, members } = catalog.record!;
+    const { featureLevel } = catalog;
+    const { members } = catalog.record!;
     const present = members.filter(({ status }) => status === 'active' || status === 'draining');
     const levels = await supportedLevels(present, { ownNodeId, clock, peers: transport }, context);
     const inTheWay = this.members().flatMap((member) => {

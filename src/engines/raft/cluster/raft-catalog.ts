@@ -86,8 +86,8 @@ export class RaftCatalog implements Catalog {
   }
 
   /**
-   * Waits until this node and all reachable members know the level. A lagging node would silently skip the new
-   * features, such as marking imported events.
+   * Waits until this node and all reachable members know the level. A lagging node would keep the previous level's
+   * behaviour.
    */
   async awaitSpread(level: number): Promise<void> {
     const { clock, cluster } = this.options;
@@ -113,6 +113,6 @@ export class RaftCatalog implements Catalog {
   }
 
   private async levelAt(nodeId: string, deadlineMs: number): Promise<number> {
-    return (await askLevels(nodeId, this.options, { principal: '', deadlineMs })).featureLevel;
+    return (await askLevels({ nodeId }, this.options, { principal: '', deadlineMs })).featureLevel;
   }
 }

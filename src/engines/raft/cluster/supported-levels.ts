@@ -5,8 +5,7 @@ import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { PeerTransport } from '../../../ports/peer-transport.js';
-import { FEATURE_LEVEL_MIN } from './known-cluster.js';
+import type { PeerTarget, PeerTransport } from '../../../ports/peer-transport.js';
 
 /** The call with which nodes ask for each other's feature levels: the operator's `Upgrade`, in its check-only form. */
 export const SOFTWARE_QUESTION = 'Upgrade';
@@ -27,8 +26,8 @@ export interface SoftwareLevelsOptions {
 }
 
 /**
- * Asks each member for the highest feature level that its software supports. The record can be wrong, because level 1
- * software does not report that it has replaced newer software. For a member that does not answer, the record is used.
+ * Asks each member for the highest feature level that its software supports, because a node that has just started has not
+ * updated the record yet. For a member that does not answer, the record is used.
  */
 export async function supportedLevels(
   members: readonly Member[],
@@ -48,7 +47,7 @@ export async function supportedLevels(
  * @throws UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED
  */
 export async function askLevels(
-  nodeId: string,
+  target: PeerTarget,
   { clock, peers }: Pick<SoftwareLevelsOptions, 'clock' | 'peers'>,
   { principal, deadlineMs, signal }: CallContext,
 ): Promise<{ featureLevel: number; featureLevelMax: number }> {
@@ -61,11 +60,11 @@ export async function askLevels(
   });
   const within = { deadlineMs: Math.min(deadlineMs, clock.monotonicMs() + ANSWER_MS_MAX), signal };
   try {
-    return responseDeserialize(await peers.call({ nodeId }, question, within));
+    return responseDeserialize(await peers.call(target, question, within));
   } catch (thrown) {
     if (RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
     // Only level 1 software lacks this call.
-    return { featureLevel: FEATURE_LEVEL_MIN, featureLevelMax: FEATURE_LEVEL_MIN };
+    return { featureLevel: 1, featureLevelMax: 1 };
   }
 }
 
@@ -75,7 +74,7 @@ async function levelOf(
   context: CallContext,
 ): Promise<number> {
   try {
-    return (await askLevels(member.nodeId, options, context)).featureLevelMax;
+    return (await askLevels({ nodeId: member.nodeId }, options, context)).featureLevelMax;
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
     if (error.code === 'CANCELLED') throw error;

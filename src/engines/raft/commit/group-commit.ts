@@ -81,7 +81,6 @@ export class GroupCommit {
   private committedAtMs = Number.NEGATIVE_INFINITY;
   private cancelTimer: Cancel | undefined;
   private isScheduled = false;
-  private wantsEntryLog = false;
   #lookupsSinceBatch = 0;
   private turn: Promise<void> = Promise.resolve();
   private failure: RingfoldError | undefined;
@@ -147,12 +146,6 @@ export class GroupCommit {
     this.#lookupsSinceBatch++;
   }
 
-  /** Starts the store's write-ahead log before the next batch. Older software must be kept out by now. */
-  useEntryLog(): void {
-    this.wantsEntryLog = true;
-    if (this.background !== undefined) this.wake(this.background);
-  }
-
   /** Resumes writing after the store was reopened. */
   resume(): void {
     this.failure = undefined;
@@ -212,7 +205,7 @@ export class GroupCommit {
     try {
       await this.#prepare();
       this.totals.isInFlight = true;
-      if (this.wantsEntryLog && storage.entryLog?.isInUse === false) {
+      if (storage.entryLog?.isInUse === false) {
         // Heartbeats must not be held while the log's files are created.
         frames.flush();
         await storage.entryLog.begin();

@@ -6,7 +6,7 @@
  * itself, because the cluster has no central scheduler. A stall does not end the process, because a single node must
  * survive a pause.
  *
- * - Safety never depends on a report. A node that sends none counts as well, because earlier versions send none.
+ * - Safety never depends on a report. A node that has sent none yet counts as well.
  * - An overloaded node is not sick. Moving its work would overload the next one.
  * - Nodes probe their disks only while one of them is in doubt, so an idle cluster writes nothing.
  * - A node with a sick disk hands over only to a majority of well voters with much faster disks. Its own vote would
@@ -169,7 +169,7 @@ export class HealthJudge {
 
   recordFrame(fromNodeId: string, report: HealthReport | undefined): void {
     this.#peers.get(fromNodeId)?.recordFrame(report);
-    if (report !== undefined) this.clusterClock.receive(fromNodeId, report.clock);
+    if (report?.clock) this.clusterClock.receive(fromNodeId, report.clock);
   }
 
   /** Call it with each tick of the groups, so that a report shares its frame with their heartbeats. */

@@ -1,5 +1,4 @@
 import { decodeSeenDisks, encodeSeenDisks } from '../../../codec/disk-rows.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { type DiskPosition, isLater } from '../../../core/raft/disk-history.js';
 import { SEEN_DISKS_KEY } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
@@ -11,7 +10,7 @@ import { intactRow, KeptRow } from './kept-row.js';
 
 export interface DiskWitnessOptions {
   clock: Clock;
-  cluster: Pick<KnownCluster, 'featureLevel' | 'record' | 'otherNodeIds'>;
+  cluster: Pick<KnownCluster, 'record' | 'otherNodeIds'>;
   storage: Storage;
   writes: BackgroundWrites;
   commits: Pick<CommitTotals, 'count'>;
@@ -64,8 +63,8 @@ export class DiskWitness {
 
   /** Puts what is not stored yet into the next batch. */
   store(): void {
-    const { clock, cluster, commits } = this.#options;
-    if (this.#unstored === 'nothing' || cluster.featureLevel < FEATURE_LEVELS.diskWitnesses) return;
+    const { clock, commits } = this.#options;
+    if (this.#unstored === 'nothing') return;
     this.#unstored = 'nothing';
     this.#storedAtMs = clock.monotonicMs();
     void this.#row.store().then(() => {

@@ -9,7 +9,6 @@
 
 import { decodeOwnDisk, encodeOwnDisk, type OldCopyVerdict } from '../../../codec/disk-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import {
   type DiskPosition,
   EMPTY_HISTORY,
@@ -135,14 +134,13 @@ export class OldCopyGuard implements OldReplicas {
 
   /** Call it for each frame, before its messages are delivered. */
   recordFrame(fromNodeId: string, report: DiskReport | undefined): void {
-    const { cluster, mark } = this.#options;
+    const { mark } = this.#options;
     if (report?.own) this.#recordPosition(fromNodeId, report.own, report.keptGroups);
     if (report?.seen && !hasReached(this.#history, report.seen, this.#batch))
       this.#giveUpReplicas(fromNodeId, report.seen, report.loneGroups);
     this.#checkedNodeIds.add(fromNodeId);
     // A start gets its mark only now, so that a node which crashes before it meets anybody forgets no earlier start.
-    if (openStartOf(this.#history) !== undefined || cluster.featureLevel < FEATURE_LEVELS.diskWitnesses)
-      return;
+    if (openStartOf(this.#history) !== undefined) return;
     this.#history = withNewStart(this.#history, mark);
     void this.#row.store();
   }

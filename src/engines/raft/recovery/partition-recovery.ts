@@ -73,7 +73,7 @@ export class PartitionRecovery {
    * @param isSuspect the whole store is damaged, so this partition may have lost rows without a trace
    * @param mark is stored if the partition is repaired, so that no earlier backup is continued
    */
-  async run(isSuspect: boolean, mark: number | undefined): Promise<RecoveredPartition> {
+  async run(isSuspect: boolean, mark: number): Promise<RecoveredPartition> {
     const { recovery, keys, number: partition } = this;
     const { log } = recovery;
     const before = { problems: log.problems, customers: recovery.customers, events: recovery.events };
@@ -235,7 +235,7 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async repair(checkpoints: CheckpointRecovery, mark: number | undefined): Promise<void> {
+  private async repair(checkpoints: CheckpointRecovery, mark: number): Promise<void> {
     const { recovery, keys } = this;
     await checkpoints.repair();
     // Delete all rows that the node can rebuild. It is not worth finding out which were derived from lost rows.
@@ -257,7 +257,7 @@ export class PartitionRecovery {
     const term = (Math.floor(this.term / INDEXES_SKIPPED) + 1) * INDEXES_SKIPPED;
     const index = indexAfterJump(this.highestIndex);
     recovery.put(keys.applied(), encodeApplied({ index, term }));
-    if (mark !== undefined) recovery.put(keys.mark(index), encodeMark(mark));
+    recovery.put(keys.mark(index), encodeMark(mark));
     await recovery.flush();
   }
 }

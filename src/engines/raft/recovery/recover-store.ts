@@ -18,7 +18,6 @@
 import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
 import { decodeApplied, encodeFounding, type Founding } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-report.js';
 import { shortId } from '../../../core/short-id.js';
 import { markOf } from '../../../core/stream/term-marks.js';
@@ -70,7 +69,6 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   const isSuspect = log.problems > 0;
   if (founding !== undefined) await checkRaftRows(recovery, layout, role);
   const restore = await finishedRestoreOf(recovery, layout);
-  const hasRowBackups = (layout.record?.featureLevel ?? FEATURE_LEVEL) >= FEATURE_LEVELS.rowBackups;
   const partitions: RecoveredPartition[] = [];
   for (const replica of layout.replicas) {
     const { group, place } = replica;
@@ -81,7 +79,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
     const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
     const restored = isUnfinished ? 'partly' : restoredAtIndex > 0 ? 'wholly' : undefined;
     const partition = new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored);
-    partitions.push(await partition.run(isUnsure, hasRowBackups ? markOf(options.random.uuid()) : undefined));
+    partitions.push(await partition.run(isUnsure, markOf(options.random.uuid())));
   }
   if (Object.keys(log.lost).length > 0)
     for (const { group, slot } of layout.replicas)

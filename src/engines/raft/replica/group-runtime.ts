@@ -1,5 +1,4 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { LeaderUpdate, PeerFrame } from '../../../core/raft/frame.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
@@ -87,7 +86,7 @@ export class GroupRuntime {
       roundTimeoutMs: READ_ROUND_TIMEOUT_MS,
       waitMaxMs: READ_WAIT_MAX_MS,
       firstRound: seed,
-      promise: () => (this.usesLeases ? this.timing.promise : undefined),
+      promise: () => (options.confirmEveryRead ? undefined : this.timing.promise),
     });
     const replicas = new Replicas({ ...options, open, rounds: this.rounds, timing: this.timing });
     this.replicas = replicas;
@@ -165,11 +164,6 @@ export class GroupRuntime {
   close(error: RingfoldError): void {
     this.rounds.close(error);
     this.replicas.close(error);
-  }
-
-  private get usesLeases(): boolean {
-    const { confirmEveryRead, cluster } = this.options;
-    return !confirmEveryRead && cluster.featureLevel >= FEATURE_LEVELS.readLeases;
   }
 
   private handleChange(group: number): void {

@@ -1,5 +1,4 @@
 import type { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { Message } from '../../../core/raft/types.js';
 import { markOf } from '../../../core/stream/term-marks.js';
 import type { Logger } from '../../../ports/logger.js';
@@ -71,10 +70,9 @@ export class LogHost {
     return this.options.cluster.notOwner(group);
   }
 
-  /** Returns the term mark for a new term, or undefined while other members may not support marks. */
-  newMark(): number | undefined {
-    const { cluster, random } = this.options;
-    return cluster.featureLevel >= FEATURE_LEVELS.historyMarks ? markOf(random.uuid()) : undefined;
+  /** Returns the term mark for a new term. */
+  newMark(): number {
+    return markOf(this.options.random.uuid());
   }
 
   follow(listener: (group: number) => void): void {

@@ -1,6 +1,5 @@
 import { decodePeerFrame } from '../../../codec/peer-frame.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { GroupMessage, PeerFrame } from '../../../core/raft/frame.js';
 import type { Message } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
@@ -65,9 +64,8 @@ export class ReplicaMessages {
    * only be an old copy from before the group moved here. Obeying it would discard the only rows with the later writes.
    */
   private leadsAlone(group: number): boolean {
-    const { replicas, cluster, oldReplicas } = this.options;
-    if (!replicas.get(group)?.activeLog?.isOnlyVoter) return false;
-    return cluster.featureLevel >= FEATURE_LEVELS.diskWitnesses && !oldReplicas.isKept(group);
+    const { replicas, oldReplicas } = this.options;
+    return replicas.get(group)?.activeLog?.isOnlyVoter === true && !oldReplicas.isKept(group);
   }
 
   private recordQuarantined(group: number, nodeId: string, replicaId: number): void {

@@ -12,8 +12,8 @@ const PAGE_ROWS = 256;
 /**
  * A replica's entries on disk. They go to the write-ahead log, which keeps each one until it is applied.
  *
- * Until the cluster's feature level allows that log, entries are rows. Rows that exist when the log begins precede its
- * entries, and are deleted as soon as they are applied.
+ * A store in memory has no such log, so its entries are rows. An old or recovered store can have such rows too. They
+ * precede the log's entries, and are deleted as soon as they are applied.
  */
 export class StoredEntries {
   private readonly storage: Storage;

@@ -1,6 +1,5 @@
 import type { ClusterRecord, Member } from '../../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import { LIMITS } from '../../../core/limits.js';
@@ -81,7 +80,6 @@ export class AutomaticSplits {
     if (splitSizeBytes === 0 || record === undefined || !groups.leads(groupOf(number))) return false;
     const isNeeded = isWidestOfTooFew(record, number);
     if (sizeBytes <= splitSizeBytes && !isNeeded) return false;
-    if (record.featureLevel < FEATURE_LEVELS.partitionSplits) return false;
     if (record.partitions.length >= LIMITS.partitionCountMax || record.splits.length > 0) return false;
     if (!this.isSettled(record)) return false;
     if (isNeeded) return true;

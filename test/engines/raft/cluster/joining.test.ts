@@ -46,6 +46,7 @@ class Joiner {
       settings: { join: seeds, bootstrap: isBootstrapping },
       membership: { ...nobodyKnown, members: () => this.others.map(gossiped) },
       proposals: { proposeAt: async (target) => ({ clusterId: this.at(target).clusterId ?? '', index: 1 }) },
+      raise: { checkNodesAt: async () => undefined },
       introductions: {
         profile: member('m'),
         ask: async (target) => {

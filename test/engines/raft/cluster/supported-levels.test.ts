@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { decodePeerRequest } from '../../../../src/codec/peer-request.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../../src/core/feature-levels.js';
-import { FEATURE_LEVEL_MIN } from '../../../../src/engines/raft/cluster/known-cluster.js';
 import {
   SOFTWARE_QUESTION,
   softwareAnswer,
@@ -32,7 +31,7 @@ it.each([1, 2])(
     expect(Object.fromEntries(await supportedLevels(members, options, ANYBODY))).toEqual({
       self: FEATURE_LEVEL,
       new: FEATURE_LEVEL,
-      old: FEATURE_LEVEL_MIN,
+      old: 1,
       away: featureLevelMax,
     });
   },

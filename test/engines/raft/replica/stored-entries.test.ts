@@ -134,7 +134,7 @@ describe('a replica on a node that starts its write-ahead log', () => {
     const { slot, log } = await node.make(LEARNER);
     await node.append(LEARNER, 5);
     const rowsBefore = await node.rowsIn(slot);
-    node.loop.useEntryLog();
+    node.hasEntryLog = true;
     await node.writes.write(() => undefined);
     node.replicas.tick();
     await node.writes.write(() => undefined);
@@ -143,7 +143,7 @@ describe('a replica on a node that starts its write-ahead log', () => {
 
   it('leaves no entry in the log when it is removed', async () => {
     const node = await ReplicasAlone.open();
-    node.loop.useEntryLog();
+    node.hasEntryLog = true;
     const { slot } = await node.make(LEARNER);
     const entries = [{ kind: 'empty' as const, index: 1, term: 1 }];
     node.hear(LEARNER, { kind: 'append_request', previous: { index: 0, term: 0 }, entries, commit: 0 });

@@ -84,7 +84,6 @@ it.each<[string, Overrides]>([
   ['a replica is on its way', replicasOn({ a: 'voter', c: 'learner' })],
   ['a replica is missing', replicasOn({ a: 'voter' })],
   ['that is turned off', { splitSizeBytes: 0 }],
-  ['the cluster is not upgraded', recordWith({ featureLevel: 3 })],
   ['another one is being split', recordWith({ splits: [{}] })],
   ['there are as many as there may be', recordWith({ partitions: Array(LIMITS.partitionCountMax).fill({}) })],
 ])('no partition is split while %s', async (_, more) => {
