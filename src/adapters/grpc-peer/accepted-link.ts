@@ -77,7 +77,7 @@ export class AcceptedLink {
 
   /** Ends the link, and cancels its calls in progress. Idempotent. */
   close(reason: string): void {
-    this.endWith({ reason: 'closing', message: reason, refusal: undefined });
+    this.endWith({ reason: 'closing', message: reason });
   }
 
   private receive(bytes: Buffer): void {

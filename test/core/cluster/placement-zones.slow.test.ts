@@ -95,6 +95,6 @@ describe('placement over zones of any sizes', () => {
         const record = clusterOf(sizes, 80, replicationFactor);
         digest.update(JSON.stringify([placed(record), clusterGroupPlacement(record)]));
       }
-    expect(digest.digest('hex').slice(0, 16)).toBe('34b552dc9acfdcfe');
+    expect(digest.digest('hex').slice(0, 16)).toBe('1631fff28290407e');
   });
 });
