@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { CheckedStorage } from '../adapters/checked-storage.js';
 import { directoryError, missingStore } from '../adapters/data-directory/directory-error.js';
 import { lockDirectory } from '../adapters/data-directory/directory-lock.js';
-import { readOrUndefined, requireIdentity } from '../adapters/data-directory/identity-file.js';
+import { raiseFormat, readOrUndefined, requireIdentity } from '../adapters/data-directory/identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from '../adapters/data-directory/layout.js';
 import {
   exists,
@@ -25,6 +25,7 @@ import { sha256Digest } from '../adapters/sha256-digest.js';
 import { systemClock } from '../adapters/system-clock.js';
 import { systemRandom } from '../adapters/system-random.js';
 import { RingfoldError } from '../core/errors.js';
+import { PREVIOUS_LEVEL } from '../core/feature-levels.js';
 import type { RecoverOptions, RecoveryReport } from '../core/recovery-report.js';
 import { recoverStore } from '../engines/raft/recovery/recover-store.js';
 import { RecoveryFindings } from '../engines/raft/recovery/recovery-findings.js';
@@ -157,6 +158,8 @@ class DirectoryRecovery {
   private async accept(report: RecoveryReport): Promise<RecoveryReport> {
     await this.salvage.finish();
     await this.verifyCopy();
+    // The copy has rows that older releases do not know.
+    await raiseFormat(this.layout, PREVIOUS_LEVEL);
     this.isTakingOver = true;
     const damagedStore = await replaceStore(this.layout, this.startedAtMs);
     this.log.note(damagedStore, 'the damaged store is kept here; delete it when you are sure not to need it');
