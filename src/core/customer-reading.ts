@@ -21,8 +21,6 @@ export interface WantedStream {
   readonly withState?: boolean;
   /** Asks for the latest events, back to this revision at most. */
   readonly eventsFrom?: number;
-  /** The head in an earlier reading. It is not sent to other nodes. */
-  readonly known?: Head | undefined;
 }
 
 export interface WantedCustomer {
@@ -49,15 +47,11 @@ export interface CustomerReading {
   readonly contents: readonly StreamContent[];
 }
 
-export interface CustomerReader {
-  /**
-   * If true, a reading has the heads of all the customer's streams. If false, it covers only one stream, so ask for one
-   * at a time.
-   */
-  readonly readsAllStreams: boolean;
-  /** Reads a customer linearizably. Calls in the same turn of the event loop are sent to each owner together. */
-  read(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading>;
-}
+/** Reads a customer linearizably. Calls in the same turn of the event loop are sent to each owner together. */
+export type ReadCustomer = (
+  wanted: WantedCustomer,
+  context: CallContext,
+) => CustomerReading | Promise<CustomerReading>;
 
 export function hasEvents(head: Head | undefined): head is Head {
   return head !== undefined && head.lastRevision >= head.firstRevision;

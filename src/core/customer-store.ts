@@ -271,11 +271,6 @@ export type GetResult =
       stateVersion: number;
       recordedAtMs: number;
       sessionToken: string;
-      /**
-       * A node other than the owner has folded the state, and has ignored `notModifiedSince`. This flag is never
-       * encoded.
-       */
-      isRefolded?: boolean;
     };
 
 export interface ReadRequest {

@@ -2,14 +2,13 @@ import type { Coverage, FindPage, FindRequest } from '../core/customer-queries.j
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
-import { isBuiltInViewVersion, isInUse } from '../core/model/built-in-versions.js';
+import { isBuiltInViewVersion } from '../core/model/built-in-versions.js';
 import type { Model } from '../core/model/model.js';
 import { isModelFault } from '../core/model/model-fault.js';
 import type { Identifier } from '../core/shop/people.js';
 import { paymentKeys } from '../core/shop/sales/payment-references.js';
 import type { Report } from '../core/shop/sales/report.js';
 import { type SearchKeys, searchKeysOf } from '../core/shop/sales/search-keys.js';
-import type { Catalog } from '../ports/engine.js';
 import type { FeatureCalls } from './reserved-streams.js';
 
 /** @limit shop Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
@@ -18,7 +17,6 @@ const HOLDERS_PER_KEY_MAX = 32;
 interface SearchParts {
   readonly calls: Pick<FeatureCalls, 'find' | 'findReachable'>;
   readonly model: Model;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
 
 export interface HolderSearch {
@@ -137,9 +135,6 @@ export function isUnreachable(thrown: unknown): thrown is RingfoldError {
  * Whether the built-in index of this name is in use. A custom index of the same name is ignored, because it may have
  * any keys.
  */
-function hasBuiltInIndex({ model, catalog }: SearchParts, name: string): boolean {
-  return model.indexes.some(
-    (index) =>
-      index.name === name && isBuiltInViewVersion(index.version) && isInUse(index, catalog.featureLevel),
-  );
+function hasBuiltInIndex({ model }: SearchParts, name: string): boolean {
+  return model.indexes.some((index) => index.name === name && isBuiltInViewVersion(index.version));
 }

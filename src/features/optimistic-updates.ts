@@ -90,7 +90,7 @@ export class Updates {
     change: Change,
     context: CallContext,
   ): Promise<WriteResult | undefined> {
-    const { appendId = NO_BYTES, notRemovedAfter, isImported, onStreamBegun } = change;
+    const { appendId = NO_BYTES, notRemovedAfter, isImported } = change;
     const streams = change.streams.map(({ aggregateType, events, expected }) => {
       assert(
         revisions.has(aggregateType) === (expected === undefined),
@@ -103,9 +103,6 @@ export class Updates {
       };
     });
     const request = { customerId, appendId, streams, values: [], notRemovedAfter, isImported };
-    const written = await this.#readings.calls.write(request, context).catch(unlessConflict);
-    for (const [at, { aggregateType }] of streams.entries())
-      if (written?.streams[at]?.beganStream && !written.repeated) onStreamBegun?.(customerId, aggregateType);
-    return written;
+    return await this.#readings.calls.write(request, context).catch(unlessConflict);
   }
 }

@@ -1,7 +1,9 @@
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext } from '../core/customer-store.js';
+import { hasBuiltInFields } from '../core/model/built-in-versions.js';
 import { foldedEvent } from '../core/model/folded-event.js';
 import type { Model } from '../core/model/model.js';
+import { writingModel } from '../core/model/rollout.js';
 import type { CustomerState } from '../core/shop/customer-state.js';
 import { builtInPart, isExtensionFailure } from '../core/shop/fold-built-in-fields.js';
 import { parseJsonBytes } from '../lib/binary/bytes.js';
@@ -10,6 +12,11 @@ import { type FeatureCalls, LINEARIZABLE } from './reserved-streams.js';
 export interface CustomerParts {
   readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
   readonly model: Model;
+}
+
+/** Whether new events go to the built-in `customer`, or to an extension of it. */
+export function writesBuiltInCustomer(model: Model): boolean {
+  return writingModel(model).aggregates.some((one) => one.type === CUSTOMER && hasBuiltInFields(one));
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { Calls } from '../api/calls.js';
 import { SHOP_CALLS, type ShopCallName } from '../api/shop-calls.js';
 import type { ModelStatus, NodeView } from '../core/cluster-admin.js';
-import type { CustomerReader } from '../core/customer-reading.js';
+import type { ReadCustomer } from '../core/customer-reading.js';
 import { RingfoldError } from '../core/errors.js';
 import { createModel, type Model } from '../core/model/model.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
@@ -54,7 +54,7 @@ export interface FeatureHost {
   readonly local: LocalPartitions;
   readonly store: Calls;
   readonly ownCalls: Calls & Pick<KeyQueries, 'findReachable'>;
-  readonly readCustomer: CustomerReader['read'];
+  readonly readCustomer: ReadCustomer;
 }
 
 export interface FeatureParts {

@@ -11,7 +11,7 @@ import { PEER_CALLS } from '../api/peer-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
-import type { CustomerReader } from '../core/customer-reading.js';
+import type { ReadCustomer } from '../core/customer-reading.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
@@ -125,7 +125,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   /** As `store`, for features: these calls may also change reserved aggregates and hidden customers. */
   readonly ownCalls: FeatureHost['ownCalls'];
   /** Reads a customer at its owner. */
-  readonly readCustomer: CustomerReader['read'];
+  readonly readCustomer: ReadCustomer;
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;

@@ -305,7 +305,6 @@ async function startServers(
         sales,
         admission,
         keys,
-        catalog: engine.catalog,
         digest: sha256Digest,
       };
       tracking = await startTrackingServer({

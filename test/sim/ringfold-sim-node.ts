@@ -182,7 +182,7 @@ export class RingfoldSimNode implements SimNode {
   }
 
   async track({ key, body }: SimTracking): Promise<SimTracked> {
-    const { store, engine, features } = this.opened();
+    const { store, features } = this.opened();
     const { people, sales, admission, writeKeys: keys } = features;
     const { clock } = this.ports;
     this.tracker ??= new Tracker({
@@ -190,7 +190,6 @@ export class RingfoldSimNode implements SimNode {
       people,
       sales,
       admission,
-      catalog: engine.catalog,
       keys,
       clock,
       digest: sha256Digest,

@@ -8,7 +8,7 @@ import type { ShopNode } from '../../src/service/shop/shop.js';
 
 /** A tracker on a node, without its HTTP port. If `parts` has a store, orders go through it too. */
 export function trackerOn(node: ShopNode, parts: Partial<TrackerParts> = {}): Tracker {
-  const { store, engine } = node;
+  const { store } = node;
   const { people, writeKeys: keys } = node.features;
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
   const all = {
@@ -17,7 +17,6 @@ export function trackerOn(node: ShopNode, parts: Partial<TrackerParts> = {}): Tr
     keys,
     metrics,
     admission: node.features.admission,
-    catalog: engine.catalog,
     clock: people.services.clock,
     digest: sha256Digest,
     ...parts,

@@ -80,15 +80,6 @@ export interface StateOwner {
 export interface AggregateHooks {
   /** For an extension: folds only the built-in fields, which stay usable if the extension's folds fail. */
   readonly builtInPart?: Aggregate;
-  /**
-   * Returns the feature level that an event needs, and what for. It may leave out a level that the cluster has.
-   * @param data JSON that may be invalid
-   */
-  readonly neededLevel?: (
-    type: string,
-    data: Uint8Array,
-    clusterLevel: number,
-  ) => { readonly level: number; readonly purpose: string } | undefined;
   readonly corrections: CorrectionHooks;
 }
 

@@ -9,11 +9,8 @@ const NAME_ENDINGS = {
   milliseconds: / ms$/,
 };
 
-/**
- * How a field's values are compared. `literal` compares them as they are, and applies to every field until the cluster
- * has the feature level `meanings`.
- */
-export type FieldKind = keyof typeof NAME_ENDINGS | 'plain' | 'literal';
+/** How a field's values are compared. */
+export type FieldKind = keyof typeof NAME_ENDINGS | 'plain';
 
 export function fieldKindOf(path: ValuePath): FieldKind {
   const words = ` ${path.at(-1) ?? ''}`.replace(/(?<=[a-z\d])(?=[A-Z])|[_$-]/g, ' ').toLowerCase();

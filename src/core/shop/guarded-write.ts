@@ -5,7 +5,6 @@
  */
 
 import type { WantedCustomer } from '../customer-reading.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { type Budgeted, untilDecided } from '../retry-budget.js';
 import { NEVER_REMOVED, type RemovalGuarded, removalPositionOf } from '../stream/removal-guard.js';
 
@@ -19,20 +18,14 @@ export interface Recipient extends RemovalGuarded {
   readonly aloneAt?: number | undefined;
   /** Returns what a reading of the customer's person will probably ask for. A wrong guess costs only time. */
   readonly likelyReads?: (() => readonly WantedCustomer[]) | undefined;
-  /** Set if the cluster has no guards. The writer calls it for each stream that it has begun. */
-  readonly onStreamBegun?: ((customerId: string, aggregateType: string) => void) | undefined;
 }
 
 /** The guards for the writes of one attempt. */
 export interface RemovalGuards {
-  /** Returns `notRemovedAfter` for a write, or undefined if the cluster has no guards yet. */
-  of(customerId: string): number | undefined;
+  /** Returns `notRemovedAfter` for a write. */
+  of(customerId: string): number;
   /** Returns whether a write has failed because of its guard. The next attempt's guard then ignores that removal. */
   record(customerId: string, failure: unknown): boolean;
-}
-
-export function hasGuards({ featureLevel }: { readonly featureLevel: number }): boolean {
-  return featureLevel >= FEATURE_LEVELS.removalGuards;
 }
 
 /**
@@ -42,7 +35,6 @@ export function hasGuards({ featureLevel }: { readonly featureLevel: number }): 
  * @throws as `untilDecided`
  */
 export function writeGuarded<Result>(
-  isSupported: boolean,
   context: Budgeted,
   attempt: (guards: RemovalGuards) => Promise<Result | undefined>,
 ): Promise<Result> {
@@ -54,6 +46,6 @@ export function writeGuarded<Result>(
   };
   return untilDecided('the customer', context, () => {
     const earlier = new Map(positions);
-    return attempt({ of: (id) => (isSupported ? (earlier.get(id) ?? NEVER_REMOVED) : undefined), record });
+    return attempt({ of: (id) => earlier.get(id) ?? NEVER_REMOVED, record });
   });
 }

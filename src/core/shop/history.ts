@@ -3,8 +3,6 @@
  * segments record backfills, and nobody is mailed (docs/reference/segments.md#loading-history).
  */
 import type { CallContext } from '../customer-store.js';
-import { invalidArgument } from '../errors.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 
 /** Vendors retry a webhook for up to three days, so younger facts may only be late. */
 const NEWS_AGE_MS_MAX = 7 * 86_400_000;
@@ -14,14 +12,6 @@ export const OLD_FACT = {
   message:
     'This happened over a week ago, but segments treat it as new, which may send mail. Load old data with `ringfold import`, with "history": true in a report, or with a write key that has --history.',
 } as const;
-
-/** @throws INVALID_ARGUMENT while an older node could store history as news */
-export function checkCanMarkHistory(featureLevel: number): void {
-  if (featureLevel < FEATURE_LEVELS.declaredHistory)
-    throw invalidArgument(
-      'this cluster cannot mark history yet: run `ringfold upgrade` once all its nodes have the new software',
-    );
-}
 
 /** Returns the request, marked as imported if its call brings history. */
 export function markedIfHistory<Request extends { isImported?: boolean }>(

@@ -105,7 +105,7 @@ export const TRACKING_REJECTION_REASONS = [
   'no-identity',
   // It needs an order or a payment that is not stored, and cannot wait for it any longer.
   'unknown-order',
-  // A schema, stage, rule or limit refuses it, or the model or the feature level lacks its event. A webhook also gets
+  // A schema, stage, rule or limit refuses it, or the model lacks its event. A webhook also gets
   // this if retention has truncated the customer's orders.
   'refused-by-model',
   // An alias would exceed a limit or undo an unlink, or names a blocked or removed customer.

@@ -9,13 +9,10 @@
 import type { Calls, Composite } from '../../api/calls.js';
 import type { AccessReport, CustomerRequest } from '../../core/access-report.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { counted } from '../../lib/text/printable.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Catalog } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { isByBrowser } from '../identity/link-evidence.js';
 import type { Readings } from '../reading/readings.js';
@@ -27,7 +24,6 @@ import { RecordsReader } from './person-records.js';
 interface AccessReportParts {
   readonly readings: Readings;
   readonly model: Model;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly clock: Clock;
 }
 
@@ -44,15 +40,6 @@ export class AccessReports implements Composite<CustomerRequest, AccessReport> {
   /** Builds the report. The document is empty if there is no such person. */
   compose(calls: Calls, { customerId }: CustomerRequest, context: CallContext): Promise<AccessReport> {
     return this.#building.run(() => this.#build(calls, customerId, new InnerContext(context)));
-  }
-
-  /** @throws INVALID_ARGUMENT while an owner may lack the call `getConsumerStates` */
-  checkConsumerStates(): void {
-    const neededFeatureLevel = FEATURE_LEVELS.consumerStates;
-    if (this.#parts.catalog.featureLevel >= neededFeatureLevel) return;
-    const message =
-      "this cluster cannot read consumers' states yet: run `ringfold upgrade` once all its nodes have the new software";
-    throw new RingfoldError('INVALID_ARGUMENT', message, { details: { neededFeatureLevel } });
   }
 
   async #build(calls: Calls, customerId: string, context: CallContext): Promise<AccessReport> {

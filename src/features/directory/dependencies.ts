@@ -1,10 +1,8 @@
 import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Readings } from '../reading/readings.js';
 import type { DirectoryLimits } from './limits.js';
@@ -28,7 +26,6 @@ export interface DirectoryParts {
   readonly readings: Readings;
   /** The model without its reserved indexes, because the search asks every index. */
   readonly model: Model;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: DirectoryLimits;
@@ -44,12 +41,4 @@ export interface DirectoryParts {
 export interface CallerParts extends DirectoryParts {
   /** These calls check the caller's rights, apply masks and write the read log. */
   readonly calls: Calls;
-}
-
-/**
- * Whether the cluster's feature level supports persons. Below it there are no links or identifiers, and calls about
- * persons are refused.
- */
-export function hasPersons(catalog: DirectoryParts['catalog']): boolean {
-  return catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
 }

@@ -29,7 +29,7 @@ export function everybody({ uncheckedCalls, scan }: DirectoryParts): Audience {
 
 /** @throws unless the caller may use the segment; UNAVAILABLE while it is being built */
 export async function membersOf(
-  { calls, uncheckedCalls, model, catalog }: CallerParts,
+  { calls, uncheckedCalls, model }: CallerParts,
   name: string,
   caller: CallContext,
 ): Promise<Audience> {
@@ -57,7 +57,7 @@ export async function membersOf(
     async has(personId, reading) {
       if (await isMember(personId, reading)) return true;
       // The list follows presumed links and segments do not, so the member may be another of the person's customers.
-      const row = await readRow({ calls: uncheckedCalls(), catalog }, personId, reading);
+      const row = await readRow(uncheckedCalls(), personId, reading);
       for (const id of row?.customerIds ?? [])
         if (id !== personId && presumedKind(id) !== 'anonymous' && (await isMember(id, reading))) return true;
       return false;

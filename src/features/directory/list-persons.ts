@@ -98,7 +98,9 @@ async function readRows(
   const read = ({ id }: Place) =>
     parts.readings.run(context, async (reading) => {
       const row = await withLastSeen(parts.model, reading, async () =>
-        (await audience.has(id, reading)) ? await readRow(parts, id, reading, audience.predicate) : undefined,
+        (await audience.has(id, reading))
+          ? await readRow(parts.calls, id, reading, audience.predicate)
+          : undefined,
       );
       return row && withNetSales(row, (request) => listOrders(request, reading));
     });

@@ -152,14 +152,14 @@ export class PersonCount {
   }
 
   private async addPersonsOf(ids: readonly string[], slice: TimeSlice): Promise<void> {
-    const { uncheckedCalls, readings, catalog, scan } = this.parts;
+    const { uncheckedCalls, readings, scan } = this.parts;
     const calls = uncheckedCalls();
     const { seen } = this;
     const read = async (id: string) => {
       const row = await this.retried(
         async (context) =>
           (await scan?.rowAtHand(id, context)) ??
-          (await readings.glance(context, (reading) => readRow({ calls, catalog }, id, reading))),
+          (await readings.glance(context, (reading) => readRow(calls, id, reading))),
       );
       return (
         row && withNetSales(row, (request) => this.retried((context) => calls.listOrders(request, context)))

@@ -12,7 +12,6 @@ import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Reading } from '../reading/reading.js';
 import { consentedContact, lastWithdrawalMs, purposesBehind } from '../segments/consented-contact.js';
 import type { Predicate } from '../segments/predicate.js';
-import { type CallerParts, hasPersons } from './dependencies.js';
 import { netSalesInState } from './net-sales.js';
 
 /**
@@ -26,15 +25,13 @@ const CONTACT_LENGTH_MAX = 320;
  * @param predicate the condition of the segment that is listed
  */
 export async function readRow(
-  { calls, catalog }: Pick<CallerParts, 'calls' | 'catalog'>,
+  calls: Calls,
   customerId: string,
   context: Reading,
   predicate?: Predicate,
 ): Promise<ListedPerson | undefined> {
   try {
-    const person = hasPersons(catalog)
-      ? await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context)
-      : await readAlone(calls, customerId, context);
+    const person = await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context);
     if (person.personId === '') return undefined;
     const row = rowOf(person);
     const purposes =

@@ -7,7 +7,7 @@ import { nameIndex } from '../../core/shop/customer-indexes.js';
 import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import type { SearchMatch, SearchResult } from '../../core/shop/person-directory.js';
 import { failureOf } from '../../ports/call-failure.js';
-import { type CallerParts, hasPersons } from './dependencies.js';
+import type { CallerParts } from './dependencies.js';
 import { isPhoneSearch, otherPhoneSpellings } from './phone-spellings.js';
 import { searchNames } from './search-names.js';
 
@@ -19,7 +19,7 @@ const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
  * name in any order, and as another form of a phone number. Matches come in that order.
  */
 export async function search(parts: CallerParts, text: string, context: CallContext): Promise<SearchResult> {
-  const { calls, catalog, model, limits, logger } = parts;
+  const { calls, model, limits, logger } = parts;
   const building = new Set<string>();
   let buildProgress = '';
   let hasUnreadNames = false;
@@ -80,7 +80,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
-    ...(hasPersons(catalog) && bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
+    ...(bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
     ...indexes.flatMap((index) =>
       spellingsFor(index, bare)
         .filter((spelling) => spelling !== bare)

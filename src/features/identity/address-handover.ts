@@ -14,7 +14,6 @@
  * about a sale that named the customer by id.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import {
@@ -85,8 +84,7 @@ export class AddressHandover {
   /** Decides whose address it is at the record's time, and stores a handover that is due. @throws CUSTOMER_REMOVED */
   async settle(): Promise<Ownership> {
     const { address, role, account } = this.#use;
-    const { addresses, ownAddresses, catalog } = this.#services;
-    if (catalog.featureLevel < FEATURE_LEVELS.addressHandovers) return CLAIMED;
+    const { addresses, ownAddresses } = this.#services;
     // A dry run links nothing, so the address does not matter for an account.
     if (role !== 'name' && this.#request.isDryRun) return CLAIMED;
     if (account?.customerId === address.value && address.handoversMs.length === 0) return CLAIMED;

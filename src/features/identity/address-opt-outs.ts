@@ -1,11 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { ownField } from '../../core/model/label-maps.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { ofPresentOwner } from '../../core/shop/profile/address-opt-outs.js';
 import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { LimitDrops } from '../limit-drops.js';
 import { ANY, type ReservedStreams } from '../reserved-streams.js';
 import { type Restriction, restriction } from './aggregates.js';
@@ -16,7 +14,6 @@ interface Services {
   readonly streams: ReservedStreams;
   readonly hiddenIds: HiddenIds;
   readonly drops: LimitDrops;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
 
 /**
@@ -30,13 +27,9 @@ export class AddressOptOuts {
     this.#services = services;
   }
 
-  get #hasLevel(): boolean {
-    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.addressOptOuts;
-  }
-
   /** False if no address can have an opt-out. */
-  async mayExist(context: CallContext): Promise<boolean> {
-    return this.#hasLevel && (await this.#services.hiddenIds.load(context));
+  mayExist(context: CallContext): Promise<boolean> {
+    return this.#services.hiddenIds.load(context);
   }
 
   /** Returns the latest opt-out of each purpose, unless the address has passed on since. Call `mayExist` first. */
@@ -55,7 +48,7 @@ export class AddressOptOuts {
   }
 
   /**
-   * Stores opt-outs, if the feature level allows that. Call it before searching for the customers with the address.
+   * Stores opt-outs. Call it before searching for the customers with the address.
    * @returns the times of the address's handovers
    */
   async keep(
@@ -65,7 +58,7 @@ export class AddressOptOuts {
     isDryRun = false,
   ): Promise<number[]> {
     const { streams, hiddenIds, drops } = this.#services;
-    const stores = this.#hasLevel && !isDryRun && !isJunk(address);
+    const stores = !isDryRun && !isJunk(address);
     await (stores ? hiddenIds.loadOrCreate(context) : hiddenIds.load(context));
     const rules = await this.#rulesOf(address, context);
     const kept = rules[0]?.optOuts ?? {};

@@ -214,7 +214,7 @@ async function retractContacts(
   holder?: CustomerIdentity,
 ): Promise<void> {
   const hasPartner = [...subject.links, ...(holder?.links ?? [])].some(({ isAnonymous }) => !isAnonymous);
-  if (!links.marksLinks || (!hasPartner && links.linked.length === 0)) return;
+  if (!hasPartner && links.linked.length === 0) return;
   const link = holder && { customerId: holder.customerId, grounds: { by: name.kind, evidence: '' } };
   await retractContactsBefore(services, subject.customerId, { address, link }, context);
 }

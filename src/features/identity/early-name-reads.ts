@@ -1,5 +1,4 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { AttemptBudget } from '../../core/retry-budget.js';
 import type { IdentifyRequest } from '../../core/shop/people.js';
 import { NameReads } from './name-reads.js';
@@ -26,8 +25,7 @@ export class EarlyNameReads {
 
   /** It writes nothing and never fails. Call it before `forCustomer`, whose later attempts must read anew. */
   start(request: IdentifyRequest, context: CallContext): void {
-    // Below this level, an upgrade could change the meaning of a contact before the reads are used.
-    if (!context.attempts || this.#services.catalog.featureLevel < FEATURE_LEVELS.provisionalLinks) return;
+    if (!context.attempts) return;
     this.#byCall.set(context.attempts, {
       request,
       reads: this.#read(request, context).catch(() => undefined),
@@ -47,6 +45,6 @@ export class EarlyNameReads {
 
   async #read(request: IdentifyRequest, context: CallContext): Promise<NameReads | undefined> {
     if (!(await this.#services.hiddenIds.load(context))) return undefined;
-    return new NameReads(this.#services, request, givenNames(request, true), context);
+    return new NameReads(this.#services, request, givenNames(request), context);
   }
 }

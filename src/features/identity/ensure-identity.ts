@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { hasGuards, writeGuarded } from '../../core/shop/guarded-write.js';
-import type { Catalog } from '../../ports/engine.js';
+import { writeGuarded } from '../../core/shop/guarded-write.js';
 import { type CustomerIdentities, type CustomerIdentity, wasRemoved } from './customer-identities.js';
 import type { Claims } from './identifier-claims.js';
 import { TakeBack } from './undo-unguarded-writes.js';
@@ -8,16 +7,15 @@ import { TakeBack } from './undo-unguarded-writes.js';
 export interface EnsureIdentityServices {
   readonly identities: CustomerIdentities;
   readonly claims: Claims;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
 
 /**
  * Gives a customer with events an identity, whose revision then protects a link or a claim against a removal. A removal
- * that came just before must not be undone by the new stream. A cluster without guards relies on the check afterwards.
+ * that came just before must not be undone by the new stream.
  * @throws CUSTOMER_REMOVED
  */
 export async function ensureIdentity(
-  { identities, claims, catalog }: EnsureIdentityServices,
+  { identities, claims }: EnsureIdentityServices,
   customer: CustomerIdentity,
   context: CallContext,
 ): Promise<CustomerIdentity> {
@@ -25,7 +23,7 @@ export async function ensureIdentity(
   const isGone = async (one: CustomerIdentity) => (await identities.presence(one, context)) !== 'found';
   const beginning = { kind: customer.kind, removedAtMs: 0, isIdentified: false };
   const takeBack = new TakeBack<true>();
-  const adopting = writeGuarded(hasGuards(catalog), context, async (guards) => {
+  const adopting = writeGuarded(context, async (guards) => {
     const begun = await identities.begin(customer, beginning, guards, context);
     if (begun !== undefined) takeBack.add(() => claims.takeBack(begun, context));
     else if (await isGone(customer)) throw wasRemoved(customer.customerId);

@@ -150,7 +150,7 @@ class FetchedCustomer implements CustomerAtHand {
   }
 }
 
-/** @throws MissingFact if the cluster cannot read a whole customer in one call */
+/** @throws MissingFact inside a reading, which must pin the heads itself */
 function ask(
   { readings }: IdentityServices,
   customerId: string,

@@ -208,7 +208,7 @@ export class Claims {
   async takeBack(customer: CustomerIdentity, context: CallContext): Promise<void> {
     const { customerId, revision } = customer;
     // Keep the identity if another call has stored events since: without it, no retry and no removal would find them.
-    // From feature level 8, the stream's removal checks that again in its own log entry.
+    // The stream's removal checks that again in its own log entry.
     if (
       revision === undefined ||
       (await this.identities.presence({ ...customer, isIdentified: false }, context)) === 'found'

@@ -4,7 +4,6 @@
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Recipient, RemovalGuards } from '../../core/shop/guarded-write.js';
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import { NEVER_REMOVED } from '../../core/stream/removal-guard.js';
@@ -69,8 +68,8 @@ export async function attemptIdentify(
   { guards, early }: { guards: RemovalGuards; early: NameReads | undefined },
   context: CallContext,
 ): Promise<AttemptOutcome> {
-  const { catalog, hiddenIds } = services;
-  const given = givenNames(request, catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks);
+  const { hiddenIds } = services;
+  const given = givenNames(request);
   if (!request.isDryRun) await hiddenIds.loadOrCreate(context);
   const hasKeys = !request.isDryRun || (await hiddenIds.load(context));
   const reads = early ?? new NameReads(services, request, given, context);
@@ -97,7 +96,6 @@ export async function attemptIdentify(
   };
   const ending = followPlan(attempt, {
     request,
-    featureLevel: catalog.featureLevel,
     names,
     contact: contacts.usable[0],
     mayCreate: guards.of(names[0]!.value) === NEVER_REMOVED,
@@ -243,13 +241,11 @@ function identifiedBy(
 }
 
 function resultOf(
-  { request, links, refusals, hasKeys }: Identifying,
+  { links, refusals, hasKeys }: Identifying,
   { names, formerAddress }: Findings,
   { status, customerId, removedAtMs }: Pick<IdentifyResult, 'status' | 'customerId' | 'removedAtMs'>,
 ): IdentifyResult {
   const { tombstones } = names[0]!;
-  // Below feature level 9, a contact is an identifier like any other.
-  const isContactClaimed = !links.marksLinks && Boolean(request.contact) && refusals.all.length === 0;
   return {
     status,
     customerId,
@@ -259,6 +255,5 @@ function resultOf(
     hasIdentities: hasKeys,
     ...(tombstones.length > 0 && { tombstones }),
     ...(formerAddress && { formerAddress }),
-    ...(isContactClaimed && { usesContact: true }),
   };
 }

@@ -19,14 +19,8 @@ import type {
   ReadRequest,
 } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
-import {
-  hasGuards,
-  type Recipient,
-  type RemovalGuards,
-  writeGuarded,
-} from '../../core/shop/guarded-write.js';
+import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import type {
   Identifier,
   IdentifierChange,
@@ -46,7 +40,6 @@ import { overriddenWithdrawals } from '../../core/shop/profile/consent-doubts.js
 import { overfullParts } from '../../core/shop/profile/full-state.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
-import type { Catalog } from '../../ports/engine.js';
 import { ConsentMarks } from '../profiles/consent-marks.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
 import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
@@ -66,7 +59,7 @@ import { isJoined, type JoinOutcome } from './links.js';
 import type { FirstWrite } from './own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from './person-graph.js';
 import { PersonHistories, type PersonState } from './person-histories.js';
-import { customerIdOf, type LinkedCustomers, type PersonReading, readPerson } from './person-reading.js';
+import { customerIdOf, type LinkedCustomers, readPerson } from './person-reading.js';
 import { storePresumedLinkOf, storePresumedLinks } from './presumed-links.js';
 import {
   endContactLinks,
@@ -94,13 +87,11 @@ export class NodePeople implements People {
   readonly profiles: ProfileWriter;
   readonly consentMarks: ConsentMarks;
   readonly earlyReads: EarlyNameReads;
-  private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
 
-  constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
-    this.services = identityServices(environment, catalog, (id, context) =>
+  constructor(environment: IdentityEnvironment) {
+    this.services = identityServices(environment, (id, context) =>
       this.consentMarks.weighRemaining(id, context),
     );
-    this.catalog = catalog;
     this.earlyReads = new EarlyNameReads(this.services);
     this.histories = new PersonHistories(this.services);
     const settleLinks = async (id: string, context: CallContext) => {
@@ -112,7 +103,6 @@ export class NodePeople implements People {
     this.profiles = new ProfileWriter({
       ...environment,
       calls: this.services.readings.calls,
-      catalog,
       updates: this.services.updates,
       drops: this.services.drops,
       optOuts: this.services.optOuts,
@@ -135,7 +125,7 @@ export class NodePeople implements People {
     return this.services.readings.glance(context, async (reading) => {
       reading.alwaysWantState(identity.type);
       reading.readAhead(likelyReads?.());
-      const { person, disproved } = await this.#readPerson(customerId, reading);
+      const { person, disproved } = await readPerson(this.services, customerId, reading);
       const { customers } = person;
       const unconfirmedIds = new Set(unconfirmedDeviceIds(customers));
       const confirmed = customers.filter((customer) => !unconfirmedIds.has(customer.customerId));
@@ -157,9 +147,9 @@ export class NodePeople implements People {
 
   /** As `identify`, for a caller that writes next. */
   async admit(request: IdentifyRequest, caller: CallContext): Promise<Identified> {
-    const context = await this.writing(caller);
+    const context = new InnerContext(caller);
     let hasPassedOn = false;
-    return await writeGuarded(hasGuards(this.catalog), context, async (guards) => {
+    return await writeGuarded(context, async (guards) => {
       const early = await this.earlyReads.take(request, context);
       const { end, joinedIds } = await attemptIdentify(this.services, request, { guards, early }, context);
       const found = typeof end === 'string' ? undefined : end;
@@ -242,7 +232,6 @@ export class NodePeople implements People {
     withdrawals: readonly Withdrawal[],
     context: CallContext,
   ): Promise<void> {
-    if (this.catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
     const names = [
       ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),
       ...identifiers.map(normalized),
@@ -270,8 +259,7 @@ export class NodePeople implements People {
   /** Whether a removal has suppressed one of the names of a record. */
   async isRecordRemoved(names: readonly string[], context: CallContext): Promise<boolean> {
     const { hiddenIds, claims } = this.services;
-    const hasRecords = this.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
-    if (names.length === 0 || !hasRecords || !(await hiddenIds.load(context))) return false;
+    if (names.length === 0 || !(await hiddenIds.load(context))) return false;
     const restrictions = await Promise.all(
       names.map((name) => claims.restrictionOf(recordIdentifier(name), context)),
     );
@@ -280,7 +268,7 @@ export class NodePeople implements People {
 
   async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
     const { identities, links } = this.services;
-    const context = await this.writing(caller);
+    const context = new InnerContext(caller);
     const pair = await this.pairOf(request, context);
     if (!pair.some(isKnown))
       throw invalidArgument('both customers are anonymous: link each of them to a known customer');
@@ -313,7 +301,7 @@ export class NodePeople implements People {
     const person = await this.identitiesOf(request.customerId, context);
     const joinedIds = isNew ? [one.customerId, other.customerId] : [];
     const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);
-    const overridden = this.profiles.streams.keepsAnswers ? overriddenWithdrawals(profiles) : [];
+    const overridden = this.profiles.streams.keepsTimes ? overriddenWithdrawals(profiles) : [];
     // The warnings of a link have no full stop.
     for (const { message } of [
       ...fieldWarning('withdrawal-overridden', overridden),
@@ -330,7 +318,7 @@ export class NodePeople implements People {
   }
 
   async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
-    const context = await this.writing(caller);
+    const context = new InnerContext(caller);
     // A presumed link must be stored before it can be unlinked.
     await storePresumedLinkOf(this.services, await this.pairOf(request, context), context);
     const pair = await this.pairOf(request, context);
@@ -389,7 +377,6 @@ export class NodePeople implements People {
     reading: Reading,
     aggregateType?: string,
   ): Promise<LinkedCustomers | undefined> {
-    if (!this.hasLevel) await this.writing(reading);
     const customerId = await customerIdOf(this.services, who, reading);
     if (customerId === undefined) return undefined;
     const { person, exists } = await readPerson(this.services, customerId, reading);
@@ -434,7 +421,7 @@ export class NodePeople implements People {
     const { hiddenIds, claims, addresses } = this.services;
     const identifier = normalized(given);
     if (identifier.value === '') throw invalidArgument(`the ${identifier.kind} identifier is empty`);
-    const context = await this.writing(caller);
+    const context = new InnerContext(caller);
     await hiddenIds.loadOrCreate(context);
     if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
     if (action !== 'unblock') await endContactLinks(this.services, identifier, context);
@@ -448,7 +435,7 @@ export class NodePeople implements People {
   }
 
   listRefusals(_: object, caller: CallContext): AsyncIterable<readonly ListedRefusal[]> {
-    return this.hasLevel ? listRefusals(this.services, new InnerContext(caller)) : nothing();
+    return listRefusals(this.services, new InnerContext(caller));
   }
 
   async removePerson(
@@ -457,13 +444,7 @@ export class NodePeople implements People {
     settleSales?: SettleSales,
   ): Promise<RemovePersonResult> {
     checkOrdinary(request.customerId);
-    const isRecorded = this.catalog.featureLevel >= FEATURE_LEVELS.removalRecords;
-    return await removePerson(
-      this.services,
-      request,
-      { isRecorded, settleSales },
-      await this.writing(caller),
-    );
+    return await removePerson(this.services, request, settleSales, new InnerContext(caller));
   }
 
   /** Returns the ids of a person's customers, the person's own id first. It is empty if there is nobody. */
@@ -503,24 +484,8 @@ export class NodePeople implements People {
     ]);
   }
 
-  /** Whether the cluster's feature level allows reserved aggregates. Below it, no identifiers or links are stored. */
-  get hasLevel(): boolean {
-    return this.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
-  }
-
-  private async writing(caller: CallContext): Promise<CallContext> {
-    if (!this.hasLevel)
-      await this.catalog.requireLevel(FEATURE_LEVELS.reservedAggregates, 'keep identifiers and links');
-    return new InnerContext(caller);
-  }
-
   private async identitiesOf(customerId: string, context: CallContext): Promise<readonly CustomerIdentity[]> {
-    return (await this.#readPerson(customerId, context)).person.customers;
-  }
-
-  async #readPerson(customerId: string, context: CallContext): Promise<PersonReading> {
-    if (!this.hasLevel) await this.writing(context);
-    return await readPerson(this.services, customerId, context);
+    return (await readPerson(this.services, customerId, context)).person.customers;
   }
 
   private pairOf(
@@ -573,8 +538,6 @@ function withState(outline: PersonOutline, { state, stateVersion, ownStates }: P
     : outline.customers;
   return { personId, customers, links, conflicts, state, stateVersion };
 }
-
-async function* nothing(): AsyncIterable<never> {}
 
 function refusedLink(reason: JoinOutcome, { customerId }: CustomerIdentity): RingfoldError {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;

@@ -1,6 +1,5 @@
 /** Reads and writes what is kept under the names of sales. `core/shop/sales/screen-sale.ts` has the rules. */
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { displacesTombstone, type OrderTombstone, withTombstone } from '../../core/shop/order-tombstone.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { type Screening, screenSale } from '../../core/shop/sales/screen-sale.js';
@@ -10,21 +9,20 @@ import { recordIdentifier } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';
 
 export async function screenReport(
-  { catalog, hiddenIds, claims }: IdentityServices,
+  { hiddenIds, claims }: IdentityServices,
   report: Report,
   context: CallContext,
 ): Promise<Screening> {
-  if (catalog.featureLevel < FEATURE_LEVELS.removedSales || !(await hiddenIds.load(context))) return {};
+  if (!(await hiddenIds.load(context))) return {};
   return await screenSale(report, (name) => claims.restrictionOf(recordIdentifier(name), context));
 }
 
 /** Returns whether the tombstone was new. A repeat writes nothing. */
 export async function keepTombstone(
-  { catalog, hiddenIds, claims, streams, drops }: IdentityServices,
+  { hiddenIds, claims, streams, drops }: IdentityServices,
   { names, tombstone }: { readonly names: readonly string[]; readonly tombstone: OrderTombstone },
   context: CallContext,
 ): Promise<boolean> {
-  if (catalog.featureLevel < FEATURE_LEVELS.orderTombstones) return false;
   await hiddenIds.loadOrCreate(context);
   const events = [{ type: 'order-gone', data: tombstone }] as const;
   const areNew = await Promise.all(

@@ -388,7 +388,7 @@ function closedIdsOf(found: ReadonlyMap<string, Found>, { type }: Aggregate): st
   return [...found].filter(([, { state }]) => Object(parseJsonBytes(state)).closed).map(([id]) => id);
 }
 
-/** @throws MODEL_OUTDATED if the versions differ, because one answer names one version. From feature level 8 on, they do not. */
+/** @throws MODEL_OUTDATED if the versions differ, because one answer names one version. */
 function unmerged(found: ReadonlyMap<string, Found>): PersonState {
   const [stateVersion, other] = new Set([...found.values()].map((lookup) => lookup.stateVersion));
   if (other !== undefined)

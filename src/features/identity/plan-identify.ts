@@ -1,8 +1,3 @@
-/**
- * Decides whom a request to `identify` is about, and whether a removal keeps its data out. It is pure: `identify.ts` reads
- * the facts and carries out the plan. Most requests need few facts, so the decision asks for each when it gets that far.
- */
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { CustomerKind, Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { AddressUse, Ownership } from './address-handover.js';
 import type { CustomerIdentity } from './customer-identities.js';
@@ -40,7 +35,6 @@ export interface Answers {
 
 export interface Facts<N extends Name> extends Partial<Answers> {
   readonly request: Omit<IdentifyRequest, 'identifiers'>;
-  readonly featureLevel: number;
   /** The strongest first. There is at least one. */
   readonly names: readonly N[];
   /** The contact address of the request's sale, which may be somebody else's. A request with an own address has none. */
@@ -117,8 +111,7 @@ function chooseByName<N extends Name>(facts: Facts<N>): Choice<N> | Step<N> {
   const first = names[0]!;
   if (holder === undefined) return { step: 'holder', name: first };
   let found = holder ?? undefined;
-  const mayHaveExpired = first.removedAtMs === 0 && facts.featureLevel >= FEATURE_LEVELS.visitorExpiry;
-  if (mayHaveExpired && found && found.revision === undefined && isDeviceId(found.customerId)) {
+  if (first.removedAtMs === 0 && found && found.revision === undefined && isDeviceId(found.customerId)) {
     if (hadIdentity === undefined) return { step: 'hadIdentity', customer: found };
     if (hadIdentity && !request.isDryRun) return { step: 'revive', customer: found };
     if (hadIdentity) found = { ...found, kind: 'anonymous' };
@@ -175,8 +168,7 @@ function planCreation<N extends Name>(facts: Facts<N>, choice: Choice<N>): Step<
   if (isBlank === undefined) return { step: 'isBlank' };
   if (isBlank === false) return undefined;
   // Any caller can complete a claim. So a claim may create a named customer only if that never had an event.
-  const takesName = isBlank && facts.featureLevel >= FEATURE_LEVELS.namedClaims;
-  const name = isNamed ? others.find((one) => takesName && !isDevice(one)) : naming;
+  const name = isNamed ? others.find((one) => isBlank && !isDevice(one)) : naming;
   if (name && facts.isFree === undefined) return { step: 'isFree', name };
   const claimed = facts.isFree ? name : undefined;
   if (!isNamed && claimed === undefined) return undefined;

@@ -6,7 +6,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { eventOf } from '../../core/model/stored-json.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { findAll } from '../reserved-streams.js';
@@ -24,42 +23,10 @@ export async function findMentions(
   context: CallContext,
 ): Promise<string[]> {
   const searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
-  let scanned: Promise<string[]> | undefined;
-  const find = (name: Identifier) =>
-    findInIndex(services, name, context).catch((thrown) => {
-      // A leader of an earlier release has no index of refusals.
-      if (name.kind === CUSTOMER_ID || RingfoldError.from(thrown).code !== 'MODEL_OUTDATED') throw thrown;
-      scanned ??= scanRefusals(services, names, context);
-      return scanned;
-    });
-  const found = await Promise.all(names.map((name) => searches.run(() => find(name))));
-  return [...new Set(found.flat())];
-}
-
-async function scanRefusals(
-  { streams }: IdentityServices,
-  names: readonly Identifier[],
-  context: CallContext,
-): Promise<string[]> {
-  const wanted = new Set(names.map(nameOf));
-  const customerIds: string[] = [];
-  const steps = streams.calls.subscribe(
-    {
-      start: { kind: 'beginning' },
-      partitions: [],
-      aggregateTypes: [identity.type],
-      eventTypes: ['refused'],
-    },
-    context,
+  const found = await Promise.all(
+    names.map((name) => searches.run(() => findInIndex(services, name, context))),
   );
-  for await (const { events, caughtUp } of steps) {
-    for (const { event } of events) {
-      const { type, data } = eventOf(identity, event);
-      if (type === 'refused' && wanted.has(nameOf(data))) customerIds.push(event.customerId);
-    }
-    if (caughtUp) break;
-  }
-  return customerIds;
+  return [...new Set(found.flat())];
 }
 
 async function findInIndex(

@@ -1,7 +1,6 @@
 /** Customers outside a person who may have its data: they have paid or once held one of its sales, or have its vendor's number. */
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
 import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { isByContact } from '../../core/shop/provisional-link-evidence.js';
@@ -25,12 +24,11 @@ const SEARCHES_AT_ONCE_MAX = 16;
 
 /** Records that a sale has named the customer, although another one holds it. A repeat adds nothing. */
 export async function recordNamedSale(
-  { streams, catalog }: IdentityServices,
+  { streams }: IdentityServices,
   { customerId, sinceMs }: CustomerIdentity,
   sale: string,
   context: CallContext,
 ): Promise<void> {
-  if (!isInUse(namedSalesIndex, catalog.featureLevel)) return;
   const events = [{ type: 'sale-named', data: { sale } }] as const;
   const appendId = uuidBytes(derivedId(shortSha256, `ringfold named sale\0${sinceMs}\0${sale}`))!;
   await streams.append(customerId, identity, { events, expected: STREAM_EXISTS, appendId }, context);
@@ -101,13 +99,11 @@ class RelatedSearch {
   }
 
   async #bySale(sale: string): Promise<void> {
-    const { streams, catalog } = this.#services;
+    const { streams } = this.#services;
     const candidateIds = new Set((await candidatesForSale(this.#services, sale, this.#context)).customerIds);
-    if (isInUse(namedSalesIndex, catalog.featureLevel)) {
-      const keys = { equals: customerHash('', sale) };
-      for await (const { customerId } of findAll(streams.calls, namedSalesIndex.name, keys, this.#context))
-        candidateIds.add(customerId);
-    }
+    const keys = { equals: customerHash('', sale) };
+    for await (const { customerId } of findAll(streams.calls, namedSalesIndex.name, keys, this.#context))
+      candidateIds.add(customerId);
     for (const id of candidateIds)
       if (
         !this.#ownIds.has(id) &&

@@ -33,8 +33,7 @@ export function withRemovalCleanup(
     submit(request, context, reply) {
       const { customerId, aggregateType } = request;
       const isWhole = aggregateType === undefined;
-      if (!(isWhole || aggregateType === CUSTOMER) || !people.hasLevel)
-        return local.remove.submit(request, context, reply);
+      if (!isWhole && aggregateType !== CUSTOMER) return local.remove.submit(request, context, reply);
       const inner = { principal: context.principal, deadlineMs: context.deadlineMs };
       const lookUp = async (type: string, consistency: Consistency) => {
         const found = await local.get(

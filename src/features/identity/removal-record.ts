@@ -24,8 +24,8 @@ export async function unfinishedRemovalOf(
 
 /** Remembers what the removal of a person deletes, so that a repeat can finish it and give a whole receipt. */
 export class RemovalRecord {
-  /** The hidden customer that has the record. Undefined if the cluster cannot store records yet. */
-  readonly id: string | undefined;
+  /** The hidden customer that has the record. */
+  readonly id: string;
   /** The person's customer ids and identifiers, by `nameOf`. */
   readonly names = new Map<string, Identifier>();
   /** Other customers whose files must be cleared too. */
@@ -34,8 +34,8 @@ export class RemovalRecord {
   readonly #personId: string;
   readonly #context: CallContext;
 
-  constructor(services: IdentityServices, personId: string, isStored: boolean, context: CallContext) {
-    this.id = isStored ? services.hiddenIds.of({ kind: CUSTOMER_ID, value: personId })[0] : undefined;
+  constructor(services: IdentityServices, personId: string, context: CallContext) {
+    this.id = services.hiddenIds.of({ kind: CUSTOMER_ID, value: personId })[0]!;
     this.#services = services;
     this.#personId = personId;
     this.#context = context;
@@ -47,7 +47,6 @@ export class RemovalRecord {
 
   /** Reads what earlier attempts have recorded. Returns whether there was one. */
   async load(): Promise<boolean> {
-    if (this.id === undefined) return false;
     for await (const { data } of this.#services.streams.events(this.id, removal, this.#context))
       this.#remember(data.names, data.otherIds);
     return this.names.size > 0;
@@ -59,7 +58,7 @@ export class RemovalRecord {
       .map(({ kind, value }) => ({ kind, value }));
     const otherIds = allOtherIds.filter((id) => !this.otherIds.has(id));
     this.#remember(names, otherIds);
-    while (this.id !== undefined && names.length + otherIds.length > 0) {
+    while (names.length + otherIds.length > 0) {
       const data = {
         customerId: this.#personId,
         names: names.splice(0, ITEMS_PER_EVENT),
@@ -71,7 +70,6 @@ export class RemovalRecord {
   }
 
   async remove(): Promise<void> {
-    if (this.id === undefined) return;
     await this.#services.streams.calls.remove(
       { customerId: this.id, aggregateType: removal.type },
       this.#context,

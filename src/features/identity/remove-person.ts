@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { isIdOwnAddress } from '../../core/shop/address-periods.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
@@ -33,12 +32,6 @@ export type SettleSales = (
   context: CallContext,
 ) => Promise<ReadonlySet<string>>;
 
-interface RemovalOptions {
-  /** Whether the cluster can store a `RemovalRecord`. */
-  readonly isRecorded: boolean;
-  readonly settleSales: SettleSales | undefined;
-}
-
 /**
  * Suppresses a person's ids and identifiers, then removes its customers, and then redacts what others say of it. A repeat
  * finishes what a failure has left: docs/internals/decisions/0053-removal-guards.md.
@@ -46,7 +39,7 @@ interface RemovalOptions {
 export async function removePerson(
   shared: IdentityServices,
   request: RemovePersonRequest,
-  { isRecorded, settleSales }: RemovalOptions,
+  settleSales: SettleSales | undefined,
   context: CallContext,
 ): Promise<RemovePersonResult> {
   // Clients do not repeat a removal by themselves, so it must not fail for an index that lags.
@@ -57,13 +50,12 @@ export async function removePerson(
   await hiddenIds.loadOrCreate(context);
   const presumed = await readPerson(services, request.customerId, context);
   const listed = presumed.customers;
-  const lastId = isRecorded ? inOrder(listed)[0]!.customerId : request.customerId;
-  const record = new RemovalRecord(services, lastId, isRecorded, context);
+  const lastId = inOrder(listed)[0]!.customerId;
+  const record = new RemovalRecord(services, lastId, context);
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
   if (request.email && !isRepeat) await checkOwnAddress(services, listed, request.email, context);
-  const suppressesSales = services.catalog.featureLevel >= FEATURE_LEVELS.removedSales;
-  const foreignIds = suppressesSales ? await settleSales?.(listed, context) : undefined;
+  const foreignIds = await settleSales?.(listed, context);
   // Settling may have linked an imported customer.
   if (foreignIds !== undefined)
     checkExpected((await readPerson(services, request.customerId, context)).customers, request, isRepeat);
@@ -78,18 +70,16 @@ export async function removePerson(
   const person = await list(lastId);
   checkExpected(person, request, isRepeat);
   const { atMs } = suppression;
-  if (suppressesSales) await suppressSales(services, person, foreignIds, atMs, context);
-  if (services.catalog.featureLevel >= FEATURE_LEVELS.liftings) {
-    const withdrawals = await storedWithdrawals(services, person, context);
-    for (const [at, customer] of listed.entries()) {
-      if (!isKnown(customer)) continue;
-      await recordScope(services, customer.customerId, { person, names: ownNames[at]!, atMs }, context);
-      await keepVendorDeletions(services, customer, context);
-      // A phone number or a device may be shared with somebody who has not withdrawn.
-      const personal = ownNames[at]!.filter(({ kind }) => kind !== PHONE && kind !== ANONYMOUS);
-      if (withdrawals.length > 0)
-        await forEach(personal, (name) => claims.keepWithdrawals(name, withdrawals, context));
-    }
+  await suppressSales(services, person, foreignIds, atMs, context);
+  const withdrawals = await storedWithdrawals(services, person, context);
+  for (const [at, customer] of listed.entries()) {
+    if (!isKnown(customer)) continue;
+    await recordScope(services, customer.customerId, { person, names: ownNames[at]!, atMs }, context);
+    await keepVendorDeletions(services, customer, context);
+    // A phone number or a device may be shared with somebody who has not withdrawn.
+    const personal = ownNames[at]!.filter(({ kind }) => kind !== PHONE && kind !== ANONYMOUS);
+    if (withdrawals.length > 0)
+      await forEach(personal, (name) => claims.keepWithdrawals(name, withdrawals, context));
   }
   const claimIds = person.flatMap(({ identifiers }) => identifiers.flatMap((one) => hiddenIds.of(one)));
   // Find former partners in the person's own events, because the index of links keeps only a customer's latest keys.
@@ -98,11 +88,9 @@ export async function removePerson(
   ).flat();
   await record.add(names, [...new Set([...claimIds, ...partnerIds])]);
 
-  // Without a stored record, erase the mentions first: a retry could not find them once the customers are gone.
-  if (!isRecorded) await eraseMentions(services, record, context);
   const removed = await removeCustomers(services, person, context);
-  const earlierRecords = isRecorded ? await mergeEarlierRecords(services, record, context) : [];
-  if (isRecorded) await eraseMentions(services, record, context);
+  const earlierRecords = await mergeEarlierRecords(services, record, context);
+  await eraseMentions(services, record, context);
   for (const one of [...earlierRecords, record]) await one.remove();
 
   const customerIds = new Set([request.customerId, ...person.map(({ customerId }) => customerId)]);
@@ -124,8 +112,7 @@ async function suppressSales(
   for (const customer of await withCustomerEvents(services, person, context)) {
     const names = await salesToSuppress(services, customer.customerId, foreignIds, context);
     await forEach(names, (sale) => services.claims.suppress(sale, { atMs }, context));
-    if (services.catalog.featureLevel >= FEATURE_LEVELS.liftings)
-      await recordScope(services, customer.customerId, { person: [], names, atMs }, context);
+    await recordScope(services, customer.customerId, { person: [], names, atMs }, context);
   }
 }
 
@@ -163,11 +150,11 @@ async function mergeEarlierRecords(
   context: CallContext,
 ): Promise<RemovalRecord[]> {
   const candidates = record.customerIds
-    .map((customerId) => new RemovalRecord(services, customerId, true, context))
+    .map((customerId) => new RemovalRecord(services, customerId, context))
     .filter(({ id }) => id !== record.id);
   const exists = await forEach(candidates, (one) => one.load());
   const earlier = candidates.filter((_, at) => exists[at]);
-  for (const { id, names, otherIds } of earlier) await record.add([...names.values()], [...otherIds, id!]);
+  for (const { id, names, otherIds } of earlier) await record.add([...names.values()], [...otherIds, id]);
   return earlier;
 }
 

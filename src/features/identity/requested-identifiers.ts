@@ -16,16 +16,16 @@ export interface GivenNames {
 
 /**
  * Returns the request's identifiers and its contact address. The contact is ignored if the request has an email
- * address. It becomes an ordinary identifier if the request names at most a device, or `marksLinks` is false.
+ * address. It becomes an ordinary identifier if the request names at most a device.
  */
-export function givenNames(request: IdentifyRequest, marksLinks: boolean): GivenNames {
+export function givenNames(request: IdentifyRequest): GivenNames {
   const { contact: value, namedSale } = request;
   if (namedSale && (namedSale.length > IDENTITY_LIMITS.identifierLengthMax || !isSaleName(namedSale)))
     throw invalidArgument('namedSale is no name of a sale: only `ringfold import` sets it');
   const given = givenIdentifiers(request);
   if (!value || given.some(({ kind }) => kind === EMAIL)) return { given };
   const contact = normalized({ kind: EMAIL, value });
-  if (marksLinks && given.some(({ kind }) => kind !== ANONYMOUS)) return { given, contact };
+  if (given.some(({ kind }) => kind !== ANONYMOUS)) return { given, contact };
   return { given: givenIdentifiers({ ...request, identifiers: [...request.identifiers, contact] }) };
 }
 

@@ -1,7 +1,6 @@
 /** The sales that customers hold. A removal suppresses them, and names the others who have a part in them. */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type Identifier, REMOVED_RECORD } from '../../core/shop/people.js';
 import { ledgerOf } from '../../core/shop/sales/ledger.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
@@ -67,20 +66,19 @@ export async function salesToSuppress(
 
 /** Returns the customers who have had an order with the sale's number, or a payment with its id. */
 export function candidatesForSale(
-  { streams: { calls }, model, catalog }: IdentityServices,
+  { streams: { calls }, model }: IdentityServices,
   sale: string,
   context: CallContext,
 ): Promise<HolderSearch> {
-  return searchSale({ calls, model, catalog }, searchKeysOfSale(sale), context);
+  return searchSale({ calls, model }, searchKeysOfSale(sale), context);
 }
 
 /** Suppresses a sale that no customer holds, so that it is not stored later. Idempotent. */
 export async function suppressSale(
-  { hiddenIds, claims, catalog, clock }: IdentityServices,
+  { hiddenIds, claims, clock }: IdentityServices,
   sale: string,
   context: CallContext,
 ): Promise<void> {
-  if (catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
   await hiddenIds.loadOrCreate(context);
   const name = recordIdentifier(sale);
   if ((await claims.restrictionOf(name, context)).removedAtMs === 0)

@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { newestShape } from '../../core/model/upcast.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
 import { LimitDrops } from '../limit-drops.js';
@@ -30,11 +29,10 @@ export type IdentityServices = ReturnType<typeof identityServices>;
 /** @param weighRemaining as `ConsentMarks.weighRemaining`, which needs these services itself */
 export function identityServices(
   environment: IdentityEnvironment,
-  catalog: Pick<Catalog, 'featureLevel'>,
   weighRemaining: (customerId: string, context: CallContext) => Promise<void>,
 ) {
   const { readCopies, model, clock, random } = environment;
-  const readings = new Readings(environment, catalog);
+  const readings = new Readings(environment);
   const { calls } = readings;
   const updates = new Updates(readings);
   const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
@@ -48,7 +46,6 @@ export function identityServices(
     model,
     newest: newestShape(model),
     isStoreRemote: environment.isStoreRemote ?? (() => false),
-    catalog,
     clock,
     random,
     drops,
@@ -61,7 +58,7 @@ export function identityServices(
     links,
     ownAddresses,
     weighRemaining,
-    optOuts: new AddressOptOuts({ streams, hiddenIds, drops, catalog }),
-    addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links, catalog }),
+    optOuts: new AddressOptOuts({ streams, hiddenIds, drops }),
+    addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links }),
   };
 }

@@ -1,5 +1,4 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { DEVICE_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';
 import type { Reading } from '../reading/reading.js';
@@ -49,17 +48,13 @@ export class SubjectLinks {
     return this.#aloneAt;
   }
 
-  get marksLinks(): boolean {
-    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.provisionalLinks;
-  }
-
   /**
    * Ends the provisional links that the customers' own addresses disprove. If two calls add an address and such a link
    * at once, at least one of them sees both in this check.
    * @param isNewBuyer this attempt has created the subject, with only a link to its contact
    */
   async endDisproved(subject: CustomerIdentity, { isNewBuyer = false } = {}): Promise<void> {
-    if (this.marksLinks && (this.#hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous))) {
+    if (this.#hasNewNames || subject.links.some(({ isAnonymous }) => !isAnonymous)) {
       // Store the refusals first, because a refused own address can disprove a link too.
       await this.#refusals.store(subject);
       const disproved = await this.#inspectPerson(
@@ -104,7 +99,7 @@ export class SubjectLinks {
     const guest = outcome === 'shared-device' ? await this.#guestBehind(other, subject) : undefined;
     if (guest !== undefined) {
       partner = guest;
-      outcome = await this.link(subject, guest, kind, this.marksLinks ? DEVICE_EVIDENCE : '');
+      outcome = await this.link(subject, guest, kind, DEVICE_EVIDENCE);
       await this.endDisproved(subject);
     } else if (await this.#makesWay(subject, other, kind, outcome))
       outcome = await this.link(subject, other, kind, '');
@@ -120,7 +115,7 @@ export class SubjectLinks {
     outcome: JoinOutcome,
   ): Promise<boolean> {
     const isContested = outcome === 'shared-identifier' || outcome === 'too-many-customers';
-    if (!isContested || !this.marksLinks || by === PHONE) return false;
+    if (!isContested || by === PHONE) return false;
     return await endLinksInTheWay(this.#services, [subject.customerId, other.customerId], by, this.#context);
   }
 

@@ -2,7 +2,7 @@
  * Ends what `remove --person` has left of a customer whose events are back. Every step can be repeated.
  *
  * - It records a lifting instead of deleting a suppression, because removal logs and lists would add that again
- *   (`suppression.ts`). Earlier releases ignore the liftings there, and keep the person suppressed.
+ *   (`suppression.ts`).
  * - It lifts only the names that the removal has recorded for this customer (`removal-scope.ts`). Without such a
  *   record, the restored events give the names.
  * - It claims the identifiers before it lifts, so that a webhook cannot create a second customer.
@@ -13,10 +13,9 @@
  * until an import or `restore --customer` adds it.
  */
 import type { CallContext, UndoneRemoval } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import { hasGuards, writeGuarded } from '../../core/shop/guarded-write.js';
+import { writeGuarded } from '../../core/shop/guarded-write.js';
 import {
   eventsToAdd,
   LIFTINGS_MAX,
@@ -60,11 +59,11 @@ export class RemovalUndo {
     this.#context = context;
   }
 
-  /** Returns undefined if there was no such removal, or if the cluster cannot store a lifting yet. */
+  /** Returns undefined if there was no such removal. */
   async run(): Promise<UndoneRemoval | undefined> {
-    const { hiddenIds, identities, claims, catalog } = this.#services;
+    const { hiddenIds, identities, claims } = this.#services;
     const context = this.#context;
-    if (!this.#people.hasLevel || !(await hiddenIds.load(context))) return undefined;
+    if (!(await hiddenIds.load(context))) return undefined;
     await this.#readRemovals();
     const customer = await identities.read(this.#customerId, context);
     if (this.#removalsMs.size === 0 || (await identities.presence(customer, context)) !== 'found')
@@ -72,7 +71,6 @@ export class RemovalUndo {
     const allIds = [...new Set([...(await this.#restoredNameIds(customer)), ...this.#recordedIds])];
     const returned = await this.#returnedCustomers(allIds);
     await this.#applyWithdrawals(customer, allIds, returned);
-    if (catalog.featureLevel < FEATURE_LEVELS.liftings) return undefined;
 
     // Claim the identifiers first, or a webhook could create a second customer for a name that is free again.
     await claims.restore(customer, context);
@@ -147,7 +145,7 @@ export class RemovalUndo {
       ...kept,
       ...(await storedWithdrawals(services, returned, context)),
     ]).filter(({ purpose, atMs }) => !stored.some((one) => one.purpose === purpose && one.atMs >= atMs));
-    await writeGuarded(hasGuards(services.catalog), context, async (guards) => {
+    await writeGuarded(context, async (guards) => {
       try {
         if ((await services.identities.presence({ ...customer, isIdentified: false }, context)) === 'found')
           await this.#people.applyWithdrawals(missing, this.#customerId, guards, context);

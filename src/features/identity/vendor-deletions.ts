@@ -3,7 +3,6 @@
  * suppression keeps only the request itself, in case the removal is undone.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { placesOrder } from '../../core/shop/sales/match-orders.js';
 import { internalIdIn } from '../../core/shop/sales/payment-references.js';
@@ -29,12 +28,11 @@ export async function vendorDeletionsOf(
 
 /** Keeps a deletion request with a suppressed name. A repeat adds nothing. */
 export async function keepRequest(
-  { streams, hiddenIds, catalog }: IdentityServices,
+  { streams, hiddenIds }: IdentityServices,
   name: Identifier,
   { keyName, kind, topic }: Omit<KeptRequest, 'removedAtMs'>,
   context: CallContext,
 ): Promise<void> {
-  if (catalog.featureLevel < FEATURE_LEVELS.liftings) return;
   for (const hiddenId of hiddenIds.of(name)) {
     const removedAtMs = (await streams.get(hiddenId, restriction, context))?.state.removedAtMs;
     if (!removedAtMs) continue;

@@ -2,7 +2,6 @@ import type { Coverage } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
@@ -65,7 +64,7 @@ export async function* numberedCustomers(
   wanted: VendorNumber | undefined,
   context: CallContext,
 ): AsyncIterable<NumberedCustomer> {
-  if (!hasNumbersIndex(services)) return;
+  if (!services.model.indexes.includes(numbersIndex)) return;
   const keys = wanted === undefined ? {} : { prefix: prefixOf(wanted) };
   for await (const { customerId, key } of findAll(services.streams.calls, numbersIndex.name, keys, context)) {
     const [vendor = '', shop = '', number = '', origin] = String(key).split(SEPARATOR);
@@ -83,7 +82,7 @@ export async function customersOfNumber(
   context: CallContext,
   coverage: Coverage = 'complete',
 ): Promise<Pick<HolderSearch, 'customerIds' | 'missing'>> {
-  if (!hasNumbersIndex(services)) return { customerIds: [] };
+  if (!services.model.indexes.includes(numbersIndex)) return { customerIds: [] };
   // Search for whole keys, because a prefix makes every partition scan its store.
   const find = (origin: ImportedNumber['origin']) => {
     const keys = { equals: prefixOf(wanted) + origin };
@@ -123,10 +122,6 @@ export async function numbersOf(
       numbers.set(prefixOf(imported) + imported.origin, { ...imported, atMs: event.occurredAtMs });
   }
   return [...numbers.values()];
-}
-
-function hasNumbersIndex({ model, catalog }: IdentityServices): boolean {
-  return model.indexes.includes(numbersIndex) && isInUse(numbersIndex, catalog.featureLevel);
 }
 
 function prefixOf({ vendor, shop, number }: VendorNumber): string {

@@ -1,15 +1,8 @@
 /** How tracking, reports and webhooks write for a sender. */
 import type { CallContext } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
-import {
-  hasGuards,
-  type Recipient,
-  type RemovalGuards,
-  writeGuarded,
-} from '../../core/shop/guarded-write.js';
+import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { NodePeople } from './node-people.js';
-import { TakeBack } from './undo-unguarded-writes.js';
 
 /**
  * Identifies the sender, and runs `work` for its customer. If a removal comes between the two, it starts over, so `work`
@@ -24,9 +17,7 @@ export function forCustomer<Result extends object | string>(
   return forCustomers(people, context, async (round) => {
     const admitted = await round.admit(sender, context);
     if (admitted === 'suppressed') return admitted;
-    return await round.write(sender, admitted.recipient, context, (recipient) =>
-      work(recipient, admitted.identified),
-    );
+    return await round.write(admitted.recipient, (recipient) => work(recipient, admitted.identified));
   });
 }
 
@@ -36,9 +27,7 @@ export function forCustomers<Result>(
   context: CallContext,
   attempt: (round: GuardedRound) => Promise<Result | undefined>,
 ): Promise<Result> {
-  return writeGuarded(hasGuards(people.services.catalog), context, (guards) =>
-    attempt(new GuardedRound(people, guards)),
-  );
+  return writeGuarded(context, (guards) => attempt(new GuardedRound(people, guards)));
 }
 
 /** One attempt to write for senders: `admit` identifies a sender, and `write` stores its data. */
@@ -68,46 +57,14 @@ export class GuardedRound {
 
   /** Returns undefined if the guard has refused a write. The next round must then admit the sender again. */
   async write<Result extends object | string>(
-    sender: IdentifyRequest,
     recipient: Recipient,
-    context: CallContext,
     work: (recipient: Recipient) => Promise<Result>,
-  ): Promise<Result | 'suppressed' | undefined> {
-    if (recipient.notRemovedAfter === undefined)
-      return await this.#writeUnguarded(sender, recipient, context, work);
+  ): Promise<Result | undefined> {
     try {
       return await work(recipient);
     } catch (thrown) {
       if (this.#guards.record(recipient.customerId, thrown)) return undefined;
       throw thrown;
-    }
-  }
-
-  /**
-   * Writes without a removal guard. If the write has begun a stream and the sender is suppressed by then, it removes
-   * that stream again. This suffices, because a removal suppresses before it deletes.
-   */
-  async #writeUnguarded<Result>(
-    sender: IdentifyRequest,
-    recipient: Recipient,
-    context: CallContext,
-    work: (recipient: Recipient) => Promise<Result>,
-  ): Promise<Result | 'suppressed'> {
-    const { calls } = this.#people.services.streams;
-    const takeBack = new TakeBack<true>();
-    const onStreamBegun = (customerId: string, aggregateType: string) =>
-      takeBack.add(async () => calls.remove({ customerId, aggregateType }, context));
-    const writing = work({ ...recipient, onStreamBegun });
-    return (await takeBack.after(writing, () => this.#isSuppressed(sender, context))) ?? 'suppressed';
-  }
-
-  async #isSuppressed(sender: IdentifyRequest, context: CallContext): Promise<boolean> {
-    try {
-      return (await this.#people.identify({ ...sender, isDryRun: true }, context)).status === 'suppressed';
-    } catch (thrown) {
-      // The sender's id may have been blocked since.
-      if (RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
-      return false;
     }
   }
 }

@@ -45,7 +45,7 @@ export class ConsentCheck implements WriteCheck {
     events: readonly ProposedEvent[],
     { firstRevision }: StoredRange,
   ): boolean {
-    if (!this.#profiles.streams.keepsAnswers) return true;
+    if (!this.#profiles.streams.keepsTimes) return true;
     const hasAnswer = events.some(({ type }) => type === GIVEN || type === WITHDRAWN);
     if (hasAnswer || firstRevision > 0) return false;
     const mayDisprove = events.some(mayStateOwnEmail);
@@ -55,7 +55,7 @@ export class ConsentCheck implements WriteCheck {
 
   async run(written: StoredWrite, context: CallContext): Promise<FieldWarning[]> {
     const { customerId, events, isImported = false, firstRevision, lastRevision } = written;
-    if (!this.#profiles.streams.keepsAnswers || lastRevision < firstRevision) return [];
+    if (!this.#profiles.streams.keepsTimes || lastRevision < firstRevision) return [];
     // A live consent without a time is later than every opt-out.
     if (!isImported && !events.some((one) => isDatedAnswer(one) || ADDRESS_TYPES.includes(one.type)))
       return [];

@@ -35,7 +35,6 @@ export class ConsentMarks {
     context: CallContext,
     check: (begin: () => CallContext) => Promise<Result>,
   ): Promise<Result | undefined> {
-    if (!this.#marks.areKeptForConsents) return await check(() => context);
     try {
       return await check(() => this.#within(CHECK_MS_MAX, context, context.deadlineMs));
     } catch {
@@ -57,7 +56,7 @@ export class ConsentMarks {
     const mark = (await this.#marks.openAt(customerId, context)).find(isConsentMark);
     if (mark === undefined) return;
     const { withdrawnAtMs, isImported } = mark.task;
-    if (this.#profiles.streams.keepsAnswers)
+    if (this.#profiles.streams.keepsTimes)
       await this.#profiles.weighAppended(
         { customerId, isImported, withdrawnAtMs },
         new InnerContext(context),

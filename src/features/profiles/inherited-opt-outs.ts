@@ -50,7 +50,7 @@ export class InheritedOptOuts {
   }
 
   async mayExist(context: CallContext): Promise<boolean> {
-    return this.#profiles.streams.keepsAnswers && (await this.#kept.mayExist(context));
+    return this.#profiles.streams.keepsTimes && (await this.#kept.mayExist(context));
   }
 
   /**
@@ -63,7 +63,7 @@ export class InheritedOptOuts {
     readOthers: () => Promise<readonly ReadProfile[]>,
     context: CallContext,
   ): Promise<{ optOuts: Withdrawal[]; newAddresses: Identifier[] }> {
-    const checked = own.keepsTimes ? addressesToCheck(own, statement) : [];
+    const checked = this.#profiles.streams.keepsTimes ? addressesToCheck(own, statement) : [];
     const newAddresses = checked.filter(({ isNew }) => isNew);
     if (checked.length === 0 || !(await this.mayExist(context))) return { optOuts: [], newAddresses };
     const optOuts: Withdrawal[] = [];

@@ -1,13 +1,10 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { untilDecided } from '../../core/retry-budget.js';
-import { canStore, EVENT_LEVELS } from '../../core/shop/event-levels.js';
 import { isBillingName } from '../../core/shop/profile/billing-names.js';
 import {
   eventsOf,
@@ -28,7 +25,6 @@ import {
   type TaggedProfile,
 } from '../../core/shop/profile/tags.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { Snapshot, StreamChange, Updates, Wanted } from '../optimistic-updates.js';
 import { currentCustomer } from '../read-built-in-customer.js';
 import type { Reading } from '../reading/reading.js';
@@ -41,11 +37,10 @@ import { statedTimes } from './stated-times.js';
  * customers.
  */
 const MODEL_FAILURES: readonly ErrorCode[] = ['FOLD_FAILED', 'INVALID_EVENT', 'UNKNOWN_EVENT'];
+const OPTIONAL_EVENTS = ['traits-changed', 'registration-corrected'];
 
 export interface ReadProfile extends StoredProfile {
   readonly customerId: string;
-  /** Whether `$profile` was in use at the time of the read. An upgrade before the write must not change the answer. */
-  readonly keepsTimes: boolean;
 }
 
 type ProfileEvent = TaggedProfile['events'][number] & Pick<RecordedEvent, 'isImported' | 'isTimeGiven'>;
@@ -54,64 +49,35 @@ export interface ProfileParts {
   readonly calls: Pick<FeatureCalls, 'get' | 'read'>;
   readonly updates: Updates;
   readonly model: Model;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
 }
 
 /** Reads and writes the two streams of a profile: `customer` and `$profile`. */
 export class ProfileStreams {
+  /**
+   * Whether `$profile` is in use, which also keeps each source's answers about consents. Its times refer to `changedAtMs`
+   * in the state, which a custom model may lack.
+   */
+  readonly keepsTimes: boolean;
   readonly #parts: ProfileParts;
 
   constructor(parts: ProfileParts) {
     this.#parts = parts;
+    const customer = parts.model.aggregates.find(({ type }) => type === CUSTOMER);
+    this.keepsTimes = 'changedAtMs' in Object(customer?.initial);
   }
 
-  /** Whether `$profile` is in use. Its times refer to `changedAtMs` in the state, which a custom model may lack. */
-  get keepsTimes(): boolean {
-    const { model, catalog } = this.#parts;
-    const customer = model.aggregates.find(({ type }) => type === CUSTOMER);
-    return catalog.featureLevel >= FEATURE_LEVELS.profiles && 'changedAtMs' in Object(customer?.initial);
-  }
-
-  /** Whether `$profile` keeps each source's answers about consents. Otherwise the latest statement wins. */
-  get keepsAnswers(): boolean {
-    return this.keepsTimes && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.consentSources;
-  }
-
-  /** Whether an address with empty parts can be stored. A custom model may require every part. */
-  get keepsPartialAddresses(): boolean {
-    return this.#isBuiltInAt(FEATURE_LEVELS.partialAddresses);
-  }
-
-  get deletesEmails(): boolean {
-    return this.#isBuiltInAt(FEATURE_LEVELS.deletedEmails);
-  }
-
-  #isBuiltInAt(featureLevel: number): boolean {
-    const { model, catalog } = this.#parts;
-    const customer = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
-    return catalog.featureLevel >= featureLevel && !!customer && hasBuiltInFields(customer);
-  }
-
-  /**
-   * Whether to write events of this type. Only the newer types in `EVENT_LEVELS` are optional. If a model lacks any
-   * other type, the write fails.
-   */
+  /** Whether to write events of this type. If a model lacks a type that is not optional, the write fails. */
   canStore(eventType: string): boolean {
-    const { model, catalog } = this.#parts;
+    const { model } = this.#parts;
     return (
-      !EVENT_LEVELS.has(eventType) ||
-      canStore(writingModel(model).aggregate(CUSTOMER), catalog.featureLevel, eventType)
+      !OPTIONAL_EVENTS.includes(eventType) ||
+      writingModel(model).aggregate(CUSTOMER).eventVersions.has(eventType)
     );
   }
 
   get canStoreTags(): boolean {
     const { eventVersions } = writingModel(this.#parts.model).aggregate(CUSTOMER);
     return this.keepsTimes && TAG_EVENTS.every((type) => eventVersions.has(type));
-  }
-
-  /** Whether dated lists may state tags. This needs a feature level, because an import may send its rows to any node. */
-  get takesListedTags(): boolean {
-    return this.canStoreTags && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.statedTags;
   }
 
   /**
@@ -130,7 +96,7 @@ export class ProfileStreams {
         const state = await currentCustomer(this.#parts, customerId, reading);
         const found = keepsTimes ? await this.#parts.calls.get(ofTimes, reading) : undefined;
         const times: StoredProfile['times'] = found?.status === 'found' ? parseJsonBytes(found.state) : {};
-        return await more({ customerId, state, times, keepsTimes }, reading);
+        return await more({ customerId, state, times }, reading);
       },
     };
   }
@@ -182,7 +148,7 @@ export class ProfileStreams {
   }
 
   /** Returns the events of a change for the two streams. */
-  streamsOf(read: ReadProfile, { events, times }: ProfileChange, metadata: object): StreamChange[] {
+  streamsOf({ events, times }: ProfileChange, metadata: object): StreamChange[] {
     const streams: StreamChange[] = [];
     if (events.length > 0) {
       const proposed = events.map((event) => ({
@@ -192,7 +158,7 @@ export class ProfileStreams {
       }));
       streams.push({ aggregateType: CUSTOMER, events: proposed });
     }
-    if (read.keepsTimes && Object.keys(times).length > 0) {
+    if (this.keepsTimes && Object.keys(times).length > 0) {
       const stated = { type: 'stated', data: jsonOf(times), metadata: NO_BYTES };
       streams.push({ aggregateType: statedTimes.type, events: [stated] });
     }
@@ -210,16 +176,13 @@ export class ProfileStreams {
 
   /** Appends the overridden contact data again. */
   async restore(customerId: string, context: CallContext, isImported?: boolean): Promise<void> {
-    const wanted = this.wanted(customerId, async (read, reading) => ({
-      read,
-      facts: await this.overriddenIn(read, reading),
-    }));
+    const wanted = this.wanted(customerId, (read, reading) => this.overriddenIn(read, reading));
     await this.#parts.updates
       .update(
         customerId,
         wanted,
-        ({ read, facts }) => ({
-          streams: this.streamsOf(read, { events: eventsOf(facts), times: timesOf(facts) }, RESTATED),
+        (facts) => ({
+          streams: this.streamsOf({ events: eventsOf(facts), times: timesOf(facts) }, RESTATED),
           isImported,
         }),
         context,
@@ -247,11 +210,10 @@ export class ProfileStreams {
       const snapshots = await this.#snapshotsOf(customerIds, context);
       const profiles = snapshots.map(({ input }) => input);
       const countBefore = written.size;
-      const { keepsAnswers } = this;
       const isAllowed = ({ customerId }: ReadProfile, fact: NewFact) =>
         canRestate(this.#parts.model, customerId, fact);
-      const changes = restatements(profiles, isAllowed, ({ kind }) => kind !== 'consents' || !keepsAnswers);
-      const consents = keepsAnswers ? restatedConsents(profiles, isAllowed, purposes) : [];
+      const changes = restatements(profiles, isAllowed);
+      const consents = restatedConsents(profiles, isAllowed, purposes);
       const tags =
         this.canStoreTags && mayShareTags(profiles)
           ? restatedTags(await this.withTagEvents(profiles, context))
@@ -264,7 +226,7 @@ export class ProfileStreams {
         };
         const key = JSON.stringify([customerId, times, consents[at]?.events, tags[at]]);
         if (change.events.length === 0 || written.has(key)) continue;
-        const streams = this.streamsOf(profiles[at]!, change, RESTATED);
+        const streams = this.streamsOf(change, RESTATED);
         const isSettled = await snapshots[at]!.write({ streams, isImported }).then(
           (result) => result !== undefined,
           (thrown) => unlessModelFailure(thrown) ?? true,

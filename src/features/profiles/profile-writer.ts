@@ -55,6 +55,7 @@ import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { identity } from '../identity/aggregates.js';
 import type { LimitDrops } from '../limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
+import { writesBuiltInCustomer } from '../read-built-in-customer.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { InheritedOptOuts } from './inherited-opt-outs.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
@@ -126,15 +127,13 @@ interface DecisionInputs {
   readonly own: ReadProfile & TracedProfile;
   /** The person's other customers, if the statement needs them. */
   readonly linked: readonly ReadProfile[];
-  /** As `ProfileStreams.keepsAnswers`, at the time of the read. */
-  readonly keepsAnswers: boolean;
-  /** The statement, as far as the model and the cluster can store it. */
+  /** The statement, as far as the model can store it. */
   readonly statement: ProfileStatement;
   /** The addresses that the statement brings, and whose opt-outs it has. */
   readonly newAddresses: readonly Identifier[];
   /** As in `ProfiledPerson`, if the statement needs them. */
   readonly lostAddresses: readonly string[];
-  /** The paths of the fields that the model or the cluster cannot store. */
+  /** The paths of the fields that the model cannot store. */
   readonly unsupported: readonly string[];
   /** The person's profiles with their tag events, this customer's first. Undefined if no tags will be stored. */
   readonly tagged: readonly TaggedProfile[] | undefined;
@@ -193,7 +192,8 @@ export class ProfileWriter {
     const isAddressReused =
       !isDryRun && outcome.changesAddress && (await this.#parts.hasReusedAddress(customerId, context));
     const linked = person.filter((other) => other.customerId !== customerId);
-    const doubts = inputs?.keepsAnswers ? consentDoubts(inputs.own, linked, inputs.statement) : [];
+    const doubts =
+      inputs && this.streams.keepsTimes ? consentDoubts(inputs.own, linked, inputs.statement) : [];
     if (!isDryRun && !request.isInherited) {
       if (inputs)
         doubts.push(...(await this.optOuts.applyMissed({ customerId, isImported }, inputs, context)));
@@ -220,12 +220,12 @@ export class ProfileWriter {
     state: ReadProfile['state'],
     context: CallContext,
   ): Promise<{ decision: ProfileDecision; streams: StreamChange[] }> {
-    const own = { customerId: request.customerId, state, times: {}, keepsTimes: this.streams.keepsTimes };
+    const own = { customerId: request.customerId, state, times: {} };
     const decision = this.#decide(
       request,
       await this.#readInputs(request, { own, isAlone: false, isPlanned: true }, context, context),
     );
-    return { decision, streams: this.streams.streamsOf(own, decision, request.metadata) };
+    return { decision, streams: this.streams.streamsOf(decision, request.metadata) };
   }
 
   /** As `ProfileStreams.restate`, for the person of a customer. It returns no profiles if there is only one. */
@@ -271,7 +271,7 @@ export class ProfileWriter {
       ))
         Object.assign(times, ignoredWithdrawalTimes(own, String(Object(data).purpose), occurredAtMs));
       const after = { ...own, times: { ...own.times, ...times } };
-      return { after, streams: streams.streamsOf(own, { events: [], times }, {}), isImported };
+      return { after, streams: streams.streamsOf({ events: [], times }, {}), isImported };
     });
     const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
     const { profiledIds, disprovedIds } = await this.#parts.personOf({ customerId }, context);
@@ -288,7 +288,7 @@ export class ProfileWriter {
 
   /** Ends the consents of a customer's person that counted only because of a former partner's answers. */
   async weighRemaining(customerId: string, context: CallContext): Promise<void> {
-    if (!this.streams.keepsAnswers) return;
+    if (!this.streams.keepsTimes) return;
     const { profiledIds } = await this.#parts.personOf({ customerId }, context);
     const person = await this.streams.readAll(profiledIds.length > 0 ? profiledIds : [customerId], context);
     await this.#endDefeatedConsents(person, context);
@@ -302,7 +302,7 @@ export class ProfileWriter {
 
   /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
   async restateApart(customers: readonly Recipient[], context: CallContext): Promise<void> {
-    if (!this.streams.keepsAnswers) return;
+    if (!this.streams.keepsTimes) return;
     const persons: (readonly string[])[] = [];
     for (const { customerId } of customers) {
       const { profiledIds } = await this.#parts.personOf({ customerId }, context);
@@ -339,7 +339,7 @@ export class ProfileWriter {
     { awaitsRestore }: { awaitsRestore: boolean },
     context: CallContext,
   ): Promise<DecidedOutcome | undefined> {
-    const { customerId, aloneAt, notRemovedAfter, onStreamBegun, isImported, message, metadata } = request;
+    const { customerId, aloneAt, notRemovedAfter, isImported, message, metadata } = request;
     const wanted = this.streams.wanted(customerId, async (own, reading) => {
       if (awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0) return undefined;
       const isAlone =
@@ -352,11 +352,8 @@ export class ProfileWriter {
       if (inputs === undefined) return NO_CHANGE;
       const profile = { ...this.#decide(request, inputs), inputs };
       if (request.isDryRun) return { ...NO_CHANGE, profile };
-      const streams = [
-        ...(message ? [message.activity] : []),
-        ...this.streams.streamsOf(inputs.own, profile, metadata),
-      ];
-      return { profile, streams, appendId: message?.appendId, notRemovedAfter, onStreamBegun, isImported };
+      const streams = [...(message ? [message.activity] : []), ...this.streams.streamsOf(profile, metadata)];
+      return { profile, streams, appendId: message?.appendId, notRemovedAfter, isImported };
     };
     const { decision, written } = await this.#parts.updates.update(customerId, wanted, decide, context);
     const streams = written?.streams ?? [];
@@ -403,13 +400,12 @@ export class ProfileWriter {
     const isFirstLogIn = isAccount && statement.registeredAtMs === undefined && !own.state?.registeredAtMs;
     const { address } = statement.profile;
     const mayBeKnown = !!address && (hasMissingPart(address) || (!!isImported && hasEmptyPart(address)));
-    const keepsAnswers = own.keepsTimes && streams.keepsAnswers;
     const { optOuts, newAddresses } = await this.optOuts.read(request, own, readOthers, context);
     const weighsConsents =
       optOuts.length > 0 ||
-      (keepsAnswers && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement)));
+      (streams.keepsTimes && statement.consents.length > 0 && (isDryRun || !isConsentRepeat(own, statement)));
     const linked =
-      own.keepsTimes && (isFirstLogIn || mayBeKnown || weighsConsents || !statement.isDated)
+      streams.keepsTimes && (isFirstLogIn || mayBeKnown || weighsConsents || !statement.isDated)
         ? await readOthers()
         : [];
     const registeredAtMs = isFirstLogIn ? firstRegistration(statement, linked) : statement.registeredAtMs;
@@ -419,13 +415,13 @@ export class ProfileWriter {
     const { profile, unsupported } = withStorableAddress(
       staged,
       { own, linked: mayBeKnown ? linked : [] },
-      streams.keepsPartialAddresses,
+      writesBuiltInCustomer(model),
     );
-    const mayUndoRedaction = own.keepsTimes && !isPlanned && hasNewValue(own, { ...statement, profile });
-    const isTraced = own.keepsTimes && statement.version && needsEvents(own, profile);
+    const mayUndoRedaction = streams.keepsTimes && !isPlanned && hasNewValue(own, { ...statement, profile });
+    const isTraced = streams.keepsTimes && statement.version && needsEvents(own, profile);
     const { tags } = statement;
     let tagged: TaggedProfile[] | undefined;
-    if (tags !== undefined && own.keepsTimes && streams.canStoreTags) {
+    if (tags !== undefined && streams.canStoreTags) {
       // Skip reading the linked customers if neither the statement nor this customer has tags, which is the usual case.
       const otherProfiles = tags.names.length > 0 || hasTagEvents(own) ? await readOthers() : [];
       tagged = [
@@ -436,7 +432,6 @@ export class ProfileWriter {
     return {
       own: isTraced ? { ...own, events: await streams.eventsOf(customerId, PROFILE_TYPES, reading) } : own,
       linked: mayUndoRedaction ? await readOthers() : linked,
-      keepsAnswers,
       statement: { ...statement, profile, registeredAtMs, optOuts },
       newAddresses,
       lostAddresses: replacesAddress(own, statement) ? (await readPerson()).lostAddresses : [],
@@ -447,19 +442,20 @@ export class ProfileWriter {
 
   #decide(
     { customerId, message, metadata }: ProfileRequest,
-    { own, linked, keepsAnswers, statement: whole, lostAddresses, unsupported, tagged }: DecisionInputs,
+    { own, linked, statement: whole, lostAddresses, unsupported, tagged }: DecisionInputs,
   ): WriterDecision & Pick<ProfileOutcome, 'notices'> {
+    const { keepsTimes } = this.streams;
     const owned = withoutLostAddress(whole, lostAddresses);
     const redacted = withoutRedacted(own, linked, owned.statement);
     const { statement, ...email } = decideEmailDeletion(own, linked, redacted.statement, {
       source: Object(metadata).source,
-      canDelete: own.keepsTimes && this.streams.deletesEmails,
+      canDelete: keepsTimes && writesBuiltInCustomer(this.#parts.model),
     });
-    const consents = keepsAnswers ? decideConsents(own, linked, statement) : undefined;
+    const consents = keepsTimes ? decideConsents(own, linked, statement) : undefined;
     const decision = decideProfile(own, consents ? { ...statement, consents: [] } : statement, {
       canStore: (type) => this.streams.canStore(type),
       canRestate: (fact) => canRestate(this.#parts.model, customerId, fact),
-      keepsTimes: own.keepsTimes,
+      keepsTimes,
       keepsHistory: message !== undefined,
       linked,
     });
@@ -468,7 +464,7 @@ export class ProfileWriter {
     const restored = maybeRestoredTraits(own.state, decision.events).map(
       (path) => ({ code: 'maybe-removed', path }) as const,
     );
-    const address = own.keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
+    const address = keepsTimes ? addressChangeOf(own, statement, decision) : undefined;
     return {
       ...decision,
       changesAddress: address?.isNews,
@@ -490,7 +486,7 @@ export class ProfileWriter {
 /**
  * Drops a partial address, such as only a city, that would replace a fuller version of the same address. An import has
  * already checked this for the customer itself, but not for linked customers. Also drops a partial address that the
- * model or the cluster cannot store.
+ * model cannot store.
  */
 function withStorableAddress(
   profile: StatedProfile,

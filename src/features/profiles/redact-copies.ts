@@ -268,7 +268,7 @@ const CONTACT_REPLACEMENTS: Record<string, string> = {
 
 /**
  * Dates the redacted fields a millisecond later, so that a repeat of their statement is outdated, even if it is dated
- * ahead of this node's clock or reaches a node of an earlier release.
+ * ahead of this node's clock.
  */
 async function outdateStatements(
   { profiles, updates }: RedactionParts,
@@ -284,7 +284,7 @@ async function outdateStatements(
         ? []
         : [{ ...fact, statedAtMs: statedAtMs + 1 }];
     });
-    return { streams: profiles.streamsOf(read, { events: [], times: timesOf(facts) }, {}) };
+    return { streams: profiles.streamsOf({ events: [], times: timesOf(facts) }, {}) };
   };
   const wanted = profiles.wanted(customerId, (read) => read);
   await updates.update(customerId, wanted, decide, context).catch(unlessModelFailure);

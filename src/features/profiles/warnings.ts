@@ -20,8 +20,7 @@ const CAUSES = {
   'too-many-consents': `These consents count as not given, because a profile holds ${CUSTOMER_STATE_LIMITS.purposesMax} purposes`,
   'maybe-removed':
     'The event is older than all removals that the state remembers, so it may have restored a removed value. Check these fields',
-  'not-stored':
-    'These fields are left out until you run `ringfold upgrade`, or add their events to your own model',
+  'not-stored': 'These fields are left out until you add their events to your own model',
   outdated:
     'These fields keep their values, because a later record has set them. To change them, send a later time',
   'before-redaction':
@@ -29,7 +28,7 @@ const CAUSES = {
   'after-redaction':
     'These fields were redacted, and this record has set them again. If it has the redacted value, delete that at its source, and redact it again',
   'email-deleted': 'The user no longer has an email address at the source, so this field is deleted',
-  'email-kept': `An empty email address may mean "unknown" here. To delete the stored one, append email-changed with ${DELETED_EMAIL}, after any pending \`ringfold upgrade\`. This field keeps its value`,
+  'email-kept': `An empty email address may mean "unknown" here. To delete the stored one, append email-changed with ${DELETED_EMAIL}. This field keeps its value`,
   'email-passed-on':
     'The customer has given this address up, and somebody else has taken it. Correct it at the source, or link the two if they are one person. This field is left out',
   'withdrawal-stands':

@@ -3,11 +3,11 @@
  * returns to an earlier value. So if two observations of a stream are equal, it was unchanged between them.
  */
 import {
-  type CustomerReader,
   type CustomerReading,
   type Head,
   hasEvents,
   ofStream,
+  type ReadCustomer,
   type WantedStream,
 } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
@@ -29,20 +29,17 @@ interface Observation {
   readonly endTick: number;
 }
 
-/** The streams that one read observes atomically: a whole customer, or one stream if the reader cannot give more. */
+/** A customer's streams, which one read observes atomically. */
 export class Unit {
   readonly customerId: string;
-  /** The aggregate of the unit's single stream. Empty if the unit is a whole customer. */
-  readonly aggregateType: string;
   readonly observations: Observation[] = [];
   /** The observation on which the call's answer is based. */
   pinned: Observation | undefined;
   pinning: Promise<unknown> | undefined;
   pins: Pin[] = [];
 
-  constructor(customerId: string, aggregateType: string) {
+  constructor(customerId: string) {
     this.customerId = customerId;
-    this.aggregateType = aggregateType;
   }
 }
 
@@ -134,13 +131,13 @@ export class ObservedHeads {
    * call ends.
    */
   mustStayUnchanged = false;
-  readonly #reader: CustomerReader;
+  readonly #readCustomer: ReadCustomer;
   readonly #ticks: Ticks;
   readonly #context: CallContext;
   readonly #units = new Map<string, Unit>();
 
-  constructor(reader: CustomerReader, ticks: Ticks, context: CallContext) {
-    this.#reader = reader;
+  constructor(readCustomer: ReadCustomer, ticks: Ticks, context: CallContext) {
+    this.#readCustomer = readCustomer;
     this.#ticks = ticks;
     this.#context = context;
   }
@@ -149,17 +146,11 @@ export class ObservedHeads {
     return this.#ticks.next();
   }
 
-  get readsAllStreams(): boolean {
-    return this.#reader.readsAllStreams;
-  }
-
-  unitOf(customerId: string, aggregateType: string): Unit {
-    const type = this.#reader.readsAllStreams ? '' : aggregateType;
-    const key = type === '' ? customerId : `${type}\0${customerId}`;
-    let unit = this.#units.get(key);
+  unitOf(customerId: string): Unit {
+    let unit = this.#units.get(customerId);
     if (unit === undefined) {
-      unit = new Unit(customerId, type);
-      this.#units.set(key, unit);
+      unit = new Unit(customerId);
+      this.#units.set(customerId, unit);
     }
     return unit;
   }
@@ -175,14 +166,10 @@ export class ObservedHeads {
 
   /** Asks the unit's owner. The first answer pins the unit. It never throws synchronously. */
   observe(unit: Unit, streams = NO_STREAMS): CustomerReading | Promise<CustomerReading> {
-    const { customerId, aggregateType, pinned } = unit;
-    const known = pinned?.heads[0];
-    const wanted =
-      aggregateType === '' ? streams : [{ ...ofStream(streams, aggregateType), aggregateType, known }];
     const startTick = this.#ticks.next();
     let answer: CustomerReading | Promise<CustomerReading>;
     try {
-      answer = this.#reader.read({ customerId, streams: wanted }, this.#context);
+      answer = this.#readCustomer({ customerId: unit.customerId, streams }, this.#context);
     } catch (thrown) {
       return Promise.reject(thrown);
     }

@@ -132,7 +132,7 @@ export class PinnedStreams {
       events: request.asStored ? events : events.map(this.#parts.newest),
       lastRevision,
     });
-    const isLatest = !this.#isEnded && this.heads.readsAllStreams && lastRevision - low < LATEST_EVENTS_MAX;
+    const isLatest = !this.#isEnded && lastRevision - low < LATEST_EVENTS_MAX;
     const latest = isLatest ? await this.#latestEvents(pin, low) : undefined;
     if (latest !== undefined) {
       const events = latest.slice(lastRevision - high, lastRevision - low + 1);
@@ -153,7 +153,7 @@ export class PinnedStreams {
 
   /** Returns the events from a revision up to the head in their newest shape. Undefined if they do not fit one reading. */
   async latest(pin: Pin, fromRevision: number): Promise<RecordedEvent[] | undefined> {
-    const events = this.heads.readsAllStreams ? await this.#latestEvents(pin, fromRevision) : undefined;
+    const events = await this.#latestEvents(pin, fromRevision);
     return events?.slice(0, pin.head!.lastRevision + 1 - fromRevision).map(this.#parts.newest);
   }
 
@@ -195,7 +195,7 @@ export class PinnedStreams {
 
   /** Whether a wanted state is missing. That happens if the unit was pinned only to validate a cached result. */
   #lacksState(unit: Unit, { aggregateType, withState }: WantedStream): boolean {
-    if (!withState || !this.heads.readsAllStreams) return false;
+    if (!withState) return false;
     const pin = this.heads.pinOf(unit, aggregateType, false);
     return hasEvents(pin.head) && this.#contentOf(pin).state === undefined;
   }

@@ -85,20 +85,13 @@ export class Reading extends InnerContext {
     this.#attempt.streams.fetchEagerly(aggregateType);
   }
 
-  /** Pins a stream now, so that it shares a call to its owner with the customers that are read first. */
-  expect(customerId: string, aggregateType: string): void {
-    const { streams } = this.#attempt;
-    streams.pin(streams.heads.unitOf(customerId, aggregateType), NO_STREAMS);
-  }
-
   /**
    * Pins these customers together, where the work would find them one by one. A customer that the work does not use has
-   * no effect on its result, even if the read fails. An older cluster skips this, because it reads each stream alone.
+   * no effect on its result, even if the read fails.
    */
   readAhead(customers: readonly WantedCustomer[] = []): void {
     const { streams } = this.#attempt;
-    if (!streams.heads.readsAllStreams) return;
-    for (const one of customers) streams.pin(streams.heads.unitOf(one.customerId, ''), one.streams);
+    for (const one of customers) streams.pin(streams.heads.unitOf(one.customerId), one.streams);
   }
 
   /** Returns the stream's pinned head, or undefined if the stream has no events. */
@@ -131,7 +124,7 @@ export class Reading extends InnerContext {
     aggregateType: string,
   ): Promise<Map<string, Head>> {
     const heads = new Map<string, Head>();
-    for (const unit of this.#pinAll(customers.map(({ customerId }) => ({ customerId, aggregateType })))) {
+    for (const unit of this.#pinAll(customers)) {
       if (unit.pinned === undefined) await unit.pinning;
       const head = ofStream(unit.pinned!.heads, aggregateType);
       if (hasEvents(head)) heads.set(unit.customerId, head);
@@ -357,10 +350,10 @@ export class Reading extends InnerContext {
     return isAhead ? 'ahead' : 'grown';
   }
 
-  #pinAll(dependencies: readonly Pick<Dependency, 'customerId' | 'aggregateType'>[]) {
+  #pinAll(customers: readonly { readonly customerId: string }[]) {
     const { streams } = this.#attempt;
-    return dependencies.map(({ customerId, aggregateType }) => {
-      const unit = streams.heads.unitOf(customerId, aggregateType);
+    return customers.map(({ customerId }) => {
+      const unit = streams.heads.unitOf(customerId);
       streams.pin(unit, NO_STREAMS);
       return unit;
     });
@@ -369,7 +362,7 @@ export class Reading extends InnerContext {
   #use(customerId: string, stream: WantedStream, isPresenceOnly = false): Pin | Promise<Pin> {
     const { streams } = this.#attempt;
     const { aggregateType } = stream;
-    const unit = streams.heads.unitOf(customerId, aggregateType);
+    const unit = streams.heads.unitOf(customerId);
     if (unit.pinned === undefined && unit.pinning === undefined) {
       const own = { ...stream, ...ofStream(streams.wanted, aggregateType) };
       streams.pin(unit, [own, ...streams.wanted.filter((one) => one.aggregateType !== aggregateType)]);

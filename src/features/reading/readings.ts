@@ -8,16 +8,13 @@
  * records the heads that it came from, and is checked against them before each use.
  */
 
-import type { CustomerReader, CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
+import type { CustomerReading, ReadCustomer, WantedCustomer } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { newestShape } from '../../core/model/upcast.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Catalog } from '../../ports/engine.js';
 import { type FeatureCalls, featureCalls, InnerContext } from '../reserved-streams.js';
-import { FallbackReader } from './fallback-reader.js';
 import { ObservedHeads } from './observed-heads.js';
 import { type PinnedParts, PinnedStreams } from './pinned-streams.js';
 import { Reading } from './reading.js';
@@ -39,8 +36,8 @@ const GONE_CODES: readonly ErrorCode[] = ['CUSTOMER_REMOVED', 'INVALID_ARGUMENT'
 
 export interface ReadingsEnvironment {
   readonly calls: FeatureCalls;
-  /** Reads a customer's streams in one call to its owner. Without it, readings are built from ordinary lookups. */
-  readonly readCustomer?: CustomerReader['read'];
+  /** Reads a customer's streams in one call to its owner. */
+  readonly readCustomer: ReadCustomer;
   readonly model: Model;
   readonly clock: Clock;
 }
@@ -57,19 +54,14 @@ export class Readings {
   readonly calls: FeatureCalls;
   readonly #parts: PinnedParts;
   readonly cache: ResultCache;
-  readonly #reader: () => CustomerReader;
+  readonly #readCustomer: ReadCustomer;
   #tick = 0;
   readonly #ticks = { next: () => ++this.#tick };
 
-  constructor(
-    { calls, readCustomer, model, clock }: ReadingsEnvironment,
-    catalog: Pick<Catalog, 'featureLevel'>,
-  ) {
+  constructor({ calls, readCustomer, model, clock }: ReadingsEnvironment) {
     this.cache = new ResultCache(clock);
     this.#parts = { calls, model, newest: newestShape(model) };
-    const ofLookups = new FallbackReader(calls, model, this.cache);
-    const ofOwners = readCustomer ? { readsAllStreams: true, read: readCustomer } : ofLookups;
-    this.#reader = () => (catalog.featureLevel >= FEATURE_LEVELS.readings ? ofOwners : ofLookups);
+    this.#readCustomer = readCustomer;
     this.calls = {
       ...featureCalls(() => calls),
       get: (request, context) => (context instanceof Reading ? context : calls).get(request, context),
@@ -83,10 +75,9 @@ export class Readings {
     return this.#ticks.next();
   }
 
-  /** Asks a customer's owner once, without the cost of a reading. Undefined inside a reading, or if that needs several calls. */
+  /** Asks a customer's owner once, without the cost of a reading. Undefined inside a reading. */
   peek(wanted: WantedCustomer, context: CallContext): CustomerReading | Promise<CustomerReading> | undefined {
-    const reader = this.#reader();
-    return reader.readsAllStreams && !(context instanceof Reading) ? reader.read(wanted, context) : undefined;
+    return context instanceof Reading ? undefined : this.#readCustomer(wanted, context);
   }
 
   /**
@@ -113,7 +104,7 @@ export class Readings {
     const context = new InnerContext(caller);
     const carried = new Map<string, CachedResult>();
     const neededStates = new Set<string>();
-    const newHeads = () => new ObservedHeads(this.#reader(), this.#ticks, context);
+    const newHeads = () => new ObservedHeads(this.#readCustomer, this.#ticks, context);
     let heads = newHeads();
     let momentAttempts = 0;
     for (let count = 0; count < ATTEMPTS_MAX; count++) {

@@ -1,7 +1,6 @@
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { NodePeople } from '../identity/node-people.js';
 import type { FeatureCalls } from '../reserved-streams.js';
 
@@ -10,7 +9,6 @@ export interface SalesParts {
   readonly calls: FeatureCalls;
   readonly people: NodePeople;
   readonly model: Model;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly clock: Clock;
   readonly digest: Digest;
 }

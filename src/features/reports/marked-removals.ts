@@ -68,7 +68,6 @@ export class MarkedRemovals {
 
   /** Most customers never had a mark, which their row shows at once. */
   #mayBeMarked(customerId: string): boolean {
-    if (!this.#marks.areKept) return false;
     try {
       const cached = this.#parts.peek(customerId, saleMarks.type);
       return cached === undefined || cached.state !== undefined || cached.laterEventCount > 0;

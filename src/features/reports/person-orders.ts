@@ -39,7 +39,6 @@ export function listOrders(
 /** A marked order is doubtful, because it may also count for another customer. */
 async function withMarks({ people }: SalesParts, orders: readonly ListedOrder[], reading: Reading) {
   const marks = new Marks(people.services);
-  if (!marks.areKept) return orders;
   const open: Mark[] = [];
   // Most customers never had a mark, which their pinned heads show without another call.
   for (const id of (await reading.glanceAt(orders, saleMarks.type)).keys())

@@ -76,8 +76,8 @@ export async function reportProfile(
     if (result && result.status !== 'suppressed') result = withWarnings(result, ['before-removal']);
   }
   // A source that has never had an answer speaks only for its own record.
-  const { keepsAnswers } = parts.people.profiles.streams;
-  const optOuts = withdrawing.consents.filter(({ basis }) => basis !== 'unasked' || !keepsAnswers);
+  const { keepsTimes } = parts.people.profiles.streams;
+  const optOuts = withdrawing.consents.filter(({ basis }) => basis !== 'unasked' || !keepsTimes);
   if (result?.status === 'suppressed' && optOuts.length > 0) {
     const withdrawals = optOuts.map(({ purpose, atMs = statement.asOfMs }) => ({
       purpose,
@@ -118,12 +118,15 @@ export async function reportProfile(
 async function storeRow(
   { people: { profiles } }: SalesParts,
   { source, statement, customer }: Addressed,
-  { tags, consents, ...imported }: NonNullable<CheckedProfile['import']>,
+  { tags, consents: _, ...imported }: NonNullable<CheckedProfile['import']>,
   context: CallContext,
 ): Promise<NodeReportResult> {
-  if (!profiles.streams.keepsTimes) throw keepsNoTimes();
-  if (tags && !profiles.streams.takesListedTags) throw takesNoTags();
-  if (consents && !profiles.streams.keepsAnswers) throw keepsNoAnswers();
+  if (!profiles.streams.keepsTimes)
+    throw unsupported(
+      "a dated list needs the built-in customer's state: extend that aggregate instead of replacing it",
+    );
+  if (tags && !profiles.streams.canStoreTags)
+    throw unsupported('dated tags need the events tagged and untagged: add them to your own model');
   const customerId = customer.customerId!;
   const metadata = { source, ...imported.metadata };
   const request = {
@@ -312,19 +315,6 @@ export function profileResult(
   return withWarnings(result, all);
 }
 
-function takesNoTags(): RingfoldError {
-  const message =
-    'dated tags need feature level 9 and the events tagged and untagged: run `ringfold upgrade`';
-  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
-}
-
-function keepsNoAnswers(): RingfoldError {
-  const message = 'the sources of consents need feature level 10: run `ringfold upgrade`';
-  return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
-}
-
-function keepsNoTimes(): RingfoldError {
-  const message =
-    "a dated list needs feature level 8 and the built-in customer's state: run `ringfold upgrade`";
+function unsupported(message: string): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'unsupported' } });
 }

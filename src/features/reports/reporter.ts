@@ -23,16 +23,10 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
-import {
-  checkCanMarkHistory,
-  isUndeclaredHistory,
-  OLD_FACT,
-  type SegmentUse,
-} from '../../core/shop/history.js';
+import { isUndeclaredHistory, OLD_FACT, type SegmentUse } from '../../core/shop/history.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { ReportRequest } from '../../core/shop/reports.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
@@ -70,7 +64,7 @@ export interface SaleOptions {
    * report it.
    */
   readonly profile?: BuyerDetails['profile'];
-  /** Give it only if `keepsBillingNames` is true. */
+  /** Give it only if `writesBuiltInCustomer` is true. */
   readonly billingName?: BillingName | undefined;
   /** The report cancels a stored order that is gone, so no tombstone keeps it out. */
   readonly isDeletion?: boolean;
@@ -81,7 +75,7 @@ export interface SaleOptions {
 /** The reads for a sale that do not depend on its customer. */
 export interface FirstReads {
   readonly screening: Promise<Screening>;
-  readonly paysRemovedOrder: boolean | Promise<boolean>;
+  readonly paysRemovedOrder: Promise<boolean>;
   readonly holders: Promise<HolderSearch>;
 }
 
@@ -127,7 +121,6 @@ export class Reporter {
     if ('statement' in checked && checked.import?.hasLostSales && !checked.import.isDryRun)
       await this.#writer.settler.retractLeftNames(checked.customer.customerId!, caller);
     const { customer, isHistory, unusable } = checked;
-    if (isHistory) checkCanMarkHistory(this.#parts.catalog.featureLevel);
     const context = new InnerContext(caller, caller.place, isHistory);
     const withWarnings = (result: NodeReportResult, ageMs: number) => {
       const old = isUndeclaredHistory(ageMs, this.#parts, context) ? [OLD_FACT] : [];
@@ -149,16 +142,12 @@ export class Reporter {
 
   /** Starts the first reads of `reportSale` together. A caller with reads of its own calls it before those. */
   startReads(report: Report, named: IdentifyRequest, context: CallContext): FirstReads {
-    const { people, catalog } = this.#parts;
+    const { people } = this.#parts;
     people.earlyReads.start(named, context);
     return {
       holders: startedEarly(this.#writer.search(report, context)),
       screening: startedEarly(screenReport(people.services, report, context)),
-      // Below feature level 9, removed orders are not recorded, so every payment may be for one.
-      paysRemovedOrder:
-        catalog.featureLevel < FEATURE_LEVELS.removedSales
-          ? report.lines[0]!.type === STATING_EVENTS.payment
-          : startedEarly(people.isRecordRemoved(namesOfPaidOrders(report), context)),
+      paysRemovedOrder: startedEarly(people.isRecordRemoved(namesOfPaidOrders(report), context)),
     };
   }
 
@@ -197,10 +186,7 @@ export class Reporter {
         likelyReads: recipient.likelyReads,
         profile: isPlain ? profile : undefined,
       };
-      // `onStreamBegun` is set if the cluster cannot guard writes against removals, and must undo them instead. That
-      // would miss the profile's stream, so the sale is then written alone.
-      const newBuyerWrite =
-        completes && !recipient.onStreamBegun ? new NewBuyerWrite(this.#parts, details) : undefined;
+      const newBuyerWrite = completes ? new NewBuyerWrite(this.#parts, details) : undefined;
       const outcome = await this.#writer
         .write(
           { ...recipient, report, billingName, isRemoved, newBuyerWrite, firstSearch: searches.pop() },

@@ -156,15 +156,6 @@ export class Marks {
     this.#services = services;
   }
 
-  /** Without marks, only the sender's retry finishes a sale, so every search must be complete. */
-  get areKept(): boolean {
-    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.saleMarks;
-  }
-
-  get areKeptForConsents(): boolean {
-    return this.#services.catalog.featureLevel >= FEATURE_LEVELS.consentMarks;
-  }
-
   /** Returns a mark that is not stored yet. */
   create(task: Task): Mark {
     const { random, clock } = this.#services;
@@ -172,7 +163,6 @@ export class Marks {
   }
 
   async openAt(customerId: string, context: CallContext): Promise<readonly Mark[]> {
-    if (!this.areKept) return [];
     return (await this.#services.streams.get(customerId, saleMarks, context))?.state.open ?? [];
   }
 

@@ -5,8 +5,9 @@ import type { Move, Step } from '../../core/shop/sales/moves-between-customers.j
 import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent } from '../../core/shop/sales/report.js';
 import { hasChangedSince } from '../../core/shop/sales/stored-sale.js';
+import { writesBuiltInCustomer } from '../read-built-in-customer.js';
 import { ANY, unchanged } from '../reserved-streams.js';
-import { keepsBillingNames, retractNames } from './billing-names.js';
+import { retractNames } from './billing-names.js';
 import { type Mark, saleMarks } from './sale-marks.js';
 import type { SaleStreams, Stored } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
@@ -30,8 +31,8 @@ export class SaleMoves {
   readonly events: NewSaleEvent[] = [];
   hasMovedOut = false;
   readonly #streams: SaleStreams;
-  /** The revision of each customer's marks at the time of the plan. Empty if the cluster keeps no marks. */
-  readonly #marksRevisions = new Map<string, number | undefined>();
+  /** The revision of each customer's marks at the time of the plan. */
+  readonly #marksRevisions: Map<string, number | undefined>;
   /** The revision of each stream that the plan and this writer's own steps account for. */
   readonly #revisions: Map<string, number>;
   readonly #fencedIds = new Set<string>();
@@ -40,9 +41,9 @@ export class SaleMoves {
   constructor(streams: SaleStreams, planned: readonly StreamLedger[]) {
     this.#streams = streams;
     this.#revisions = new Map(planned.map(({ customerId, revision }) => [customerId, revision ?? -1]));
-    if (streams.parts.marks.areKept)
-      for (const { customerId, marksRevision } of planned)
-        this.#marksRevisions.set(customerId, marksRevision);
+    this.#marksRevisions = new Map(
+      planned.map(({ customerId, marksRevision }) => [customerId, marksRevision]),
+    );
   }
 
   /** Records that the caller has stored the plan's report and a mark. The mark serves as that customer's fence. */
@@ -108,7 +109,7 @@ export class SaleMoves {
     if (
       report.move === 'out' &&
       namesToRetract(stream, report.lines[0]!.id).length > 0 &&
-      keepsBillingNames(parts)
+      writesBuiltInCustomer(parts.model)
     ) {
       // The name goes first, because nothing is planned for this customer once the order has left.
       await retractNames(parts, stream, context, report.lines[0]!.id);

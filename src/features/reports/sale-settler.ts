@@ -90,8 +90,7 @@ export class SaleSettler {
       const sale = await this.#settle(entry, { before, mayVoid: false }, context);
       if (sale === undefined) continue;
       blocked.push(sale);
-      if (marks.areKept)
-        await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
+      await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
     }
     return blocked.filter((sale) => concerns(sale, customerId));
   }
@@ -142,9 +141,9 @@ export class SaleSettler {
       const stream = await streams.read(customerId);
       if (stream.isTruncated || !isFormerBuyer(report, stream)) continue;
       const task = voidTaskOf(mainEntryAt(stream, report));
-      const mark = marks.areKept ? marks.create(task) : undefined;
+      const mark = marks.create(task);
       const end = await new SaleMoves(streams, []).step({ customerId, report }, mark);
-      if (mark !== undefined && end === 'blocked') await marks.add(customerId, mark, context);
+      if (end === 'blocked') await marks.add(customerId, mark, context);
       const entry =
         entryOf(task, await streams.read(customerId)) ??
         copiesIn(stream.ledger, mainEntryAt(stream, report))[0]!;

@@ -1,16 +1,9 @@
 /** Reads the streams of a sale's possible holders, and appends to one of them at a time. */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { unlessConflict } from '../../core/retry-budget.js';
-import { canStore } from '../../core/shop/event-levels.js';
-import {
-  hasGuards,
-  type Recipient,
-  type RemovalGuards,
-  writeGuarded,
-} from '../../core/shop/guarded-write.js';
+import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import { decide } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
@@ -152,19 +145,19 @@ export class SaleStreams {
     holderId: () => string,
     attempt: (guards: RemovalGuards) => Promise<Result | undefined>,
   ): Promise<Result> {
-    const { catalog, writes } = this.parts;
-    return writeGuarded(hasGuards(catalog), this.context, (guards) =>
+    const { writes } = this.parts;
+    return writeGuarded(this.context, (guards) =>
       writes.run(holderId(), this.context, () => attempt(guards)),
     );
   }
 
   /** Whether the stream exists, and neither retention, the model nor a rule would keep a part of the report out. */
   async wouldTake(stream: StreamLedger, report: Report): Promise<boolean> {
-    const { calls, model, marks } = this.parts;
+    const { calls, model } = this.parts;
     const { refusal, events, warnings } = asOneAppend(this.#decide(stream, report));
     const isLacking = stream.isTruncated || stream.revision === undefined;
     if (isLacking || refusal !== undefined || warnings.includes('not-stored')) return false;
-    if (events.length === 0 || model.aggregate(CUSTOMER).rules === undefined || !marks.areKept) return true;
+    if (events.length === 0 || model.aggregate(CUSTOMER).rules === undefined) return true;
     const target = { customerId: stream.customerId, aggregateType: CUSTOMER };
     const append = { ...target, expected: ANY, events: events.map(proposed), appendId: NO_BYTES };
     const { checks } = await calls.checkAppends({ ...target, appends: [append] }, this.context);
@@ -208,13 +201,12 @@ export class SaleStreams {
   }
 
   #decide({ customerId, ledger, isTruncated }: StreamLedger, given: Report): Decision {
-    const { model, catalog, clock } = this.parts;
-    const keepsNamesakes = catalog.featureLevel >= FEATURE_LEVELS.namesakes;
-    const { report, warning } = routeReport({ customerId, ledger }, given, { keepsNamesakes });
+    const { model, clock } = this.parts;
+    const { report, warning } = routeReport({ customerId, ledger }, given);
     const decision = decide(ledger, report, {
       customerId,
       nowMs: clock.nowMs(),
-      supports: (type) => canStore(writingModel(model).aggregate(CUSTOMER), catalog.featureLevel, type),
+      supports: (type) => writingModel(model).aggregate(CUSTOMER).eventVersions.has(type),
       isPartial: isTruncated,
     });
     if (warning !== undefined) decision.lines[0]!.warnings.add(warning);
@@ -240,11 +232,9 @@ export class SaleStreams {
     };
     const others = mark === undefined ? [] : [streamOfMark(mark)];
     try {
-      const appended = await (stream.revision === undefined && named?.newBuyerWrite?.isOpen
+      return await (stream.revision === undefined && named?.newBuyerWrite?.isOpen
         ? named.newBuyerWrite.append(request, others, this.context)
         : appendWith(this.parts.calls, request, others, this.context));
-      if (appended?.beganStream && !appended.repeated) this.#named?.onStreamBegun?.(customerId, CUSTOMER);
-      return appended;
     } catch (thrown) {
       if (named === undefined && removalGuards.record(customerId, thrown)) return undefined;
       return unlessConflict(thrown);

@@ -137,7 +137,7 @@ class SaleWrite {
       if (await untilDecided('the customer of the sale', this.#context, () => this.#pass()))
         for (const { customerId, mark } of this.#marks) await marks.clear(customerId, [mark], this.#context);
     } catch (thrown) {
-      if (this.#outcome === undefined || !marks.areKept) throw thrown;
+      if (this.#outcome === undefined) throw thrown;
       // The report is stored, so the cluster must finish it, whatever the answer is.
       if (this.#marks.length === 0) await this.#markAfterwards();
       if (!isUnreachable(thrown)) throw thrown;
@@ -257,7 +257,7 @@ class SaleWrite {
     } catch (thrown) {
       const hasOthers = this.#search.customerIds.some((id) => id !== this.#request.customerId);
       const isFirst = this.#outcome === undefined;
-      if (!hasOthers || !isFirst || !this.#parts.marks.areKept || !isUnreachable(thrown)) throw thrown;
+      if (!hasOthers || !isFirst || !isUnreachable(thrown)) throw thrown;
       this.#search = { ...this.#search, customerIds: [], missing: thrown };
       return await this.#candidates();
     }
@@ -299,10 +299,8 @@ class SaleWrite {
     }
   }
 
-  /** Returns a mark for the holder, or undefined if the cluster keeps none. */
-  #createMark(): Mark | undefined {
+  #createMark(): Mark {
     const { marks } = this.#parts;
-    if (!marks.areKept) return undefined;
     const holder = this.#holder!;
     const main = mainEntryAt(holder, this.#request.report);
     return marks.create({ kind: 'sale', ...entryFieldsOf(main), before: possessionOf(holder.ledger, main) });
@@ -312,7 +310,6 @@ class SaleWrite {
     const { customerId } = this.#outcome!;
     if (this.#holder!.customerId !== customerId) this.#holder = await this.#streams.read(customerId);
     const mark = this.#createMark();
-    if (mark === undefined) return;
     await this.#parts.marks.add(customerId, mark, this.#context);
     this.#marks.push({ customerId, mark });
   }
@@ -338,7 +335,7 @@ class SaleWrite {
 /** Tracked messages do not search, because they cannot take a sale from another person. */
 async function searchFor(parts: WriteParts, report: Report, context: CallContext): Promise<HolderSearch> {
   if (report.entrance === 'tracking') return NO_SEARCH;
-  return await searchHolders(parts, report, context, parts.marks.areKept ? 'reachable' : 'complete');
+  return await searchHolders(parts, report, context, 'reachable');
 }
 
 /** Whether the events may have added a key to the indexes, which a concurrent writer's search has missed. */

@@ -18,10 +18,9 @@ import { type SaleSettler, voidTaskOf } from './sale-settler.js';
 export function settleBeforeRemoval(services: IdentityServices, settler: SaleSettler): SettleSales {
   const marks = new Marks(services);
   return async (person, context) => {
-    if (marks.areKept)
-      for (const customer of person.filter(isKnown))
-        for (const hiddenId of await accountIdsOf(services, customer, context))
-          await settler.finishMarks(hiddenId, context);
+    for (const customer of person.filter(isKnown))
+      for (const hiddenId of await accountIdsOf(services, customer, context))
+        await settler.finishMarks(hiddenId, context);
     const removedIds = person.map(({ customerId }) => customerId);
     const foreignIds: string[][] = [];
     for (const { customerId } of await withCustomerEvents(services, person, context))
@@ -48,8 +47,7 @@ export async function settleRemoved(
   for (const step of blocked.flatMap(({ stepsOut }) => stepsOut)) {
     const entry = entriesOf(step.report, { customerId: step.customerId, nowMs: 0 })[0]!;
     if (isRemoved(step)) foreignIds.push(entry.id);
-    else if (marks.areKept && placesOrder(entry))
-      await markFormerBuyer(marks, step.customerId, voidTaskOf(entry), context);
+    else if (placesOrder(entry)) await markFormerBuyer(marks, step.customerId, voidTaskOf(entry), context);
   }
   return foreignIds;
 }

@@ -1,7 +1,6 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { MARKS_AGGREGATE } from '../../core/reserved-names.js';
 import type { NamedHolder } from '../../core/shop/sales/buyer-names.js';
 import { areReady } from '../../lib/async/reply.js';
@@ -91,10 +90,9 @@ export class StreamLedgers {
       await (head.lastRevision - fromRevision < SHORT_READ_EVENTS_MAX
         ? extend()
         : this.#longRead.run(extend));
-      if (this.#parts.catalog.featureLevel >= FEATURE_LEVELS.saleMarks)
-        loaded.marksRevision = (await reading.glanceAt([loaded], MARKS_AGGREGATE)).get(
-          customerId,
-        )?.lastRevision;
+      loaded.marksRevision = (await reading.glanceAt([loaded], MARKS_AGGREGATE)).get(
+        customerId,
+      )?.lastRevision;
       return loaded;
     } finally {
       // Cache only long streams, because a short one takes a single read. Cache after a timeout too, so that a retry

@@ -8,7 +8,7 @@ export const SALE_WARNINGS = {
   'common-id':
     'Too many customers have this order number or payment id, so only some were compared. Name the same customer in each report of a sale, or link the customers.',
   'not-moved':
-    'A part of this sale is stored for another customer, and cannot move because of retention, a stage, the model or the feature level. It may count twice. If the customers are one person, link them.',
+    'A part of this sale is stored for another customer, and cannot move because of retention, a stage or the model. It may count twice. If the customers are one person, link them.',
   unfinished:
     'The sale is stored, but a partition did not answer, so it may also count for another customer for now. The cluster finishes it when the partition is back. You need not repeat the report.',
   filtered:

@@ -176,7 +176,7 @@ export function sharedAddressCheck(parts: SalesParts): WriteCheck {
     concerns: ({ type }) => type === WITHDRAWN,
     failure: 'an appended withdrawal was not compared with the customers who share its address',
     async run({ customerId, events, isImported }, context) {
-      if (isImported || !parts.people.hasLevel) return [];
+      if (isImported) return [];
       const withdrawals = events.filter(({ type }) => type === WITHDRAWN);
       const purposes = withdrawals.map(({ data }) => String(Object(parseJsonBytes(data)).purpose));
       return await warnOfSharedAddress(parts, { customerId, purposes, namesThem: false }, context);

@@ -24,7 +24,7 @@ export function activityTypeOf({ aggregate, path }: StatePredicate): string | un
 /** Like `activityTypeOf`, but only if one of the states may have had no room for that type. */
 export function uncountedTypeOf(predicate: StatePredicate, states: readonly unknown[]): string | undefined {
   const type = activityTypeOf(predicate);
-  if (type === undefined || predicate.matcher.isLiteral) return undefined;
+  if (type === undefined) return undefined;
   return states.some((state) => mayLack(state as ActivityState, type)) ? type : undefined;
 }
 

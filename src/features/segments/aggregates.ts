@@ -23,7 +23,7 @@ export interface StoredDefinition {
   readonly definedAtMs: number;
   /** The revision that created the segment. Earlier memberships under this name belong to a deleted segment. */
   readonly createdRevision: number;
-  /** The condition's paths that `initial` had. They are recorded from `FEATURE_LEVELS.segmentModels` on. */
+  /** The condition's paths that `initial` had. Earlier releases stored none. */
   readonly initialPaths?: readonly InitialPath[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export const segmentDefinitions = defineReserved({
         };
       },
     },
-    /** Adds `initialPaths` to a definition that was stored before the cluster's upgrade. */
+    /** Adds `initialPaths` to a definition that an earlier release has stored. */
     upgraded: {
       schema: z.strictObject({ name: z.string(), initialPaths }),
       fold: ({ segments }, { data }) => ({

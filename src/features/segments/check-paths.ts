@@ -64,24 +64,22 @@ export function isZeroIfAbsent({ aggregate, path }: StatePredicate): boolean {
 /**
  * Checks the path and operands of a condition on a state. A custom state has no schema. Its `initial` shows most
  * fields, and stored states show the optional ones.
- * @returns the comparisons that older nodes cannot make
  * @throws INVALID_ARGUMENT
  */
 export async function checkStatePredicate(
   { aggregate, path, comparison, place }: StatePredicate,
   sampleOf: SampleOf,
-): Promise<string[]> {
+): Promise<void> {
   const builtIn = hasBuiltInFields(aggregate) ? shapeOf(BUILT_IN_STATES[aggregate.type]) : {};
   const isBuiltInField = Object.hasOwn(builtIn.properties ?? {}, path[0]!);
   const shape = isBuiltInField ? builtIn : shapeOfValue(aggregate.initial);
   try {
     const shapes = shapesAt(shape, path, `the state of '${aggregate.type}'`, place);
-    return checkOperands({ path, comparison, place, shapes, isBuiltIn: isBuiltInField && !isTrait(path) });
+    checkOperands({ path, comparison, place, shapes, isBuiltIn: isBuiltInField && !isTrait(path) });
   } catch (thrown) {
     const isOptional =
       hasAuthorCode(aggregate) && !isBuiltInField && valuesAt(aggregate.initial, path).length === 0;
-    if (isOptional && (await sampleOf(aggregate)).some((state) => valuesAt(state, path).length > 0))
-      return [];
+    if (isOptional && (await sampleOf(aggregate)).some((state) => valuesAt(state, path).length > 0)) return;
     throw thrown;
   }
 }
@@ -90,27 +88,23 @@ function isTrait(path: ValuePath): boolean {
   return path.at(-2) === 'traits';
 }
 
-/**
- * @returns the comparisons that older nodes cannot make
- * @throws INVALID_ARGUMENT
- */
-export function checkEventPredicate({ aggregate, type, where, sum, place }: EventPredicate): string[] {
+/** @throws INVALID_ARGUMENT */
+export function checkEventPredicate({ aggregate, type, where, sum, place }: EventPredicate): void {
   const shape = shapeOf(aggregate.schemaOf(type));
   const isBuiltInEvent = hasBuiltInFields(aggregate) && customer.eventVersions.has(type);
   const check = (path: ValuePath, comparison: Comparison) => {
     const shapes = shapesAt(shape, path, `the event '${type}'`, place);
-    return checkOperands({ path, comparison, place, shapes, isBuiltIn: isBuiltInEvent && !isTrait(path) });
+    checkOperands({ path, comparison, place, shapes, isBuiltIn: isBuiltInEvent && !isTrait(path) });
   };
-  const newForms = where.flatMap(({ path, comparison }) => check(path, comparison));
-  if (sum === undefined) return newForms;
-  if (check(sum, { gte: 0 }).length > 0) newForms.push(`add up '${pathText(sum)}', which is a text`);
+  for (const { path, comparison } of where) check(path, comparison);
+  if (sum === undefined) return;
+  check(sum, { gte: 0 });
   const currency = pathText([...sum.slice(0, -1), 'currency']);
   const hasCurrencies = shapesAt(shape, sum.slice(0, -1), '', place).some(
     ({ properties }) => properties?.currency,
   );
   if (sum.at(-1) === 'amountMinor' && hasCurrencies && !where.some(({ path }) => pathText(path) === currency))
     throw invalidCondition(place, `the sum would mix currencies: add "where": { "${currency}": "EUR" }`);
-  return newForms;
 }
 
 /** @throws INVALID_ARGUMENT if the event's schema lacks a path of the predicate */

@@ -11,7 +11,7 @@ import {
   checkStatePredicate,
   type SampleOf,
 } from './check-paths.js';
-import { type Filter, isBound, matcherByMeaning } from './comparison.js';
+import { type Filter, isBound } from './comparison.js';
 import { checkComparedValues } from './model-compatibility.js';
 import { invalidCondition, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 import { isRelative, parseTime } from './time-operands.js';
@@ -22,31 +22,20 @@ const OFFSET = /^(?:now|today) ?[+-] ?\d/i;
 /** Matches codes such as `A100` or `2026-W05`, which sort by their letters. */
 const CODE = /^(?:[A-Za-z]|\d{4}-[A-Z])[\w-]*$/;
 
-/**
- * Returns the comparisons that older nodes cannot make, each as a phrase like `compare net sales`.
- * @throws INVALID_ARGUMENT
- */
-export async function checkPredicate(
-  predicate: Predicate,
-  model: Model,
-  sampleOf: SampleOf,
-): Promise<string[]> {
-  const newForms: string[] = [];
+/** @throws INVALID_ARGUMENT */
+export async function checkPredicate(predicate: Predicate, model: Model, sampleOf: SampleOf): Promise<void> {
   for (const leaf of leavesOf(predicate)) {
     checkTrackedOrder(leaf, predicate, model);
-    if (leaf.kind === 'netSales') {
-      checkSalesPredicate(leaf);
-      newForms.push('compare net sales');
-    } else if (leaf.kind === 'did')
-      newForms.push(
-        ...leaf.where.flatMap((filter) => checkTexts(filter, leaf.place)),
-        ...checkEventPredicate(leaf),
-      );
-    else if (leaf.kind === 'state')
-      newForms.push(...checkTexts(leaf, leaf.place), ...(await checkStatePredicate(leaf, sampleOf)));
+    if (leaf.kind === 'netSales') checkSalesPredicate(leaf);
+    else if (leaf.kind === 'did') {
+      for (const filter of leaf.where) checkTexts(filter, leaf.place);
+      checkEventPredicate(leaf);
+    } else if (leaf.kind === 'state') {
+      checkTexts(leaf, leaf.place);
+      await checkStatePredicate(leaf, sampleOf);
+    }
     checkComparedValues(leaf);
   }
-  return newForms;
 }
 
 /**
@@ -75,17 +64,15 @@ function alternativesOf(leaf: LeafPredicate, predicate: Predicate): readonly Pre
   return choices.includes(leaf) ? choices : predicate.parts.flatMap((part) => alternativesOf(leaf, part));
 }
 
-/** Refuses a misspelt time or number, which would be compared as text. Returns the comparisons with relative times. */
-function checkTexts(filter: Filter, place: string): string[] {
-  const { kind, clauses } = matcherByMeaning(filter);
-  const field = `'${shorten(pathText(filter.path), 200)}'`;
-  return clauses.flatMap(({ operator, operands }) =>
-    operands.flatMap(({ raw, time, number }) => {
+/** Refuses a misspelt time or number, which would be compared as text. */
+function checkTexts({ path, matcher: { kind, clauses } }: Filter, place: string): void {
+  const field = `'${shorten(pathText(path), 200)}'`;
+  for (const { operator, operands } of clauses)
+    for (const { raw, time, number } of operands) {
       const quoted = shorten(JSON.stringify(raw), 64);
-      if (isRelative(time)) return `compare ${field} with the relative time ${quoted}`;
-      if (typeof raw !== 'string' || time !== undefined || number !== undefined) return [];
+      if (typeof raw !== 'string' || time !== undefined || number !== undefined) continue;
       if (!isQuantity(kind)) {
-        if (!isBound(operator) || !isRelative(parseTime(raw))) return [];
+        if (!isBound(operator) || !isRelative(parseTime(raw))) continue;
         throw invalidCondition(
           place,
           `${field} is compared as a text because of its name, so ${quoted} cannot be a time`,
@@ -102,7 +89,5 @@ function checkTexts(filter: Filter, place: string): string[] {
           place,
           `'${operator}' needs a whole day, such as "today+7d", not ${quoted}. For a range, use 'gte' and 'lte'`,
         );
-      return [];
-    }),
-  );
+    }
 }

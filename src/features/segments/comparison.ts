@@ -85,11 +85,6 @@ export class Matcher {
     this.#needsTimes = times.length > 0;
   }
 
-  /** Whether it compares as the releases before feature level 8 do. */
-  get isLiteral(): boolean {
-    return this.kind === 'literal';
-  }
-
   get dependsOnNow(): boolean {
     return this.#relativeTimes.length > 0;
   }
@@ -154,7 +149,7 @@ export class Matcher {
   }
 }
 
-export function matcherByMeaning({ path, comparison }: Pick<Filter, 'path' | 'comparison'>): Matcher {
+export function matcherOf({ path, comparison }: Pick<Filter, 'path' | 'comparison'>): Matcher {
   return new Matcher(comparison, fieldKindOf(path));
 }
 

@@ -13,7 +13,6 @@
  * - A restore does not wait for leases, so a node may answer without the restored segments until its lease ends.
  */
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type Clock, sleep, wallMsOf, within } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Reading } from '../reading/reading.js';
@@ -40,7 +39,7 @@ export interface UsableDefinitions {
 interface LeaseParts {
   readonly definitions: DefinitionStore;
   readonly clock: Clock;
-  readonly catalog: Pick<Catalog, 'featureLevel' | 'record'>;
+  readonly catalog: Pick<Catalog, 'record'>;
   readonly confirmEveryRead?: boolean | undefined;
 }
 
@@ -52,11 +51,6 @@ export class DefinitionsLease {
 
   constructor(parts: LeaseParts) {
     this.#parts = parts;
-  }
-
-  /** False while a node may run older software, whose changes do not wait. */
-  get isInUse(): boolean {
-    return this.#parts.catalog.featureLevel >= FEATURE_LEVELS.definitionLeases;
   }
 
   /** @throws as `DefinitionStore.current`, if this node has no definitions to fall back on */
@@ -73,8 +67,7 @@ export class DefinitionsLease {
       return { definitions: await store.current(), isStale: false };
     // The monotonic clock stands still while a machine sleeps.
     const ageMs = Math.max(clock.monotonicMs() - last.askedAtMs, wallMsOf(clock) - last.askedAtWallMs);
-    const isLeased = last.featureLevel === catalog.featureLevel && ageMs < LEASE_MS;
-    if (isLeased && !confirmEveryRead) return { definitions: store.latest, isStale: false };
+    if (ageMs < LEASE_MS && !confirmEveryRead) return { definitions: store.latest, isStale: false };
     const waitMs = this.#failedAfter === last ? OUTAGE_WAIT_MS : READ_WAIT_MS_MAX;
     const current = await within(clock, waitMs, store.current().catch(unlessOutage));
     if (current === undefined) this.#failedAfter = last;
@@ -82,8 +75,8 @@ export class DefinitionsLease {
   }
 
   /**
-   * Resolves when every lease that began before this call has ended. It waits at any feature level and with any options,
-   * because another node may know of an upgrade sooner, or have other options.
+   * Resolves when every lease that began before this call has ended. It waits with any options, because another node may
+   * have other ones.
    */
   async outlast(): Promise<void> {
     const { clock } = this.#parts;

@@ -1,6 +1,5 @@
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { BUILT_IN_FOLDS_VERSION } from '../../core/model/built-in-versions.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
@@ -67,7 +66,6 @@ interface Confirmation {
   /** On the monotonic clock. */
   readonly askedAtMs: number;
   readonly askedAtWallMs: number;
-  readonly featureLevel: number;
   readonly restoreId: string | undefined;
 }
 
@@ -80,9 +78,7 @@ export class DefinitionStore {
   private readonly streams: ReservedStreams;
   private readonly model: Model;
   private readonly clock: Clock;
-  private readonly catalog: Pick<Catalog, 'featureLevel' | 'record'>;
-  /** The feature level that `latest` was read at. */
-  private featureLevel = 0;
+  private readonly catalog: Pick<Catalog, 'record'>;
   private upgrading: Promise<Definitions> | undefined;
   private readonly listeners = new Set<() => void>();
   private version: { revision: number; stateVersion: number; sessionToken: string } | undefined;
@@ -91,7 +87,7 @@ export class DefinitionStore {
 
   constructor(
     { streams, model, clock }: { streams: ReservedStreams; model: Model; clock: Clock },
-    catalog: Pick<Catalog, 'featureLevel' | 'record'>,
+    catalog: Pick<Catalog, 'record'>,
   ) {
     this.catalog = catalog;
     this.streams = streams;
@@ -104,12 +100,10 @@ export class DefinitionStore {
     if (this.nextRead !== undefined) return this.nextRead;
     const next = this.lastRead.then(async () => {
       this.nextRead = undefined;
-      const { featureLevel, record } = this.catalog;
       const asked = {
         askedAtMs: this.clock.monotonicMs(),
         askedAtWallMs: wallMsOf(this.clock),
-        featureLevel,
-        restoreId: record?.restore?.restoreId,
+        restoreId: this.catalog.record?.restore?.restoreId,
       };
       const definitions = await this.read();
       this.confirmation = asked;
@@ -124,9 +118,7 @@ export class DefinitionStore {
   in(reading: Reading): Promise<Definitions> {
     const how: Derivation<Definitions> = {
       key: 'segments',
-      fits: (definitions) =>
-        definitions === NO_DEFINITIONS ||
-        (definitions === this.latest && this.catalog.featureLevel <= this.featureLevel),
+      fits: (definitions) => definitions === NO_DEFINITIONS || definitions === this.latest,
       // The cache entry takes no extra memory, because `latest` holds the same object.
       bytesOf: () => 0,
     };
@@ -140,10 +132,7 @@ export class DefinitionStore {
     });
   }
 
-  /**
-   * As `current`, but first completes the definitions from before the cluster's upgrade. That also fences a node that
-   * has not heard of the upgrade yet, because an evaluation reads the definitions again before it writes.
-   */
+  /** As `current`, but first completes the definitions that earlier releases stored without `initialPaths`. */
   async upgraded(): Promise<Definitions> {
     const definitions = await this.current();
     if (this.upgradesOf(definitions).length === 0) return definitions;
@@ -192,18 +181,13 @@ export class DefinitionStore {
       }
       if (wanted === undefined)
         return await this.append({ type: 'deleted', data: { name } }, current, context);
-      const initialPaths = this.recordsPaths ? initialPathsOf(wanted.predicate, this.model) : undefined;
+      const initialPaths = initialPathsOf(wanted.predicate, this.model);
       const data = { name, condition: wanted.condition, initialPaths };
       return await this.append({ type: 'defined', data }, current, context);
     });
   }
 
-  private get recordsPaths(): boolean {
-    return this.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
-  }
-
   private upgradesOf({ segments }: Definitions): DefinitionEvent[] {
-    if (!this.recordsPaths) return [];
     return segments.flatMap(({ name, parsed, initialPaths }) =>
       initialPaths !== undefined || parsed instanceof RingfoldError
         ? []
@@ -226,22 +210,17 @@ export class DefinitionStore {
   }
 
   private async read(): Promise<Definitions> {
-    const { model, catalog } = this;
+    const { model } = this;
     const stream = { customerId: DEFINITIONS_ID, aggregateType: segmentDefinitions.type };
-    const notModifiedSince = catalog.featureLevel > this.featureLevel ? undefined : this.version;
     const found = await this.streams.calls.get(
-      { ...stream, notModifiedSince, consistency: 'linearizable', sessionToken: '' },
+      { ...stream, notModifiedSince: this.version, consistency: 'linearizable', sessionToken: '' },
       this.ownContext(),
     );
     if (found.status !== 'found') return this.latest;
     const { revision, stateVersion, sessionToken } = found;
     const stored = stateOf(segmentDefinitions, found).segments;
-    const isUpgraded = stored.some(({ initialPaths }) => initialPaths !== undefined);
-    const featureLevel = Math.max(catalog.featureLevel, isUpgraded ? FEATURE_LEVELS.segmentModels : 0);
-    const segments = stored
-      .map((one) => ({ ...one, ...fitOf(one, model, model.previous, featureLevel) }))
-      .sort(byName);
-    const modelFingerprint = modelFingerprintOf(model, featureLevel);
+    const segments = stored.map((one) => ({ ...one, ...fitOf(one, model, model.previous) })).sort(byName);
+    const modelFingerprint = modelFingerprintOf(model);
     const predicates = segments.flatMap(({ predicate }) =>
       predicate instanceof RingfoldError ? [] : predicate,
     );
@@ -251,7 +230,6 @@ export class DefinitionStore {
     const isRelevant = relevanceOf(predicates, model);
     this.latest = { revision, segments, leaves, aggregateTypes, additiveTypes, modelFingerprint, isRelevant };
     this.version = { revision, stateVersion, sessionToken };
-    this.featureLevel = featureLevel;
     for (const listener of this.listeners) listener();
     return this.latest;
   }
@@ -262,10 +240,9 @@ export function isInEffect(segment: Definition | undefined, condition: string): 
   return segment?.condition === condition && !(segment.predicate instanceof RingfoldError);
 }
 
-function modelFingerprintOf(model: Model, featureLevel: number): string {
-  const comparesByMeaning = featureLevel >= FEATURE_LEVELS.meanings;
-  const folds = featureLevel >= FEATURE_LEVELS.keptTags ? [BUILT_IN_FOLDS_VERSION] : [];
-  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), comparesByMeaning, ...folds);
+/** Checkpoints store this value, and another one builds all segments again. So the constant `true` must stay. */
+function modelFingerprintOf(model: Model): string {
+  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), true, BUILT_IN_FOLDS_VERSION);
 }
 
 function checkName(name: string): void {

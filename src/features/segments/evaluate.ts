@@ -162,7 +162,6 @@ function evaluateSales(predicate: SalesPredicate, facts: Facts): Verdict {
     .orders()
     .filter(({ currency }) => currency === predicate.currency)
     .map(({ atMs = UNDATED_AT_MS, netSalesMinor, placement }) => ({
-      atMs,
       untilMs: atMs + withinMs,
       amount: netSalesMinor,
       placement,

@@ -1,12 +1,12 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { EventReference } from '../../core/shop/segments.js';
 import { utf8Text } from '../../lib/binary/bytes.js';
-import { type Decimal, nearestNumber, negated } from '../../lib/numbers/decimal.js';
+import { addDecimals, type Decimal, nearestNumber, negated } from '../../lib/numbers/decimal.js';
 import { cannotMatch, matchingPart, NO_MATCH, valuesAt } from './comparison.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import type { EventPredicate } from './predicate.js';
 import { numberIn } from './value-coercion.js';
-import { adderOf, NEVER, type Term, upcoming } from './verdict-expiry.js';
+import { NEVER, type Term, upcoming } from './verdict-expiry.js';
 
 export type FactEvent = EventReference & Pick<RecordedEvent, 'recordedAtMs' | 'data'>;
 
@@ -130,14 +130,13 @@ export class EventMatches implements Matches {
     }
     const timesMs = this.#crossingsOf(data, endMs);
     const present = this.#amountAt(data, this.#nowMs);
-    if (present !== undefined)
-      this.terms.push({ revision, atMs, untilMs: timesMs[0] ?? endMs, amount: present });
+    if (present !== undefined) this.terms.push({ revision, untilMs: timesMs[0] ?? endMs, amount: present });
     for (const [at, fromMs] of timesMs.entries()) {
       const amount = this.#amountAt(data, fromMs);
       if (amount === undefined) continue;
       this.terms.push(
-        { revision, atMs, untilMs: timesMs[at + 1] ?? endMs, amount },
-        { revision, atMs, untilMs: fromMs, amount: negated(amount) },
+        { revision, untilMs: timesMs[at + 1] ?? endMs, amount },
+        { revision, untilMs: fromMs, amount: negated(amount) },
       );
     }
     return present !== undefined;
@@ -155,13 +154,13 @@ export class EventMatches implements Matches {
 
   /** Undefined if the data does not match at that time. */
   #amountAt(data: unknown, timeMs: number): Decimal | undefined {
-    const { where, sum, matcher } = this.#predicate;
+    const { where, sum } = this.#predicate;
     const part = matchingPart(data, where, timeMs);
     if (part === NO_MATCH) return undefined;
     if (sum === undefined) return 1;
     return valuesAt(part, sum)
       .flat()
-      .map((value) => (matcher.isLiteral && typeof value === 'string' ? 0 : (numberIn(value) ?? 0)))
-      .reduce(adderOf(matcher), 0);
+      .map((value) => numberIn(value) ?? 0)
+      .reduce(addDecimals, 0);
   }
 }

@@ -35,17 +35,12 @@ export interface Fit {
 }
 
 /** @param earlier shows which paths existed, if the definition has not recorded them */
-export function fitOf(
-  definition: Defined,
-  model: Model,
-  earlier: InitialStates = model,
-  featureLevel?: number,
-): Fit {
+export function fitOf(definition: Defined, model: Model, earlier: InitialStates = model): Fit {
   const { name, condition, initialPaths } = definition;
   const check = (json: string): Omit<Fit, 'partial'> => {
     let parsed: Predicate;
     try {
-      parsed = parsePredicate(json, model, featureLevel);
+      parsed = parsePredicate(json, model);
     } catch (thrown) {
       const error = unfit(name, RingfoldError.from(thrown).message);
       return { predicate: error, parsed: error };

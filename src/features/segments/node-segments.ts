@@ -11,7 +11,6 @@ import type { RequestOf, ResponseOf } from '../../api/calls.js';
 import type { Segment } from '../../api/segment-calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { SegmentProgress, Viewed } from '../../core/shop/segments.js';
 import { shorten } from '../../lib/text/shorten.js';
@@ -19,7 +18,7 @@ import { ageText } from '../../lib/time/duration.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Reading } from '../reading/reading.js';
 import { InnerContext } from '../reserved-streams.js';
-import { DEFINITIONS_ID, failureKey, memberKey, membersIndex, segmentDefinitions } from './aggregates.js';
+import { failureKey, memberKey, membersIndex } from './aggregates.js';
 import { checkPredicate } from './check-predicate.js';
 import { type Definition, isInEffect } from './definitions.js';
 import { DefinitionsLease } from './definitions-lease.js';
@@ -27,14 +26,14 @@ import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { MemberList } from './member-list.js';
 import { personSegments } from './person-segments.js';
-import { asksIfKnown, nearest, type Predicate, parsePredicate } from './predicate.js';
+import { nearest, type Predicate, parsePredicate } from './predicate.js';
 import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
 import type { ReconcileParts } from './reconcile-memberships.js';
 import { isAnsweredTo, refusalOf, withoutDetails } from './rights.js';
 import { unseenEventWarnings } from './unseen-event-warnings.js';
 
 export interface SegmentsParts extends ReconcileParts {
-  readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel' | 'record'>;
+  readonly catalog: Pick<Catalog, 'record'>;
   readonly confirmEveryRead?: boolean | undefined;
   /**
    * Asks all partitions for their progress and member counts. It also makes their leaders begin, if these are the first
@@ -177,8 +176,7 @@ export class NodeSegments {
 
   /** Asks for the definitions now, so that a later `getPersonSegments` in this reading need not wait for them. */
   expectDefinitions(reading: Reading): void {
-    if (this.#lease.isInUse) this.#lease.in(reading).catch(() => undefined);
-    else reading.expect(DEFINITIONS_ID, segmentDefinitions.type);
+    this.#lease.in(reading).catch(() => undefined);
   }
 
   getPersonSegments(
@@ -187,11 +185,9 @@ export class NodeSegments {
   ): Promise<ResponseOf<'getPersonSegments'>> {
     return this.parts.services.readings.run(caller, async (reading) => {
       const readPerson = this.#startReading(request.customerId, reading);
-      const leased = this.#lease.isInUse ? await this.#lease.in(reading) : undefined;
-      const all = leased?.definitions.segments ?? (await this.all(reading));
-      const hasStaleDefinitions = leased?.isStale === true;
+      const { definitions, isStale: hasStaleDefinitions } = await this.#lease.in(reading);
       const { viewer } = request;
-      const segments = all.filter((segment) => isAnsweredTo(viewer, segment));
+      const segments = definitions.segments.filter((segment) => isAnsweredTo(viewer, segment));
       if (segments.length === 0) return { names: [], staleSegments: [], hasStaleDefinitions };
       const person = await readPerson();
       const { names, staleSegments } = await personSegments(
@@ -256,27 +252,15 @@ export class NodeSegments {
   ): Promise<Predicate> {
     const predicate = parsePredicate(request.condition, this.parts.services.model);
     allow(request, predicate);
-    const [newForm] = await checkPredicate(predicate, this.parts.services.model, (aggregate) =>
+    await checkPredicate(predicate, this.parts.services.model, (aggregate) =>
       sampledStates(this.parts, aggregate, context),
     );
-    if (newForm !== undefined && this.parts.catalog.featureLevel < FEATURE_LEVELS.meanings)
-      await this.parts.catalog.requireLevel(FEATURE_LEVELS.meanings, newForm);
-    if (asksIfKnown(predicate) && this.parts.catalog.featureLevel < FEATURE_LEVELS.knownPersons)
-      await this.parts.catalog.requireLevel(FEATURE_LEVELS.knownPersons, 'ask for known persons');
-    // Parse again with the current feature level, because the node may only just have learnt of an upgrade.
-    return parsePredicate(request.condition, this.parts.services.model, this.parts.catalog.featureLevel);
+    return predicate;
   }
 
   private async all(reading?: Reading): Promise<readonly Definition[]> {
-    const { catalog, definitions } = this.parts;
-    try {
-      return (await (reading ? definitions.in(reading) : definitions.current())).segments;
-    } catch (thrown) {
-      // Before the upgrade there are no segments, and the stream's owner may not know their aggregate.
-      const isOlder = catalog.featureLevel < FEATURE_LEVELS.segments;
-      if (isOlder && RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE') return [];
-      throw thrown;
-    }
+    const { definitions } = this.parts;
+    return (await (reading ? definitions.in(reading) : definitions.current())).segments;
   }
 
   private async usable(request: Viewed): Promise<Definition[]> {
@@ -316,7 +300,6 @@ export class NodeSegments {
   }
 }
 
-/** Describes a segment's lag. It uses only `asOf`, so it also works with older nodes, which do not report stalled jobs. */
 function lagText(behindMs: number): string {
   if (behindMs <= SEGMENT_LIMITS.behindMsMax) return '';
   return (

@@ -4,7 +4,7 @@ import { type FieldKind, isQuantity } from '../../core/model/field-kinds.js';
 import { pathText } from '../../core/model/path-text.js';
 import { matchesPattern, type Shape } from '../../core/model/schema-shapes.js';
 import { shorten } from '../../lib/text/shorten.js';
-import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
+import { type Filter, isBound, Matcher, matcherOf } from './comparison.js';
 import { invalidCondition, nearest } from './predicate.js';
 import { isRelative } from './time-operands.js';
 import type { Operand } from './value-coercion.js';
@@ -27,14 +27,11 @@ export interface ComparedField extends Pick<Filter, 'path' | 'comparison'> {
   readonly isBuiltIn: boolean;
 }
 
-/**
- * Returns the comparisons that older nodes cannot make, because the field and the operand differ in type.
- * @throws INVALID_ARGUMENT
- */
-export function checkOperands(field: ComparedField): string[] {
+/** @throws INVALID_ARGUMENT */
+export function checkOperands(field: ComparedField): void {
   const { path, comparison, place, shapes, isBuiltIn } = field;
   const types = shapes.map(({ type }) => TYPE_NAMES[String(type)]);
-  if (types.includes(undefined)) return [];
+  if (types.includes(undefined)) return;
   if (
     comparison.contains !== undefined &&
     !shapes.some(({ type, isListItem }) => isListItem || type === 'string')
@@ -43,19 +40,16 @@ export function checkOperands(field: ComparedField): string[] {
       place,
       `'${pathText(path)}' is ${types[0]}, but 'contains' needs a text or a list`,
     );
-  const { kind, clauses } = matcherByMeaning(field);
-  const newForms: string[] = [];
+  const { kind, clauses } = matcherOf(field);
   for (const { operator, operands } of clauses.filter((clause) => clause.operator !== 'exists'))
     for (const operand of operands) {
       if (!types.includes(TYPE_NAMES[typeof operand.raw])) {
         if (operator === 'contains' || !isConvertible(field, operand, kind))
           throw mismatch(field, operand, kind);
-        newForms.push(`compare '${pathText(path)}', which is ${types[0]}, with ${quoted(operand)}`);
       } else if (isBound(operator)) {
         if (isBuiltIn && isRelative(operand.time)) throw mismatch(field, operand, kind);
       } else if (operator !== 'contains') checkPossible(field, operand, kind);
     }
-  return newForms;
 }
 
 function isConvertible(

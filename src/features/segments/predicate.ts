@@ -1,7 +1,6 @@
 /** Turns the JSON of a condition into a predicate, which names the model's aggregates and has its paths parsed. */
 
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { checkEventsKnown } from '../../core/model/event-type-selection.js';
@@ -15,7 +14,7 @@ import { moneyText } from '../../lib/numbers/money.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { similarName } from '../../lib/text/similar-name.js';
 import { ageText, parseDurationMs } from '../../lib/time/duration.js';
-import { type Filter, isBound, Matcher, matcherByMeaning } from './comparison.js';
+import { type Filter, isBound, type Matcher, matcherOf } from './comparison.js';
 import { comparisonText, OPERATORS } from './comparison-text.js';
 import { SEGMENT_LIMITS } from './limits.js';
 import { storedTypeOf, trackedOrderAdvice } from './tracked-orders.js';
@@ -80,11 +79,8 @@ const FIELDS: Record<Predicate['kind'], readonly string[]> = {
 };
 const GROUP_TEXTS = { all: 'all of', any: 'any of', not: 'not' };
 
-/**
- * @param featureLevel the cluster's, which decides whether values are compared by meaning
- * @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE
- */
-export function parsePredicate(json: string, model: Model, featureLevel = FEATURE_LEVEL): Predicate {
+/** @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE */
+export function parsePredicate(json: string, model: Model): Predicate {
   const { conditionBytesMax, conditionsMax } = SEGMENT_LIMITS;
   const sizeBytes = Buffer.byteLength(json);
   if (sizeBytes > conditionBytesMax) {
@@ -94,7 +90,7 @@ export function parsePredicate(json: string, model: Model, featureLevel = FEATUR
   at('condition', () => checkInputDepth(json));
   const predicate = predicateOf(
     at('the condition is not JSON', () => JSON.parse(json)),
-    { place: 'condition', depth: 0, model, featureLevel },
+    { place: 'condition', depth: 0, model },
   );
   const count = allOf(predicate).length;
   if (count > conditionsMax)
@@ -130,7 +126,6 @@ interface Position {
   readonly place: string;
   readonly depth: number;
   readonly model: Model;
-  readonly featureLevel: number;
 }
 
 function predicateOf(condition: unknown, position: Position): Predicate {
@@ -180,8 +175,7 @@ function knownPredicate(isKnown: unknown, place: string): KnownPredicate {
   return { kind: 'known', place, text: isKnown ? 'is known' : 'is anonymous', isKnown };
 }
 
-function consentPredicate(purpose: string, position: Position): StatePredicate {
-  const { place, model } = position;
+function consentPredicate(purpose: string, { place, model }: Position): StatePredicate {
   const aggregate = at(place, () => model.aggregate('customer'));
   if (!hasBuiltInFields(aggregate))
     throw invalidCondition(
@@ -199,29 +193,27 @@ function consentPredicate(purpose: string, position: Position): StatePredicate {
     place,
     text: `consents to ${purpose}`,
     aggregate,
-    ...filterOf(path, {}, position),
+    ...filterOf(path, {}),
   };
 }
 
-function statePredicate(condition: JsonObject, position: Position): StatePredicate {
-  const { place, model } = position;
+function statePredicate(condition: JsonObject, { place, model }: Position): StatePredicate {
   const aggregate = aggregateOf(condition, place, model);
   const path = pathOf(textOf(condition, 'state', place), place);
   const comparison = comparisonOf(condition, place);
   if (comparison === undefined)
     throw invalidCondition(place, `it needs a comparison: ${OPERATOR_NAMES.join(', ')}`);
-  const filter = filterOf(path, comparison, position);
+  const filter = filterOf(path, comparison);
   const text = `${pathText(path)}${ofAggregate(aggregate)} ${comparisonText(filter.matcher)}`;
   return { kind: 'state', place, text, aggregate, ...filter };
 }
 
-function eventPredicate(condition: JsonObject, position: Position): EventPredicate {
-  const { place, model } = position;
+function eventPredicate(condition: JsonObject, { place, model }: Position): EventPredicate {
   const aggregate = aggregateOf(condition, place, model);
   const type = textOf(condition, 'did', place);
   checkType(aggregate, type, place, model);
   const { within, withinMs } = windowOf(condition, aggregate, place);
-  const where = filtersOf(condition.where ?? {}, `${place}.where`, position);
+  const where = filtersOf(condition.where ?? {}, `${place}.where`);
   const sum = condition.sum === undefined ? undefined : pathOf(textOf(condition, 'sum', place), place);
   const given = comparisonOf(condition, place);
   if (sum !== undefined && given === undefined)
@@ -232,7 +224,7 @@ function eventPredicate(condition: JsonObject, position: Position): EventPredica
       place,
       "a count or sum is compared with numbers: put comparisons of the event's data into 'where'",
     );
-  const { matcher } = filterOf([], comparison, position);
+  const { matcher } = filterOf([], comparison);
   const filters = where.map((filter) => `${pathText(filter.path)} ${comparisonText(filter.matcher)}`);
   const events = `${type}${ofAggregate(aggregate)}${filters.length > 0 ? ` where ${filters.join(' and ')}` : ''}`;
   const recent = within === undefined ? events : `${events} within ${within}`;
@@ -241,8 +233,7 @@ function eventPredicate(condition: JsonObject, position: Position): EventPredica
   return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison, matcher };
 }
 
-function salesPredicate(condition: JsonObject, position: Position): SalesPredicate {
-  const { place, model } = position;
+function salesPredicate(condition: JsonObject, { place, model }: Position): SalesPredicate {
   const aggregate = at(place, () => model.aggregate('customer'));
   if (!aggregate.eventVersions.has('order-placed'))
     throw invalidCondition(
@@ -260,18 +251,14 @@ function salesPredicate(condition: JsonObject, position: Position): SalesPredica
       '\'netSales\' needs a comparison with a number of minor units, such as "gte": 10000',
     );
   const sales = `net sales in ${currency}${within === undefined ? '' : ` within ${within}`}`;
-  const { matcher } = filterOf([], comparison, position);
+  const { matcher } = filterOf([], comparison);
   const amountText = (minor: unknown) => `${minor} = ${moneyText(Number(minor), currency)}`;
   const text = `${sales}: the sum in minor units ${comparisonText(matcher, amountText)}`;
   return { kind: 'netSales', place, text, aggregate, currency, withinMs, comparison, matcher };
 }
 
-function filterOf(path: ValuePath, comparison: Comparison, { featureLevel }: Position): Filter {
-  const matcher =
-    featureLevel < FEATURE_LEVELS.meanings
-      ? new Matcher(comparison, 'literal')
-      : matcherByMeaning({ path, comparison });
-  return { path, comparison, matcher };
+function filterOf(path: ValuePath, comparison: Comparison): Filter {
+  return { path, comparison, matcher: matcherOf({ path, comparison }) };
 }
 
 function isNumeric(comparison: Comparison): boolean {
@@ -326,7 +313,7 @@ function checkRetained({ type, retain }: Aggregate, withinMs: number, place: str
   );
 }
 
-function filtersOf(where: unknown, place: string, position: Position): Filter[] {
+function filtersOf(where: unknown, place: string): Filter[] {
   if (!isJsonObject(where))
     throw invalidCondition(place, 'it must be an object, such as { "total.currency": "EUR" }');
   return Object.entries(where).map(([text, wanted]) => {
@@ -335,7 +322,7 @@ function filtersOf(where: unknown, place: string, position: Position): Filter[] 
     checkFields(fields, OPERATOR_NAMES, own);
     const comparison = comparisonOf(fields, own);
     if (comparison === undefined) throw invalidCondition(own, 'it needs a value or a comparison');
-    return filterOf(pathOf(text, own), comparison, position);
+    return filterOf(pathOf(text, own), comparison);
   });
 }
 

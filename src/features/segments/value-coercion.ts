@@ -46,7 +46,6 @@ export interface Operand extends Reading {
 }
 
 function read(raw: unknown, kind: FieldKind): Reading {
-  if (kind === 'literal') return { raw };
   if (typeof raw === 'string') return { raw, text: normalText(raw, kind), number: numberIn(raw) };
   return { raw, number: numberIn(raw) };
 }
@@ -94,13 +93,11 @@ export function isEqual(value: Value, operand: Operand, kind: FieldKind, nowMs: 
 /** Whether each value that equals the operand contains its ASCII text. Numbers, times, addresses and tags need not. */
 export function hasOneSpelling({ raw, number, time }: Operand, kind: FieldKind): boolean {
   const isText = typeof raw === 'string' && number === undefined && time === undefined;
-  return isText && ['id', 'plain', 'literal'].includes(kind) && /^[ -~]*$/.test(raw) && !raw.includes('@');
+  return isText && ['id', 'plain'].includes(kind) && /^[ -~]*$/.test(raw) && !raw.includes('@');
 }
 
 /** Negative if the value is less than the operand, positive if it is more. NaN if they cannot be compared. */
 export function orderOf(value: Value, operand: Operand, kind: FieldKind, nowMs: number): number {
-  if (kind === 'literal')
-    return typeof value.raw === typeof operand.raw ? nativeOrder(value.raw, operand.raw) : Number.NaN;
   const time = operand.time ?? (value.number === undefined ? operand.year : undefined);
   if (time !== undefined) return value.time ? compareTimes(value.time, time, nowMs) : Number.NaN;
   const isAmount = isQuantity(kind) && operand.number !== undefined;

@@ -19,27 +19,17 @@ export function upcoming(crossingsMs: readonly number[], nowMs: number, endMs = 
  * negative term.
  */
 export interface Term {
-  readonly atMs: number;
   readonly untilMs: number;
   readonly amount: Decimal;
-}
-
-/** Adds as earlier releases do, with their rounding errors. */
-const addRounded = (one: Decimal, other: Decimal) => nearestNumber(one) + nearestNumber(other);
-
-export function adderOf({ isLiteral }: Matcher): typeof addDecimals {
-  return isLiteral ? addRounded : addDecimals;
 }
 
 /** Compares the present total, and finds the first time at which the result is the opposite. */
 export function compareTotal(terms: readonly Term[], matcher: Matcher, nowMs: number) {
   if (terms.length === 0) return { holds: matcher.holds([0], nowMs), value: 0, untilMs: NEVER };
-  const add = adderOf(matcher);
-  // A rounded sum depends on the order of its terms.
-  const sorted = terms.toSorted((one, other) => other.untilMs - one.untilMs || other.atMs - one.atMs);
+  const sorted = terms.toSorted((one, other) => other.untilMs - one.untilMs);
   // At each index: the total once only that many terms are left.
   const totals: Decimal[] = [0];
-  for (const { amount } of sorted) totals.push(add(totals.at(-1)!, amount));
+  for (const { amount } of sorted) totals.push(addDecimals(totals.at(-1)!, amount));
   const holds = matcher.holds([totals.at(-1)], nowMs);
   const turning = sorted.findLast(
     ({ untilMs }, at) => untilMs !== sorted[at - 1]?.untilMs && matcher.holds([totals[at]], nowMs) !== holds,

@@ -21,7 +21,7 @@ import { guestEmailOf, hasUser } from './tracked-message.js';
  */
 const PLACEMENT_SEARCH_MS_MAX = 1000;
 
-type Parts = Pick<SalesParts, 'people' | 'catalog'>;
+type Parts = Pick<SalesParts, 'people'>;
 
 interface TrackedOrder {
   readonly message: Message;
@@ -71,14 +71,14 @@ export async function buyersOnDevice(
 
 /** Returns customers who have presented the device while it was somebody else's. */
 async function refusedBuyers(
-  { people: { services }, catalog }: Parts,
+  { people: { services } }: Parts,
   device: Identifier,
   report: Report,
   context: CallContext,
 ): Promise<{ buyers: CustomerIdentity[] } & Pick<HolderSearch, 'missing'>> {
   // Search by order number rather than by device: a till may have thousands of guests, but few share an order number.
   const search = await searchHolders(
-    { calls: services.streams.calls, model: services.model, catalog },
+    { calls: services.streams.calls, model: services.model },
     report,
     context,
     'reachable',

@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
@@ -280,10 +279,11 @@ export class MessageGroup {
     try {
       const items = await this.#screenByDevice(sent);
       if (items.length === 0) return;
-      const isFromBrowser =
-        this.#key.isBrowser && this.#parts.catalog.featureLevel >= FEATURE_LEVELS.unconfirmedLinks;
       const { context } = items[0]!;
-      const admitted = await round.admit({ ...requestOf(items), isFromBrowser }, context);
+      const admitted = await round.admit(
+        { ...requestOf(items), isFromBrowser: this.#key.isBrowser },
+        context,
+      );
       if (admitted === 'suppressed') {
         for (const { index } of items) this.#outcomes[index] = admitted;
         return;
@@ -346,20 +346,13 @@ export class MessageGroup {
 
   async #writeOne(round: GuardedRound, item: Item, recipient: Recipient): Promise<void> {
     const { tracked, index, context, writer, isPresumed } = item;
-    const sender = requestOf([item]);
     try {
-      const receipt = await round.write(sender, recipient, context, (to) =>
-        writer.write(to, tracked, isPresumed),
-      );
+      const receipt = await round.write(recipient, (to) => writer.write(to, tracked, isPresumed));
       if (receipt === undefined) return this.#overtaken.add(tracked);
-      if (receipt === 'suppressed') {
-        this.#outcomes[index] = receipt;
-        return;
-      }
       if (receipt.written === 'no-stream') return this.#overtaken.add(tracked);
       this.#outcomes[index] = receipt.written;
       if (tracked.order?.action === 'completed' && !item.isAddressRefused)
-        await this.#parts.people.completeProfile(sender, recipient, context);
+        await this.#parts.people.completeProfile(requestOf([item]), recipient, context);
       for (const warning of [
         ...tracked.message.warnings,
         ...optOutWarnings(tracked.message),

@@ -81,7 +81,7 @@ export class MessageWriter {
   }
 
   async #writeActivity(
-    { customerId, notRemovedAfter, onStreamBegun }: Recipient,
+    { customerId, notRemovedAfter }: Recipient,
     message: Message,
     needsStream: boolean,
   ): Promise<Written> {
@@ -95,7 +95,6 @@ export class MessageWriter {
     };
     try {
       const appended = await this.#parts.store.append(markedIfHistory(request, this.#context), this.#context);
-      if (appended.beganStream && !appended.repeated) onStreamBegun?.(customerId, ACTIVITY);
       return writtenBy(appended);
     } catch (thrown) {
       return needsStream && Object(thrown).code === 'REVISION_CONFLICT' ? 'no-stream' : asRepeat(thrown);

@@ -1,8 +1,6 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { writingModel } from '../../core/model/rollout.js';
-import { canStore } from '../../core/shop/event-levels.js';
 import { type Refusal, refusalText } from '../../core/shop/sales/decision.js';
 import { NOTE_EVENT, type Report } from '../../core/shop/sales/report.js';
 import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
@@ -15,18 +13,14 @@ import { orderLineOf } from './order-ledger-line.js';
 import { type OrderMessage, priceUnknown } from './order-message.js';
 import { Rejection } from './rejections.js';
 
-export interface OrderParts extends Pick<SalesParts, 'people' | 'catalog'> {
+export interface OrderParts extends Pick<SalesParts, 'people'> {
   readonly sales: SaleWriter;
 }
 
 /** Whether a message can be kept until its order arrives. */
-export function canKeepMessages({ people, catalog: { featureLevel } }: OrderParts): boolean {
+export function canKeepMessages({ people }: OrderParts): boolean {
   const customer = writingModel(people.services.model).aggregates.find(({ type }) => type === CUSTOMER);
-  return (
-    featureLevel >= FEATURE_LEVELS.ledger &&
-    customer !== undefined &&
-    canStore(customer, featureLevel, NOTE_EVENT)
-  );
+  return customer?.eventVersions.has(NOTE_EVENT) === true;
 }
 
 export interface OrderRequest extends Omit<SaleRequest, 'report'> {

@@ -100,7 +100,7 @@ function orderIn(message: Message, canKeepMessages: boolean): Pick<TrackedMessag
   if (name === undefined) return {};
   if (name.isAlsoActivity && !canKeepMessages)
     return {
-      warning: onlyActivity('run `ringfold upgrade`, or add the event order-reported to your own model'),
+      warning: onlyActivity('add the event order-reported to your own model'),
     };
   try {
     return { order: readOrder(name, message.data) };

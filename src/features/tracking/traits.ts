@@ -54,8 +54,7 @@ export function readTraits(given: Fields): Traits {
   const createdAtMs = timeOf(created);
   const namesRegistration = created !== undefined;
   const leftOut = createdAtMs === undefined && namesRegistration ? [...unusable, 'createdAt'] : unusable;
-  // Keep a partial address in the activity event too, because an older cluster or a custom model does not store it in
-  // the profile.
+  // Keep a partial address in the activity event too, because a custom model does not store it in the profile.
   const isPartial = !!profile.address && hasEmptyPart(withEmptyParts(profile.address));
   const others = Object.entries(given).filter(
     ([field]) => field === 'traits' || !Object.hasOwn(profile, field) || (field === 'address' && isPartial),

@@ -1,8 +1,6 @@
 import { isWriteKey, writeKeyPrefix } from '../../core/access/write-key-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkCanMarkHistory } from '../../core/shop/history.js';
 import {
   type KeySite,
   type SiteAcceptance,
@@ -41,7 +39,6 @@ const READ_MS_MAX = 2000;
 export interface WriteKeysOptions {
   readonly readCopies: ReadCopies;
   readonly people: Pick<NodePeople, 'services' | 'wasRemoved'>;
-  readonly catalog: { readonly featureLevel: number };
   readonly clock: Clock;
   readonly digest: Digest;
 }
@@ -171,21 +168,13 @@ export class WriteKeys implements WriteKeyAdmin {
       keys.some((key) => key.name === name)
         ? changeOf('revoked', { name }, this.#options.clock.nowMs())
         : NO_CHANGE,
-    ).catch((thrown) => this.#unlessOlderOwner(thrown) ?? NO_CHANGE);
+    );
     if (change === NO_CHANGE) return { isChanged: false };
     this.#readAtMs = Number.NEGATIVE_INFINITY;
     return { isChanged: true };
   }
 
-  get keepsSites(): boolean {
-    return this.#options.catalog.featureLevel >= FEATURE_LEVELS.webhookSites;
-  }
-
   async acceptWebhookSites(request: SiteAcceptance, context: CallContext): Promise<WriteKey> {
-    if (!this.keepsSites)
-      throw invalidArgument(
-        "this cluster cannot keep a key's site yet: run `ringfold upgrade` once all its nodes have the new software",
-      );
     const changed = await this.#changeSites(request.name, context, (key, former) => {
       checkHasSites(key);
       return sitesAfterAcceptance(key.knownSites ?? former, request);
@@ -285,19 +274,12 @@ export class WriteKeys implements WriteKeyAdmin {
   }
 
   async #read(context: CallContext): Promise<Revised<WriteKeysState>> {
-    const found = await this.#options.people.services.streams
-      .get(WRITE_KEYS_STREAM.customerId, writeKeysAggregate, context)
-      .catch((thrown) => this.#unlessOlderOwner(thrown));
+    const found = await this.#options.people.services.streams.get(
+      WRITE_KEYS_STREAM.customerId,
+      writeKeysAggregate,
+      context,
+    );
     return found ?? { state: { keys: [] }, revision: -1 };
-  }
-
-  /**
-   * Ignores UNKNOWN_AGGREGATE while the feature level is too low for write keys, or a joining node does not know it
-   * yet. The stream's owner may then run older software.
-   */
-  #unlessOlderOwner(thrown: unknown): undefined {
-    const isOlder = this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates;
-    if (!isOlder || RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
   }
 
   async #update<Decision extends Change>(
@@ -319,26 +301,17 @@ export class WriteKeys implements WriteKeyAdmin {
       throw invalidArgument(
         "a write key's name has 1 to 64 letters, digits, dots, dashes and underscores, and begins with a letter or digit",
       );
-    if (webhook) checkWebhookKey(request, webhook, this.#options.catalog.featureLevel);
+    if (webhook) checkWebhookKey(request, webhook);
     else if (!isWriteKey(key, isBrowser))
       throw invalidArgument(`the key must be ${writeKeyPrefix(isBrowser)} and 32 random bytes in base64url`);
     if (!Number.isInteger(rate) || rate < 0 || rate > TRACKING_LIMITS.rateMax)
       throw invalidArgument(
         `the rate must be a whole number of messages per second, up to ${TRACKING_LIMITS.rateMax}`,
       );
-    if (this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates)
-      throw invalidArgument(
-        'this cluster cannot keep write keys yet: run `ringfold upgrade` once all its nodes have the new software',
-      );
     if (request.isHistory && isBrowser)
       throw invalidArgument("a browser's key cannot load history; leave out --browser (`isBrowser`)");
-    if (request.isHistory) checkCanMarkHistory(this.#options.catalog.featureLevel);
     if (request.dropsCrawlers && !isBrowser)
       throw invalidArgument("only a browser's key can drop crawlers; add --browser (`isBrowser`)");
-    if (request.dropsCrawlers && this.#options.catalog.featureLevel < FEATURE_LEVELS.crawlerFilters)
-      throw invalidArgument(
-        'this cluster cannot drop crawlers yet: run `ringfold upgrade` once all its nodes have the new software',
-      );
   }
 
   /** A key is fully random, so it needs neither a salt nor a slow hash. */

@@ -1,6 +1,5 @@
 /** A shop erases a buyer by anonymising their orders. Only the stored order shows who the buyer was. */
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { paymentKeys } from '../../core/shop/sales/payment-references.js';
 import type { Report } from '../../core/shop/sales/report.js';
@@ -66,7 +65,6 @@ export async function suppressAnonymisedOrder(
   request: Omit<KeptRequest, 'removedAtMs'>,
   context: CallContext,
 ): Promise<void> {
-  if (services.catalog.featureLevel < FEATURE_LEVELS.removedSales) return;
   await services.hiddenIds.loadOrCreate(context);
   const main = mainEntryOf(report);
   const sale = saleNameOf(main)!;

@@ -34,8 +34,7 @@ export async function checkSite(
   const rule = ruleOf(key);
   // A key must not learn from a test, which may name an invented shop.
   const isTest = reading.kind === 'rejected' && reading.reason === 'test-mode';
-  if (rule === undefined || isTest || rule.sharedTopics.includes(reading.topic) || !keys.keepsSites)
-    return { key };
+  if (rule === undefined || isTest || rule.sharedTopics.includes(reading.topic)) return { key };
   const header = siteHeaderOf(key, delivery);
   const address = addressOf(header);
   if (address === '')

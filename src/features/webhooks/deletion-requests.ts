@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { remainingRecords } from '../../core/shop/remaining-records.js';
 import type { DeletionRequest } from '../../core/shop/write-keys.js';
@@ -57,7 +56,6 @@ export class DeletionRequests {
 
   async #record(customerId: string, data: VendorDeletion, context: CallContext): Promise<void> {
     const { services } = this.#parts.people;
-    if (services.catalog.featureLevel < FEATURE_LEVELS.deletionCauses) return;
     const isSame = ({ requestId, topic, name }: VendorDeletion) =>
       requestId === data.requestId && topic === data.topic && name === data.name;
     if ((await vendorDeletionsOf(services, customerId, context)).some(isSame)) return;
@@ -107,8 +105,7 @@ export class DeletionRequests {
 
   /** Returns the open requests, and drops the others from the stored list. */
   async #open(context: CallContext): Promise<readonly DeletionRequest[]> {
-    const { people, catalog } = this.#parts;
-    if (catalog.featureLevel < FEATURE_LEVELS.webhooks) return [];
+    const { people } = this.#parts;
     const { streams } = people.services;
     const stored = await streams.get(LIST_ID, deletionList, context);
     const requests = stored?.state.requests ?? [];

@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { isUndeclaredHistory, OLD_FACT } from '../../core/shop/history.js';
@@ -17,7 +16,7 @@ import { byStrength, CUSTOMER_ID } from '../identity/identifiers.js';
 import { screenReport } from '../identity/order-tombstones.js';
 import { keepRequest } from '../identity/vendor-deletions.js';
 import { forCustomer } from '../identity/write-for-sender.js';
-import { keepsBillingNames } from '../reports/billing-names.js';
+import { writesBuiltInCustomer } from '../read-built-in-customer.js';
 import { saleAgeMs } from '../reports/fact-ages.js';
 import { reportProfile } from '../reports/report-profile.js';
 import type { Reporter, ReporterParts, SaleOptions, SaleResult } from '../reports/reporter.js';
@@ -97,7 +96,7 @@ export class DeliveryWriter {
       case 'writes':
         this.warnings.push(...meaning.warnings);
         return await this.#writeAll(
-          keepsBillingNames(this.#parts) ? withNameOnSale(meaning.writes) : meaning.writes,
+          writesBuiltInCustomer(this.#parts.model) ? withNameOnSale(meaning.writes) : meaning.writes,
         );
     }
   }
@@ -215,12 +214,7 @@ export class DeliveryWriter {
     paymentId,
     report,
   }: Extract<DeliveryWrite, { kind: 'refund' }>): Promise<NodeReportResult> {
-    const { people, reporter, clock, catalog } = this.#parts;
-    if (report.lines[0]!.role === 'none' && catalog.featureLevel < FEATURE_LEVELS.reversals)
-      throw new Rejection(
-        'refused-by-model',
-        'the cluster cannot keep a failed refund or a won dispute yet; run `ringfold upgrade`, and send the webhook again',
-      );
+    const { people, reporter, clock } = this.#parts;
     const {
       customerIds: [customerId],
       lacksIndex,
@@ -259,8 +253,6 @@ export class DeliveryWriter {
       events: [proposed(event)],
     };
     const { people, calls } = this.#parts;
-    // `onStreamBegun` is not needed, because webhooks require a feature level at which writes are guarded against
-    // removals.
     const result = await forCustomer(
       people,
       customer,

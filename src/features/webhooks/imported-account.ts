@@ -54,8 +54,7 @@ export async function claimImportedAccount(
   await services.hiddenIds.load(context);
   if (!isThorough && (await services.claims.holder(identifier, context)) !== undefined) return undefined;
   const marks = new Marks(services);
-  const coverage = marks.areKept ? 'reachable' : 'complete';
-  const { customerIds, missing } = await customersOfNumber(services, number, context, coverage);
+  const { customerIds, missing } = await customersOfNumber(services, number, context, 'reachable');
   // Mark the number before it is claimed, because no later webhook searches for a number that has a holder.
   if (missing !== undefined) {
     await services.hiddenIds.loadOrCreate(context);

@@ -10,7 +10,6 @@
  */
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type LossCause, lossText, type WebhookLoss, type WebhookLosses } from '../../core/webhook-losses.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
@@ -30,7 +29,6 @@ const ID_BYTES = 6;
 
 export interface LostWebhooksParts {
   readonly streams: ReservedStreams;
-  readonly catalog: { readonly featureLevel: number };
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -80,7 +78,7 @@ export class LostWebhooks {
     const { clock } = this.#parts;
     // An append that is under way may lack the latest loss.
     await this.#storing;
-    if (this.#unstored.length === 0 || !this.#canStore || clock.monotonicMs() < this.#retryAtMs) return;
+    if (this.#unstored.length === 0 || clock.monotonicMs() < this.#retryAtMs) return;
     this.#storing ??= this.#storeBatch().finally(() => {
       this.#storing = undefined;
     });
@@ -103,7 +101,6 @@ export class LostWebhooks {
 
   /** Reads the cluster's list for `status`. If that fails or is slow, the last one stays. */
   async refresh(): Promise<void> {
-    if (!this.#canStore) return;
     await within(this.#parts.clock, REFRESH_MS_MAX, this.#read(this.#ownContext())).catch(() => undefined);
   }
 
@@ -122,7 +119,6 @@ export class LostWebhooks {
       this.#waiting = this.#waiting.filter((loss) => !hasId(loss));
       return;
     }
-    if (!this.#canStore) return;
     const context = new InnerContext(caller);
     await this.#read(context);
     if (!this.#list.stored.some(hasId)) return;
@@ -136,10 +132,6 @@ export class LostWebhooks {
     for (const { keyName: key, cause, count } of this.#unstored.reduce(withLoss, this.#list.stored))
       report(NODE_METRICS.lostWebhooks, count, { key, cause });
     void this.refresh();
-  }
-
-  get #canStore(): boolean {
-    return this.#parts.catalog.featureLevel >= FEATURE_LEVELS.storedLosses;
   }
 
   get #unstored(): readonly WebhookLoss[] {

@@ -1,6 +1,5 @@
 /** Checks and reads the settings of a webhook key. */
 import { invalidArgument } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { VENDOR_NAMES, vendorOf } from '../../core/shop/vendors.js';
 import {
   type NewWriteKey,
@@ -16,18 +15,10 @@ import { WEBHOOK_LIMITS } from './limits.js';
 import type { DeliverySource } from './vendors/delivery.js';
 
 /** @throws INVALID_ARGUMENT */
-export function checkWebhookKey(
-  { isBrowser, key }: NewWriteKey,
-  webhook: WebhookSettings,
-  featureLevel: number,
-): void {
+export function checkWebhookKey({ isBrowser, key }: NewWriteKey, webhook: WebhookSettings): void {
   if (isBrowser || key !== '')
     throw invalidArgument('a key for webhooks has no text, and cannot be a key for browsers');
   sourceOf(webhook);
-  if (featureLevel < FEATURE_LEVELS.webhooks)
-    throw invalidArgument(
-      'this cluster cannot take webhooks yet: run `ringfold upgrade` once all its nodes have the new software',
-    );
 }
 
 /**

@@ -35,7 +35,7 @@ export class ModelFallback implements Fallback {
       if (answer === undefined) throw thrown;
       context.room?.claim(call.answerBytes?.(answer) ?? 0);
       context.requireUnchanged?.();
-      return call.methodName === CALLS.get.methodName ? { ...answer, isRefolded: true } : answer;
+      return answer;
     }
   }
 

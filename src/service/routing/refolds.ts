@@ -111,7 +111,6 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
       revision: last.revision,
       recordedAtMs: last.recordedAtMs,
       sessionToken: start.sessionToken,
-      isRefolded: true,
     };
   }
 }

@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { IdSource } from '../../features/directory/dependencies.js';
@@ -35,7 +34,7 @@ interface Answer {
   readonly nextHash: number;
 }
 
-type EngineParts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+type EngineParts = Pick<Engine, 'nodeId' | 'ownership' | 'peers'>;
 
 /** Has the owners compute the figures for the list of all persons. It goes by hashes, so a split repeats nobody. */
 export class PersonScan {
@@ -67,10 +66,9 @@ export class PersonScan {
     );
   }
 
-  /** Reads the pages of the scan. Undefined until this node has joined and all nodes support the scan. */
+  /** Reads the pages of the scan. Undefined until this node has joined. */
   get source(): IdSource | undefined {
-    const { catalog, ownership } = this.#engine;
-    if (catalog.featureLevel < FEATURE_LEVELS.personScans || ownership.map.isEmpty) return undefined;
+    if (this.#engine.ownership.map.isEmpty) return undefined;
     return (pageToken, context) => this.#page(pageToken, context);
   }
 

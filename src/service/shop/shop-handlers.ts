@@ -97,10 +97,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     getPersonOverview: personOverview(people.services.readings, segments),
     search: directory.search,
     getAccessReport: accessReports,
-    async getConsumerStates(request, context) {
-      accessReports.checkConsumerStates();
-      return await store.getConsumerStates(request, context);
-    },
+    getConsumerStates: (request, context) => store.getConsumerStates(request, context),
     listDeletionRequests: (_, context) => deliveryParts.deletions.list(context),
     dismissWebhookLoss: ({ id }, context) => losses.dismiss(id, context).then(() => ({})),
   };

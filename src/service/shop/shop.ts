@@ -66,57 +66,52 @@ export class Shop implements NodeFeatures {
 
   constructor(host: FeatureHost, parts: FeatureParts, settings: FeatureSettings) {
     const { engine, local } = host;
-    const { catalog } = engine;
     const { model, localStore, clock, random, digest, logger } = parts;
     this.#clock = clock;
     const readCopies = survivingCopies(localStore, engine.peers, clock);
-    const people = new NodePeople(
-      {
-        calls: featureCalls(() => host.ownCalls),
-        readCustomer: (wanted, context) => host.readCustomer(wanted, context),
-        readCopies,
-        isStoreRemote: () => engine.storage.remote !== undefined,
-        model,
-        clock,
-        random,
-        logger,
-      },
-      catalog,
-    );
+    const people = new NodePeople({
+      calls: featureCalls(() => host.ownCalls),
+      readCustomer: (wanted, context) => host.readCustomer(wanted, context),
+      readCopies,
+      isStoreRemote: () => engine.storage.remote !== undefined,
+      model,
+      clock,
+      random,
+      logger,
+    });
     this.people = people;
     const { readings, streams } = people.services;
 
-    const salesParts = { calls: readings.calls, people, model, catalog, clock, digest };
+    const salesParts = { calls: readings.calls, people, model, clock, digest };
     this.sales = new SaleWriter(salesParts);
     const { settler } = this.sales;
     const peek: PeekState = (customerId, type) =>
       local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type);
     const consentCheck = new ConsentCheck(people.profiles, people.consentMarks, peek);
-    this.#unfinishedSales = new UnfinishedSalesJob(settler, people.consentMarks, parts.queries, catalog);
+    this.#unfinishedSales = new UnfinishedSalesJob(settler, people.consentMarks, parts.queries);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
-      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, catalog, digest, logger }));
+      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, digest, logger }));
 
     this.#segments = new SegmentService(engine, local, people, settings);
     this.#directory = new Directory({
       uncheckedCalls: () => host.store,
       readings,
       model: parts.userModel,
-      catalog,
       clock,
       logger,
       limits: DIRECTORY_LIMITS,
       scan: new PersonScan(engine, local, parts.ownerWatch, people.services),
     });
-    const accessReports = new AccessReports({ readings, model, catalog, clock });
+    const accessReports = new AccessReports({ readings, model, clock });
 
-    this.writeKeys = new WriteKeys({ readCopies, people, catalog, clock, digest });
+    this.writeKeys = new WriteKeys({ readCopies, people, clock, digest });
     this.admission = new AdmissionQueues(clock);
     const hasSegments = () => this.#segments.hasSegments;
     const reporterParts = { ...salesParts, admission: this.admission, hasSegments };
     const reporter = new Reporter(reporterParts, this.sales);
     const deletions = new DeletionRequests(salesParts);
-    this.#losses = new LostWebhooks({ streams, catalog, clock, random, logger });
+    this.#losses = new LostWebhooks({ streams, clock, random, logger });
     this.deliveryParts = { ...reporterParts, reporter, settler, deletions, losses: this.#losses };
 
     this.handlers = shopHandlers({

@@ -2,7 +2,6 @@ import type { UnfinishedSales } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPlace } from '../../core/key-pages.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import { isUnreachable } from '../../features/find-customers-by-index.js';
@@ -13,7 +12,6 @@ import type { SaleSettler } from '../../features/reports/sale-settler.js';
 import type { BlockedSale } from '../../features/reports/settlement.js';
 import type { Job } from '../../partition/jobs.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
-import type { Catalog } from '../../ports/engine.js';
 import { customerOf, type KeyQueries } from '../queries/key-queries.js';
 
 const ROUND_MS = 1000;
@@ -30,7 +28,7 @@ const RETRY_MS_MAX = 300_000;
 const UNREPORTED_MS_MAX = 10_000;
 /**
  * Writers search one of these indexes before they mark a sale. A partition that has none need not build `$marks`.
- * Consents are marked only at levels that build `$marks` unasked.
+ * The marks of consents need no such search, because `$marks` is built unasked.
  */
 const SALES_INDEXES = ['order', 'payment', numbersIndex.name, marksIndex.name].map(
   (name) => `index/${name}/`,
@@ -65,19 +63,12 @@ export class UnfinishedSalesJob implements Job {
   readonly #settler: SaleSettler;
   readonly #consents: ConsentMarks;
   readonly #queries: Pick<KeyQueries, 'keysOf'>;
-  readonly #catalog: Pick<Catalog, 'featureLevel'>;
   readonly #backlogs = new Set<Backlog>();
 
-  constructor(
-    settler: SaleSettler,
-    consents: ConsentMarks,
-    queries: Pick<KeyQueries, 'keysOf'>,
-    catalog: Pick<Catalog, 'featureLevel'>,
-  ) {
+  constructor(settler: SaleSettler, consents: ConsentMarks, queries: Pick<KeyQueries, 'keysOf'>) {
     this.#settler = settler;
     this.#consents = consents;
     this.#queries = queries;
-    this.#catalog = catalog;
   }
 
   /** The marks that are old or blocked. Undefined if there are none. */
@@ -105,7 +96,6 @@ export class UnfinishedSalesJob implements Job {
       let listedAt: number | undefined;
       for (;;) {
         await scope.nextRound(backlog.outages.size === 0 ? ROUND_MS : OUTAGE_ROUND_MS);
-        if (!isInUse(marksIndex, this.#catalog.featureLevel)) continue;
         const changedAt = scope.tail.lastIndexOf(saleMarks.type);
         if (changedAt !== listedAt && (changedAt > 0 || hasSalesIndex(scope))) {
           const listed = await this.#list(scope, backlog.customers);

@@ -16,14 +16,13 @@
  * - Without a tombstone, an incremental backup would restore the visitor, a lagging view or SQL copy would keep it, and
  *   a late write would pass its guard.
  * - Append ids keep a leftover claim or a second import from creating the visitor again. A chain of backups cannot
- *   express their deletion either, so released tools would find its digests wrong and refuse to restore it.
+ *   express their deletion either, so a restore would find its digests wrong and refuse to restore it.
  *
  * Deleting these rows needs a horizon that all backups and subscribers have passed, and a new backup format.
  */
 
 import { decodeAppendRecord, decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import type { StoredEvent } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { EXPIRY_ACTOR } from '../../core/shop/visitor-expiry.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import { type Commit, type CustomerRecord, headOf, type StreamHead } from '../../core/stream/records.js';
@@ -41,7 +40,6 @@ import {
 } from '../../partition/rows/keys.js';
 import { withRows } from '../../partition/rows/prefetch-rows.js';
 import type { Digest } from '../../ports/digest.js';
-import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 
 const SWEEPS_PER_QUIET_TIME = 4;
@@ -72,7 +70,6 @@ interface Expired {
 interface ExpiryParts {
   readonly streams: Pick<ReservedStreams, 'lookUp' | 'append'>;
   readonly digest: Digest;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
   readonly logger: Logger;
 }
 
@@ -89,13 +86,12 @@ export class VisitorExpiryJob implements Job {
   }
 
   async run(scope: PartitionScope): Promise<void> {
-    const { catalog, logger } = this.#parts;
+    const { logger } = this.#parts;
     const intervalMs = Math.min(this.#quietMs / SWEEPS_PER_QUIET_TIME, SWEEP_INTERVAL_MS_MAX);
     const settlingMs = Math.min(intervalMs, SETTLING_MS_MAX);
     for (;;) {
       const settledIndex = scope.appliedIndex;
       await scope.sleep(settlingMs);
-      if (catalog.featureLevel < FEATURE_LEVELS.visitorExpiry) continue;
       const visitors = await this.#sweep(scope, settledIndex);
       if (visitors > 0) logger.info({ partition: scope.partition, visitors }, 'quiet visitors removed');
       await scope.sleep(intervalMs - settlingMs);

@@ -95,7 +95,7 @@ export interface ProfilePolicy {
   /** Whether a stored value can be appended again. */
   canRestate(fact: NewFact): boolean;
   /**
-   * Whether the cluster stores `$profile`. If not, each event gets its statement's time, and the later arrival wins a
+   * Whether `$profile` is in use. If not, each event gets its statement's time, and the later arrival wins a
    * tie.
    */
   readonly keepsTimes: boolean;
@@ -114,7 +114,7 @@ export interface ProfileDecision extends ProfileChange {
   readonly outdated: readonly string[];
   /** Traits, tags and consents for which the profile has no room. */
   readonly surplus: readonly string[];
-  /** Fields whose event type the model or the feature level lacks. */
+  /** Fields whose event type the model lacks. */
   readonly unsupported: readonly string[];
 }
 

@@ -13,7 +13,6 @@ import { CONTACT_FIELDS } from '../customer-profile.js';
 import { eventsOf, type NewFact, type ProfileChange, timesOf } from './change.js';
 import {
   compareFacts,
-  type Field,
   fieldsOf,
   isRedacted,
   isSameValue,
@@ -24,17 +23,16 @@ import {
   timeKeyOf,
 } from './facts.js';
 
-/** Returns, for each profile of one person, the values to append again. Usually there are none. */
+/** Returns, for each profile of one person, the values to append again, except consents. Usually there are none. */
 export function restatements<Profile extends StoredProfile>(
   profiles: readonly Profile[],
   canRestate: (profile: Profile, fact: NewFact) => boolean,
-  isWanted: (field: Field) => boolean,
 ): ProfileChange[] {
   const restated = profiles.map((): NewFact[] => []);
   const fields = new Map(
     profiles
       .flatMap(fieldsOf)
-      .filter(isWanted)
+      .filter(({ kind }) => kind !== 'consents')
       .map((field) => [pathOf(field), field]),
   );
   for (const field of fields.values()) {

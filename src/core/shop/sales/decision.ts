@@ -16,7 +16,7 @@ export const ENTRIES_PER_SALE_MAX = 1000;
 export interface Target {
   readonly customerId: string;
   readonly nowMs: number;
-  /** Whether the model and the feature level allow an event type. The four `STATING_EVENTS` are assumed to be allowed. */
+  /** Whether the model has an event type. It is assumed to have the four `STATING_EVENTS`. */
   supports(type: string): boolean;
   /** What to do with a payment or refund that may duplicate a stored one. Default: `warn`, which counts both. */
   readonly onOverlap?: 'fail' | 'merge' | 'keep' | 'warn' | 'ignore';
@@ -68,7 +68,7 @@ export function refusalText(refusal: Refusal): string {
   if (refusal.reason === 'price-unknown')
     return 'it lists a product whose price the order lacks; state the amount';
   if (refusal.reason === 'unsupported')
-    return `it needs the event ${refusal.event.type}; run \`ringfold upgrade\`, or add that event to your own model`;
+    return `it needs the event ${refusal.event.type}; add that event to your own model`;
   const { entry, other } = refusal;
   const details = [
     other.source === '' ? '' : ` from ${other.source}`,

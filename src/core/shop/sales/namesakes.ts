@@ -30,8 +30,6 @@ export interface Routing {
 }
 
 interface RoutingOptions {
-  /** False below the feature level for namesakes. Default: true. */
-  readonly keepsNamesakes?: boolean;
   /** Whether the record is cancelled, if the report may lack some of its lines. */
   readonly isCancelled?: boolean;
 }
@@ -39,7 +37,7 @@ interface RoutingOptions {
 export function routeReport(
   { customerId, ledger }: Omit<Holder, 'isLinked'>,
   report: Report,
-  { keepsNamesakes = true, isCancelled = report.lines.some(cancels) }: RoutingOptions = {},
+  { isCancelled = report.lines.some(cancels) }: RoutingOptions = {},
 ): Routing {
   if (!isShop(report.source) || report.move === 'out') return { report };
   const [main] = entriesOf({ ...report, lines: report.lines.slice(0, 1) }, { customerId, nowMs: 0 }) as [
@@ -49,7 +47,6 @@ export function routeReport(
   const named = ledger.index.withNumber(main.numbers[0]!).filter((entry) => hasNumberOf(entry, main));
   const { namesakeId, warning } = chooseEntries(main, named, isCancelled);
   if (namesakeId === report.namesakeId) return { report, warning };
-  if (!keepsNamesakes) return { report, warning: 'not-stored' };
   const routed = { ...report, namesakeId };
   const lines = report.lines.map((line) => ({ ...line, id: routedId(ledger, routed, line) }));
   return { report: { ...routed, lines }, warning };

@@ -43,7 +43,7 @@ export const WARNINGS = {
   'maybe-other-customer':
     'A payment names the order number of another customer, but nothing else proves the match, so each keeps their own. If they are one person, link them.',
   'not-stored':
-    "The cluster cannot store a correction or the report's date, so the sums may be wrong or depend on the order of arrival. Run `ringfold upgrade`, or give your model the built-in customer's events for orders and payments. Then repeat the report.",
+    "The model cannot store a correction or the report's date, so the sums may be wrong or depend on the order of arrival. Give your model the built-in customer's events for orders and payments. Then repeat the report.",
 } as const;
 
 export type WarningCode = keyof typeof WARNINGS;

@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { joinTriggers, type Trigger } from '../../../core/shop/segment-trigger.js';
 import { isDataFailure } from '../../../features/segments/person-facts.js';
-import type { Home, ReconcileParts } from '../../../features/segments/reconcile-memberships.js';
+import type { ReconcileParts } from '../../../features/segments/reconcile-memberships.js';
 import type { Attempts } from '../../../partition/job-failures.js';
 import type { PartitionScope } from '../../../partition/partition-scope.js';
 import { sleep } from '../../../ports/clock.js';
@@ -31,15 +31,13 @@ interface Waiting {
 export class Evaluations {
   private readonly parts: EvaluationParts;
   private readonly scope: PartitionScope;
-  private readonly home: Home;
   private readonly waiting = new Map<string, Waiting>();
   /** By customer: when its next evaluation may begin. */
   private readonly busy = new Map<string, Promise<void>>();
 
-  constructor(parts: EvaluationParts, scope: PartitionScope, home: Home) {
+  constructor(parts: EvaluationParts, scope: PartitionScope) {
     this.parts = parts;
     this.scope = scope;
-    this.home = home;
   }
 
   get size(): number {
@@ -86,7 +84,7 @@ export class Evaluations {
     await earlier;
     for (;;) {
       try {
-        const { readEvents, accountId } = await parts.router.evaluate(customerId, this.home, () => {
+        const { readEvents, accountId } = await parts.router.evaluate(customerId, () => {
           signal.throwIfAborted();
           if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
           const context = { principal: '', deadlineMs: clock.monotonicMs() + EVALUATION_MS_MAX, signal };

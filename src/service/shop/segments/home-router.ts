@@ -1,7 +1,6 @@
 import { evaluationCodec } from '../../../codec/shop/segments.js';
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
 import type { Trigger } from '../../../core/shop/segment-trigger.js';
 import { lastPersonIdOf, wasEvaluatedAfter } from '../../../features/segments/evaluation-cache.js';
@@ -30,7 +29,7 @@ export interface Begun {
   readonly context: CallContext;
 }
 
-type EngineParts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+type EngineParts = Pick<Engine, 'nodeId' | 'ownership' | 'peers'>;
 
 /**
  * Runs each evaluation on the owner of the person's home partition. Otherwise two nodes with different models would undo
@@ -70,16 +69,12 @@ export class HomeRouter {
     });
   }
 
-  /**
-   * @param asking the partition that needs the evaluation. It stands in for another node's home while the cluster cannot
-   * send evaluations. The customer need not be its own: a removal or an unlink also concerns the former partners.
-   * @param begin is called when the evaluation gets its turn
-   */
-  async evaluate(customerId: string, asking: Home, begin: () => Begun): Promise<Omit<Reconciled, 'homeId'>> {
+  /** @param begin is called when the evaluation gets its turn */
+  async evaluate(customerId: string, begin: () => Begun): Promise<Omit<Reconciled, 'homeId'>> {
     let begun!: Begun;
     const done = await this.#inTurn(customerId, () => {
       begun = begin();
-      return this.#evaluateHere(customerId, begun, this.#canSend ? undefined : asking);
+      return this.#evaluateHere(customerId, begun);
     });
     const { homeId } = done;
     if (homeId === undefined) return done;
@@ -103,18 +98,10 @@ export class HomeRouter {
     return this.#running.run(personId, () => this.#permits.run(() => this.#slice.next().then(evaluation)));
   }
 
-  get #canSend(): boolean {
-    return this.#engine.catalog.featureLevel >= FEATURE_LEVELS.segmentModels;
-  }
-
-  async #evaluateHere(
-    customerId: string,
-    { trigger, tick, context }: Begun,
-    standIn?: Home,
-  ): Promise<Reconciled> {
+  async #evaluateHere(customerId: string, { trigger, tick, context }: Begun): Promise<Reconciled> {
     const { services, histories, definitions } = this.#parts;
     if (wasEvaluatedAfter(services.readings, customerId, tick)) return { readEvents: 0 };
-    const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId)) ?? standIn;
+    const homeOf = (homeId: string) => this.#homes.get(this.#partitionOf(homeId));
     const onEvaluation = () => this.evaluationCount++;
     return await reconcile(
       { services, histories, definitions, homeOf, onEvaluation },

@@ -99,7 +99,7 @@ export class PartitionSegments implements Home {
     this.scope = scope;
     this.views = views;
     this.pacer = new Pacer(scope);
-    this.evaluations = new Evaluations(environment, scope, this);
+    this.evaluations = new Evaluations(environment, scope);
     this.scanned = new ScannedBuild(environment, scope, this, this.evaluations);
     const saved = loadCheckpoint(scope, clusterId);
     // The build covers the events before the first position.

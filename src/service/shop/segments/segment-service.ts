@@ -7,7 +7,6 @@
 import { segmentProgressCoding, segmentQuestionCoding } from '../../../codec/shop/segments.js';
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { PartProgress, SegmentProgress } from '../../../core/shop/segments.js';
 import {
@@ -100,10 +99,8 @@ export class SegmentService {
     // failed one would be reported for ever.
     if (this.failedSegments.length > 0) this.definitions.current().catch(() => undefined);
     const partition = this.partitions.ofCustomer(DEFINITIONS_ID);
-    const { catalog, ownership } = this.engine;
-    if (partition === undefined || this.isAnnouncing || catalog.featureLevel < FEATURE_LEVELS.segments)
-      return;
-    if (!ownership.owns(partition.number)) return;
+    if (partition === undefined || this.isAnnouncing) return;
+    if (!this.engine.ownership.owns(partition.number)) return;
     this.isAnnouncing = true;
     // Ignore a failure, because the next poll tries again.
     this.announce(partition)

@@ -16,7 +16,7 @@ export interface Progress {
   readonly asOfMs: number;
 }
 
-/** The build that is under way. Earlier releases ignore `endHash` and `next`, and only evaluate more. */
+/** The build that is under way. Earlier releases stored neither `endHash` nor `next`. */
 export interface Build extends BuildTarget {
   readonly beganAtMs: number;
   /** The build has passed all hashes before this one. */

@@ -83,9 +83,13 @@ export class GuardedWrites {
     const outcomes = new Array<Outcome>(appends.length);
     let open = appends.map((_, at) => at);
     if (open.length === 0) return outcomes;
-    return await writeGuarded((await this.#hasGuards) ?? false, {}, async (guards) => {
+    const hasGuards = await this.#hasGuards;
+    return await writeGuarded({}, async (guards) => {
       const sent = await send(
-        open.map((at) => ({ at, notRemovedAfter: guards.of(appends[at]!.customerId) })),
+        open.map((at) => ({
+          at,
+          notRemovedAfter: hasGuards ? guards.of(appends[at]!.customerId) : undefined,
+        })),
       );
       for (const [index, at] of open.entries()) outcomes[at] = sent[index]!;
       const refused = open.filter((at) => guards.record(appends[at]!.customerId, failureIn(outcomes[at]!)));

@@ -210,7 +210,6 @@ export class SalesBatch {
     }
     const isCancelled = appends[0]!.recordTypes?.includes(STATING_EVENTS.cancellation);
     const { report: routed, warning } = routeReport({ customerId, ledger }, record.report, {
-      ...this.#context,
       isCancelled,
     });
     if (warning !== undefined) record.remark(WARNING_REMARKS[warning], appends[0]!);
@@ -355,7 +354,7 @@ export class SalesBatch {
   #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: Step): StepOutcome {
     const { customerId } = step;
     const stream = this.#streamOf(customerId);
-    const { report } = routeReport({ customerId, ledger: stream.ledger }, step.report, this.#context);
+    const { report } = routeReport({ customerId, ledger: stream.ledger }, step.report);
     const decision = this.#decide({ customerId, report });
     const { events, refusal } = asOneAppend(decision);
     if (refusal !== undefined) {
