@@ -12,20 +12,25 @@ import { movableClock } from '../support/segments.js';
 
 /**
  * Opens a node until the test ends. `people` acts as a second node, which reaches the data through `calls`. A test may
- * replace these. The short calls of `peopleOf` go to the first node. `people` builds its readings from those calls, as a
- * node does before an upgrade. `reader` is a third node, which reads whole customers through `owner`.
+ * replace these. The short calls of `peopleOf` go to the first node. `reader` is a third node, with caches of its own.
+ * Both read whole customers through `owner`.
  */
 export async function openFeatureNode(model: Model = customerModel, secondModel = model) {
   const clock = movableClock();
   const node = await openTestNode({ model, clock, settings: { partitions: 1 } });
   onTestFinished(() => node.close());
   const calls: FeatureCalls = featureCalls(() => node.ownCalls);
-  const environment = { calls, model: withReservedAggregates(secondModel), clock, random: seededRandom };
-  const people = new NodePeople(environment, node.engine.catalog);
-
   const owner = { readCustomer: node.readCustomer };
   const readCustomer: typeof node.readCustomer = (wanted, context) => owner.readCustomer(wanted, context);
-  const reader = new NodePeople({ ...environment, readCustomer }, node.engine.catalog);
+  const environment = {
+    calls,
+    readCustomer,
+    model: withReservedAggregates(secondModel),
+    clock,
+    random: seededRandom,
+  };
+  const people = new NodePeople(environment);
+  const reader = new NodePeople(environment);
 
   /** Makes the matching requests of the second node fail. */
   function fail<Name extends 'get' | 'find' | 'findReachable' | 'redact' | 'explain'>(

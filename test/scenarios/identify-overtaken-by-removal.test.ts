@@ -8,7 +8,6 @@ import { NodePeople } from '../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anIdentify, peopleOf } from '../support/people.js';
 import { trackerOn } from '../support/tracker.js';
 import { Cluster } from './support/cluster.js';
@@ -42,8 +41,14 @@ async function holdIdentify(
     return await node.ownCalls.remove(removal, context);
   };
   const model = withReservedAggregates(builtInModel);
-  const environment = { calls: { ...node.ownCalls, append, remove }, model, clock, random: Prng.seeded(1) };
-  const identified = new NodePeople(environment, node.engine.catalog).identify(request, anyCall);
+  const environment = {
+    calls: { ...node.ownCalls, append, remove },
+    readCustomer: node.readCustomer,
+    model,
+    clock,
+    random: Prng.seeded(1),
+  };
+  const identified = new NodePeople(environment).identify(request, anyCall);
   await cluster.until('identify has begun a customer', () => release !== undefined);
   return () => {
     release!();
@@ -51,29 +56,25 @@ async function holdIdentify(
   };
 }
 
-test.each([7, 8])(
-  'at level %i, a device keeps the page view that was stored meanwhile, once',
-  async (level) => {
-    const cluster = new Cluster({ model: builtInModel });
-    const [a] = await cluster.start('a');
-    stayAtFeatureLevel(level, a.node);
-    const { identify, person, removePerson } = peopleOf(() => a.node.store);
-    const tracker = trackerOn(a.node, { clock: a.clock });
-    const view = { ...VIEW, timestamp: new Date(a.clock.nowMs()).toISOString() };
-    await cluster.run(identify({ customerId: 'ada' }));
+test('a device keeps the page view that was stored meanwhile, once', async () => {
+  const cluster = new Cluster({ model: builtInModel });
+  const [a] = await cluster.start('a');
+  const { identify, person, removePerson } = peopleOf(() => a.node.store);
+  const tracker = trackerOn(a.node, { clock: a.clock });
+  const view = { ...VIEW, timestamp: new Date(a.clock.nowMs()).toISOString() };
+  await cluster.run(identify({ customerId: 'ada' }));
 
-    const finish = await holdIdentify(cluster, a, LOGIN);
-    await cluster.run(tracker.track(BROWSER_KEY, 'page', view));
-    const before = await cluster.run(person({ anonymous: 'phone' }, 'activity'));
-    expect(before.state).toMatchObject({ events: 1 });
-    await cluster.run(removePerson('ada'));
-    expect(await finish()).toMatchObject({ status: 'suppressed' });
+  const finish = await holdIdentify(cluster, a, LOGIN);
+  await cluster.run(tracker.track(BROWSER_KEY, 'page', view));
+  const before = await cluster.run(person({ anonymous: 'phone' }, 'activity'));
+  expect(before.state).toMatchObject({ events: 1 });
+  await cluster.run(removePerson('ada'));
+  expect(await finish()).toMatchObject({ status: 'suppressed' });
 
-    // The first tracker would remember the device's customer.
-    await cluster.run(trackerOn(a.node, { clock: a.clock }).track(BROWSER_KEY, 'page', view));
-    expect(await cluster.run(person({ anonymous: 'phone' }, 'activity'))).toEqual(before);
-  },
-);
+  // The first tracker would remember the device's customer.
+  await cluster.run(trackerOn(a.node, { clock: a.clock }).track(BROWSER_KEY, 'page', view));
+  expect(await cluster.run(person({ anonymous: 'phone' }, 'activity'))).toEqual(before);
+});
 
 test('a device keeps the page view that is stored after identify has found it without events', async () => {
   const cluster = new Cluster({ model: builtInModel });

@@ -1,9 +1,7 @@
-// A removal makes a partition evaluate the former partners, which other nodes may own. Below feature level 8, a node
-// cannot send an evaluation to the owner.
+// A removal makes a partition evaluate the former partners, which other nodes may own.
 import { expect, test } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { peopleOf } from '../support/people.js';
 import { segmentsOf } from '../support/segments.js';
 import { anAppend, anOrder, aRemove } from '../support/store-requests.js';
@@ -14,7 +12,6 @@ const IDS = ['ada', 'bob', 'cem', 'dee'];
 test('a segment goes on after linked customers have parted', async () => {
   const cluster = new Cluster({ model: builtInModel, settings: { partitions: 6 } });
   const [a] = await cluster.start('a', 'b', 'c');
-  stayAtFeatureLevel(7, ...cluster.nodes.map(({ node }) => node));
   const { store } = a.node;
   const { identify, link, unlink, removePerson } = peopleOf(() => store);
   const { define, get } = segmentsOf(() => store);

@@ -30,8 +30,14 @@ test('a device that has kept the half of an ended link does not join two account
     return await node.ownCalls.append(change, context);
   };
   const model = withReservedAggregates(customerModel);
-  const environment = { calls: { ...node.ownCalls, append }, model, clock, random: Prng.seeded(1) };
-  const people = new NodePeople(environment, node.engine.catalog);
+  const environment = {
+    calls: { ...node.ownCalls, append },
+    readCustomer: node.readCustomer,
+    model,
+    clock,
+    random: Prng.seeded(1),
+  };
+  const people = new NodePeople(environment);
   const pair = { customerId: 'ada', otherId: deviceId, evidence: '' };
   await expect(cluster.run(people.unlink(pair, anyCall))).rejects.toThrow('the node has died');
 

@@ -143,14 +143,14 @@ describe('the table of metrics', () => {
     const key = { name: 'shop', isBrowser: false, key: '', rate: 1, createdAtMs: 0, digest: 'webhook:1' };
     deliveries.retain(new Map([[key.digest, { ...key, webhook: { vendor: 'stripe' } }]]));
     metrics.onScrape((report) => deliveries.scrape(report));
-    // Below its feature level, the list is kept in memory alone.
-    const parts = {
-      catalog: { featureLevel: 1 },
+    // The list cannot be read, so the loss stays in memory.
+    const streams = { get: () => Promise.reject(new Error('no cluster')) } as never;
+    const losses = new LostWebhooks({
+      streams,
       clock: new ManualClock(),
       random: seededRandom,
       logger: silentLogger,
-    };
-    const losses = new LostWebhooks({ ...parts, streams: undefined as never });
+    });
     losses.record('shop', 'model', 0);
     metrics.onScrape((report) => losses.scrape(report));
     const shown = parseExposition(await scraped({}, metrics));

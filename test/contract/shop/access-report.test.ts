@@ -2,7 +2,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { done, HOUR_MS } from '../../support/consumed-node.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { aRemove } from '../../support/store-requests.js';
 import { openConsumedNode } from '../engine.js';
 import { MeterNode } from '../meter-node.js';
@@ -23,15 +22,6 @@ it("has the consumers' states and timers of one person, until its removal", asyn
   await store.remove(aRemove('ana'), anyCall);
   expect(await store.getConsumerStates(ANA, anyCall)).toEqual([]);
   expect((await store.getAccessReport(ANA, anyCall)).html).toBe('');
-});
-
-it("says that it lacks the consumers' states before the upgrade", async () => {
-  stayAtFeatureLevel(7);
-  const mail = await openConsumedNode();
-  await mail.handle('ana', done({ state: utf8Bytes('1') }));
-  const { html, warnings } = await mail.node.store.getAccessReport(ANA, anyCall);
-  expect(warnings).toEqual([expect.stringContaining('ringfold upgrade')]);
-  expect(html).toContain('This report lacks the data of automated processes');
 });
 
 it('shows what is left of events that retention has dropped', async () => {

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
+import type { ReadCustomer } from '../../../src/core/customer-reading.js';
 import { customerModel } from '../../../src/core/model/index.js';
 import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
-import type { FeatureCalls } from '../../../src/features/reserved-streams.js';
 import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall } from '../../support/open-node.js';
@@ -279,22 +279,21 @@ describe('the removal of a person', () => {
 
   it('is not undone by a call that it overtakes', async () => {
     let removal: Promise<unknown> | undefined;
-    const get: FeatureCalls['get'] = async (request, context) => {
+    const readCustomer: ReadCustomer = async (wanted, context) => {
       // The call has read the rules, and found no suppression.
-      if (request.aggregateType === '$identity') removal ??= removePerson('u1');
+      if (wanted.customerId === 'u1') removal ??= removePerson('u1');
       await removal;
-      return await node.ownCalls.get(request, context);
+      return await node.readCustomer(wanted, context);
     };
     const environment = {
-      calls: { ...node.ownCalls, get },
+      calls: node.ownCalls,
+      readCustomer,
       model: withReservedAggregates(customerModel),
       clock: systemClock,
       random: seededRandom,
     };
     const old = anIdentify({ customerId: 'u1', email, anonymous: 'device' }, { occurredAtMs: 5000 });
-    expect((await new NodePeople(environment, node.engine.catalog).identify(old, anyCall)).status).toBe(
-      'suppressed',
-    );
+    expect((await new NodePeople(environment).identify(old, anyCall)).status).toBe('suppressed');
     for (const who of ['u1', { email }, { anonymous: 'device' }] as Who[])
       expect((await person(who)).ids).toEqual([]);
   });

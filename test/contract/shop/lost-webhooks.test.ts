@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
@@ -7,7 +6,6 @@ import { type Hook, wooOrder } from '../../features/webhooks/connected-shop.js';
 import { CHANGED, EMAIL, PLACED } from '../../features/webhooks/payloads.js';
 import { SECRET, WebhookSender } from '../../features/webhooks/webhook-sender.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { type Database, newDatabase, openShopNode } from '../engine.js';
 
 const UNREADABLE: Hook = ['woocommerce', 'order.created', { id: 1 }];
@@ -44,18 +42,6 @@ it('a loss survives its key and a restart, and a dismissal covers only what was 
   await dismiss(id);
   await dismiss(id);
   expect(await losses()).toEqual({ stored: [], unstored: [], version: 3 });
-});
-
-it('a loss stays in memory until the upgrade', async () => {
-  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.storedLosses - 1, node);
-  await sender.connect('woocommerce');
-  await sender.send(UNREADABLE);
-  await dismiss((await losses())!.unstored[0]!.id);
-  await sender.send(UNREADABLE);
-  expect(await losses()).toMatchObject({ stored: [], unstored: [{ count: 1 }] });
-  upgrade();
-  await node.features.deliveryParts.losses.store();
-  expect(await losses()).toMatchObject({ stored: [{ count: 1 }], unstored: [] });
 });
 
 it('the list of losses is bounded, and drops none', async () => {

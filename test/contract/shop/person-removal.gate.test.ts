@@ -7,7 +7,7 @@ import { customerHash } from '../../../src/core/hash.js';
 import { LIMITS } from '../../../src/core/limits.js';
 import { customerModel } from '../../../src/core/model/index.js';
 import { removalPositionOf } from '../../../src/core/stream/removal-guard.js';
-import { identity, refusalsIndex } from '../../../src/features/identity/aggregates.js';
+import { identity } from '../../../src/features/identity/aggregates.js';
 import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import { ANY } from '../../../src/features/reserved-streams.js';
@@ -15,7 +15,6 @@ import { NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { collect } from '../../support/collect.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { orderOnDay, peopleOf, type Who } from '../../support/people.js';
 import { seededRandom } from '../../support/seeds.js';
 import { anAppend, aWrite } from '../../support/store-requests.js';
@@ -54,13 +53,14 @@ function intercepted(before: (number: number) => Promise<void>, replaced: Partia
   };
   const environment = {
     calls,
+    readCustomer: node.readCustomer,
     model: withReservedAggregates(customerModel),
     clock: systemClock,
     random: seededRandom,
   };
   return {
     calls,
-    people: new NodePeople(environment, node.engine.catalog),
+    people: new NodePeople(environment),
     settled: () => Promise.allSettled(writes),
   };
 }
@@ -101,11 +101,6 @@ describe('a guarded write', () => {
       position = removalPositionOf(error)!;
     }
     expect(await eventsWith('ana')).toEqual([]);
-  });
-
-  it('is refused while some replicas would ignore the guard', async () => {
-    stayAtFeatureLevel(7, node);
-    await expect(writers.append!(0)).rejects.toThrow('ringfold upgrade');
   });
 });
 
@@ -246,32 +241,13 @@ describe('an interrupted removal', () => {
 });
 
 describe("other customers' identities", () => {
-  it.each([7, 8])('lose the ids and identifiers of a removed person, at feature level %i', async (level) => {
-    stayAtFeatureLevel(level, node);
+  it('lose the ids and identifiers of a removed person', async () => {
     await entangledPerson('ana.', 'ben');
     await identify({ customerId: 'cai', phone: '+49305550142' });
     await identify({ customerId: 'ben', phone: '+49305550142' });
     expect((await removePerson('ana.')).otherIds).toContain('ben');
     expect(await eventsWith('ana.')).toEqual([]);
     expect(await eventsWith('+49305550142')).toHaveLength(2);
-  });
-
-  it('lose them also while a leader of an earlier release lacks the index of refusals', async () => {
-    stayAtFeatureLevel(7, node);
-    const email = 'ana@example.com';
-    for (const customerId of ['ana', 'ben']) await identify({ customerId, email });
-    const { find } = node.ownCalls;
-    const { people } = intercepted(async () => {}, {
-      find: async (request, context) => {
-        if (request.index === refusalsIndex.name) throw new RingfoldError('MODEL_OUTDATED', 'no such index');
-        return await find(request, context);
-      },
-    });
-    await people.removePerson(
-      { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 1 },
-      anyCall,
-    );
-    expect(await eventsWith(email)).toEqual([]);
   });
 
   it('lose a former link, however many links they have had since', async () => {

@@ -1,10 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { ACTIVITY_STATE_LIMITS } from '../../../src/core/shop/activity.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { peopleOf } from '../../support/people.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
@@ -24,7 +22,7 @@ beforeEach(async () => {
 afterEach(() => node.close());
 
 const { append, link } = peopleOf(() => node.store);
-const { define, preview, changes } = segmentsOf(() => node.store);
+const { preview, changes } = segmentsOf(() => node.store);
 const { settled, built } = listsOf(
   () => node.store,
   () => clock,
@@ -61,17 +59,4 @@ it("a type of activity that the state has no room for is read from the person's 
   await link('ana', 'ben');
   expect(await matching('late.events', 3)).toBe(1);
   expect(await matching('late.lastData.step', 3)).toBe(1);
-});
-
-it('comparisons by meaning wait for the upgrade', async () => {
-  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.meanings - 1, node);
-  await append('eva', anEvent('registered', { email: 'Eva@Example.com' }));
-  const others = { not: { state: 'profile.email', in: ['eva@example.com'] } };
-  await expect(define('lapsed', { state: 'orders.lastAtMs', lt: 'now-90d' })).rejects.toThrow(
-    `compare 'orders.lastAtMs' with the relative time "now-90d"`,
-  );
-  expect([(await preview(others)).matching, (await built('others', others)).count]).toEqual([1, 1]);
-  upgrade();
-  expect([(await preview(others)).matching, (await settled('others')).count]).toEqual([0, 0]);
-  expect((await changes('eva')).at(-1)).toBe('backfill-left others: definition');
 });

@@ -3,18 +3,15 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { NO_RIGHTS } from '../../../src/core/access/account.js';
 import { Caller } from '../../../src/core/access/caller.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer, defineAggregate, type Model, z } from '../../../src/core/model/index.js';
 import { withPreviousModel } from '../../../src/core/model/rollout.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../src/features/segments/aggregates.js';
-import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { peopleOf } from '../../support/people.js';
 import { aScore, atLeast, scoreModel } from '../../support/score-model.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
-import { anAppend, anEvent, aRemove, eventsOf } from '../../support/store-requests.js';
+import { anAppend, anEvent, aRemove } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { type Database, newDatabase, onEmbeddedEngine, openShopNode } from '../engine.js';
 
@@ -204,17 +201,20 @@ it('time that passes during a change of model causes `left`, not a backfill', as
   expect(await changes('ana')).toEqual(['backfill-entered recent: definition', 'left recent']);
 });
 
-it('the upgrade builds an earlier definition again, and protects its paths', async () => {
-  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.segmentModels - 1, node);
-  await append('eva', anEvent('registered', { email: 'Eva@Example.com' }));
-  await built('eva', { any: [{ state: 'profile.email', eq: 'eva@example.com' }, atLeast(1)] });
-  const stored = await eventsOf(node.store, DEFINITIONS_ID, { aggregateType: segmentDefinitions.type });
-  expect(stored.map(({ data }) => Object.keys(JSON.parse(utf8Text(data))))).toEqual([['name', 'condition']]);
-  expect(await of('eva')).toEqual([]);
+/** Earlier releases stored a definition without `initialPaths`. */
+async function defineAsEarlier(name: string, condition: object) {
+  const events = [anEvent('defined', { name, condition: JSON.stringify(condition) })];
+  await node.ownCalls.append(
+    anAppend(DEFINITIONS_ID, events, { aggregateType: segmentDefinitions.type }),
+    anyCall,
+  );
+}
 
-  upgrade();
+it("an earlier release's definition is compared by meaning, and its paths are protected", async () => {
+  await append('eva', anEvent('registered', { email: 'Eva@Example.com' }));
+  await defineAsEarlier('eva', { any: [{ state: 'profile.email', eq: 'eva@example.com' }, atLeast(1)] });
+  await settled('eva');
   expect(await of('eva')).toEqual(['eva']);
-  await waitUntil(async () => (await changes('eva')).length > 0, 'the build');
   expect(await settled('eva')).toMatchObject({ version: 1, count: 1 });
   expect(await changes('eva')).toEqual(['backfill-entered eva: definition']);
   await restart(RENAMED);
@@ -249,13 +249,12 @@ it('a segment that catches up gives a backfill only for an imported link', async
   ]);
 });
 
-it("the first step of a rollout notices an extension's lost field before the upgrade", async () => {
+it("the first step of a rollout notices an extension's lost field in an earlier release's definition", async () => {
   const before = createModel([customer.extend({ stateVersion: 1, initial: { level: 1 }, events: {} })]);
   const after = createModel([customer.extend({ stateVersion: 2, initial: { rank: 1 }, events: {} })]);
   await restart(before);
-  stayAtFeatureLevel(FEATURE_LEVELS.segmentModels - 1, node);
   await append('ana', anEvent('tagged', { tag: 'vip' }));
-  await built('new', { not: { state: 'level', gte: 1 } });
   await restart(withPreviousModel(after, before));
+  await defineAsEarlier('new', { not: { state: 'level', gte: 1 } });
   expect(await get('new')).toMatchObject({ status: 'failed', count: 0 });
 });

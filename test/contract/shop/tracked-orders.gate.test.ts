@@ -3,7 +3,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { PrometheusMetrics } from '../../../src/adapters/prometheus-metrics.js';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import type { Aggregate, Retain } from '../../../src/core/model/aggregate.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
@@ -11,7 +10,6 @@ import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -289,15 +287,11 @@ it('counts a refund whose order retention has dropped, or warns that it waits', 
   expect(await warnings()).toEqual(['order-unknown', 'order-unknown']);
 });
 
-describe.each(['cluster', 'model'])('if the %s cannot store order-reported', (cause) => {
-  async function openOlderShop() {
-    const shop = await openShop(cause === 'model' ? ownCustomer('order-reported') : customer);
-    if (cause === 'cluster') stayAtFeatureLevel(FEATURE_LEVELS.ledger - 1, shop.node);
-    return shop;
-  }
+describe('if the model cannot store order-reported', () => {
+  const openOwnShop = () => openShop(ownCustomer('order-reported'));
 
   it('a message without an order counts in USD, or is rejected', async () => {
-    const { send, events } = await openOlderShop();
+    const { send, events } = await openOwnShop();
     const sent = [refunded(), cancelled(), refunded({ total: 5 }), cancelled({ total: 7 })];
     expect(await send(sent)).toEqual(['unknown-order', 'unknown-order']);
     expect(await events()).toEqual([
@@ -307,7 +301,7 @@ describe.each(['cluster', 'model'])('if the %s cannot store order-reported', (ca
   });
 
   it('a stored order gives its sums, and updates and the older names are only activity', async () => {
-    const { send, events, warnings } = await openOlderShop();
+    const { send, events, warnings } = await openOwnShop();
     const others = [updated({ total: 30 }), placed({ order_id: 'A2' }, 'Completed Order')];
     expect(
       await send([placed(), ...others, refunded({ total: 5 }), refunded({}, 5), cancelled({ total: 7 })]),

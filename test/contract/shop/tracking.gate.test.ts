@@ -16,7 +16,6 @@ import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { collect } from '../../support/collect.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -521,8 +520,7 @@ describe('a removed person', () => {
     expect(await listed()).toEqual(['{"userId":"ben"}']);
   });
 
-  it.each([7, 8])('stays removed if the removal overtakes a message, at feature level %i', async (level) => {
-    stayAtFeatureLevel(level, node);
+  it('stays removed if the removal overtakes a message', async () => {
     await send([identify({ name: 'Ana' }, { anonymousId: 'device' })]);
     const append: TrackerParts['store']['append'] = async (request, context) => {
       await removePerson('ana');

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
+import type { ReadCustomer } from '../../../src/core/customer-reading.js';
 import { createModel } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { customer } from '../../../src/core/shop/customer.js';
@@ -11,7 +12,6 @@ import type { Tracker } from '../../../src/features/tracking/tracker.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { aHistory } from '../../support/histories.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { seededRandom } from '../../support/seeds.js';
 import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
 import { aWrite, eventsOf } from '../../support/store-requests.js';
@@ -169,23 +169,6 @@ describe('a quiet visitor', () => {
     });
     expect(await node.features.people.customersOf('ana', anyCall)).toContain(customerId);
   });
-
-  it('stays until the cluster is upgraded, which the other settings for visitors need too', async () => {
-    stayAtFeatureLevel(9, node);
-    const id = await visit('early');
-    clock.jump(QUIET_MS);
-    await sweeps.run(2);
-    expect(await idOf('early')).toBe(id);
-    await expect(segments.define('known', { known: true })).rejects.toThrow('ringfold upgrade');
-    const key = {
-      name: 'web',
-      isBrowser: true,
-      key: newWriteKey(true, randomBytes),
-      rate: 0,
-      dropsCrawlers: true,
-    };
-    await expect(node.store.createWriteKey(key, anyCall)).rejects.toThrow('ringfold upgrade');
-  });
 });
 
 describe('while a visitor is being erased', () => {
@@ -206,13 +189,16 @@ describe('while a visitor is being erased', () => {
       write: (request, context) => pause().then(() => own.write(request, context)),
       read: own.read,
     };
+    const readCustomer: ReadCustomer = (wanted, context) =>
+      pause().then(() => node.readCustomer(wanted, context));
     const environment = {
       calls: { ...own, ...store },
+      readCustomer,
       model: node.features.people.services.model,
       clock,
       random: seededRandom,
     };
-    return trackerOn(node, { store, people: new NodePeople(environment, node.engine.catalog) });
+    return trackerOn(node, { store, people: new NodePeople(environment) });
   }
 
   it.each<[string, string, (name: string) => object | Promise<object>]>([

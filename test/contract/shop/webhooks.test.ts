@@ -8,7 +8,6 @@ import { WebhookReceiver } from '../../../src/features/webhooks/webhook-receiver
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { SHOPIFY_ORDER, WOO_ORDER } from '../../features/webhooks/payloads.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { signed } from '../../support/vendor-deliveries.js';
 import { type Database, newDatabase, openShopNode } from '../engine.js';
 
@@ -54,12 +53,6 @@ async function store(vendor: VendorName, topic: string, object: object, Kind = R
     { destroyed: false },
   );
 }
-
-it('a webhook key waits for feature level 8', async () => {
-  stayAtFeatureLevel(7, node);
-  await expect(createKey('stripe')).rejects.toThrow('ringfold upgrade');
-  expect(await node.store.listDeletionRequests({}, anyCall)).toEqual([]);
-});
 
 it('a node retries only for a vendor that does not', async () => {
   await expect(store('shopify', 'orders/create', SHOPIFY_ORDER, OnceUnavailable)).rejects.toThrow(

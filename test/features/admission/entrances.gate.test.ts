@@ -84,7 +84,6 @@ it("the tracking port answers a refusal with 503, and keeps WooCommerce's webhoo
     deliveryParts,
     metrics,
     keys: node.features.writeKeys,
-    catalog: node.engine.catalog,
     clock: systemClock,
     digest: sha256Digest,
     logger: silentLogger,

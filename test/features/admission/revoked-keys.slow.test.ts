@@ -28,7 +28,6 @@ async function open() {
     deliveryParts,
     keys,
     metrics: new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false }),
-    catalog: node.engine.catalog,
     clock: systemClock,
     digest: sha256Digest,
     logger: silentLogger,

@@ -20,7 +20,6 @@ async function partsWith(calls: Partial<CallerParts['calls']>) {
     calls: { ...node.store, ...calls },
     uncheckedCalls: () => node.store,
     model: customerModel,
-    catalog: node.engine.catalog,
     clock: new ManualClock(),
     readings: node.features.people.services.readings,
     logger: silentLogger,

@@ -191,7 +191,6 @@ describe('a count', () => {
       uncheckedCalls: () => ({ ...node.store, getPerson }),
       readings: node.features.people.services.readings,
       model: builtInModel,
-      catalog: node.engine.catalog,
       clock,
       logger: silentLogger,
       limits: { ...DIRECTORY_LIMITS, ...limits },

@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify, onDay } from '../../support/people.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -45,10 +44,4 @@ it('concurrent sales give a former address to one new guest', async () => {
   const results = await Promise.all(Array.from({ length: 6 }, () => identify({ email })));
   expect([...new Set(results.map(({ customerId }) => customerId))]).toEqual([expect.stringMatching(/^cus_/)]);
   expect(await review()).toHaveLength(1);
-});
-
-it('a cluster below feature level 10 leaves a former address with its holder', async () => {
-  const { environment } = await afterChange();
-  const earlier = new NodePeople(environment, { featureLevel: 9, requireLevel: async () => {} });
-  expect((await earlier.identify(anIdentify({ email }), anyCall)).customerId).toBe('ida');
 });

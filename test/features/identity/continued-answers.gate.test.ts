@@ -6,7 +6,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import type { Aggregate } from '../../../src/core/model/aggregate.js';
 import { foldedEvent } from '../../../src/core/model/folded-event.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
@@ -87,7 +86,6 @@ class Trial {
   backup: CustomerHistory[] = [];
   readonly clock = { ...systemClock, nowMs: () => this.nowMs };
   readonly people = peopleOf(() => this.node.store);
-  readonly catalog = { featureLevel: FEATURE_LEVEL };
   readonly definitions = { latest: { leaves: [], additiveTypes: new Set<string>() } };
   readonly services = identityServices(
     {
@@ -97,7 +95,6 @@ class Trial {
       clock: this.clock,
       random: seededRandom,
     },
-    this.catalog,
     () => Promise.reject(new Error('a reader ends no link')),
   );
   readonly histories = new PersonHistories(this.services);
@@ -264,8 +261,6 @@ it.each(Array.from({ length: SEEDS }, (_, at) => RUN_SEED + at))(
   async (seed) => {
     const trial = new Trial(seededPrng(seed - RUN_SEED), TYPES[seed % TYPES.length]!);
     const { random, aggregate, histories, services } = trial;
-    // Every other round of the aggregates reads as a node does before the upgrade.
-    if (Math.floor(seed / TYPES.length) % 2 === 1) trial.catalog.featureLevel = FEATURE_LEVELS.readings - 1;
     const predicates = conditionsOn(aggregate.type).map((one) => parsePredicate(JSON.stringify(one), model));
     await trial.open();
     onTestFinished(() => trial.node.close());

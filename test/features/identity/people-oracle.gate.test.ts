@@ -42,10 +42,13 @@ it.each([
   const random = seededPrng(seed);
   const calls = failing(node.ownCalls, seededPrng(seed, 1), probability);
   const model = withReservedAggregates(customerModel);
-  const people = new NodePeople(
-    { calls, readCustomer: node.readCustomer, model, clock: systemClock, random: seededPrng(seed, 2) },
-    node.engine.catalog,
-  );
+  const people = new NodePeople({
+    calls,
+    readCustomer: node.readCustomer,
+    model,
+    clock: systemClock,
+    random: seededPrng(seed, 2),
+  });
   const port: PeoplePort = {
     async call(name, request) {
       const target = name === 'append' || name === 'remove' ? node.store : people;

@@ -63,7 +63,7 @@ it.each<[string, (chain: Chain) => Promise<unknown>]>([
 ])('after %s, a node answers as one without a cache', async (_, change) => {
   const chain = await openChain();
   await change(chain);
-  const uncached = new NodePeople(chain.environment, chain.node.engine.catalog);
+  const uncached = new NodePeople(chain.environment);
   const expected = await uncached.person(ANA, anyCall);
   expect(expected).not.toEqual(chain.before);
   expect([await chain.ask(), await chain.ask()]).toEqual([expected, expected]);

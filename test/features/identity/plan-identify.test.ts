@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { type CustomerIdentity, identityOf } from '../../../src/features/identity/customer-identities.js';
 import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
 import {
@@ -61,12 +60,6 @@ const CASES: [string, Given, Partial<Answers>, object][] = [
     'a claim does not create a user who may have had events',
     { names: [id, email] },
     { holder: unknown, ownership: CLAIMED, isBlank: null },
-    { step: 'create', claimed: undefined },
-  ],
-  [
-    'a claim does not create a user while older nodes may complete it',
-    { names: [id, email], featureLevel: 8 },
-    { holder: unknown, ownership: CLAIMED, isBlank: true },
     { step: 'create', claimed: undefined },
   ],
   [
@@ -249,7 +242,7 @@ const CASES: [string, Given, Partial<Answers>, object][] = [
 ];
 
 it.each(CASES)('%s', (_, given, answers, plan) => {
-  let facts: Facts<Name> = { request: {}, featureLevel: FEATURE_LEVEL, mayCreate: true, ...given };
+  let facts: Facts<Name> = { request: {}, mayCreate: true, ...given };
   for (const [fact, answer] of Object.entries(answers)) {
     expect(planIdentify(facts).step).toBe(fact);
     facts = { ...facts, [fact]: answer };

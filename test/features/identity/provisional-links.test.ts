@@ -1,7 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -36,11 +35,3 @@ it.for([1, 2])(
     expect((await person(BEA)).links).toMatchObject([{ by: 'email', evidence: '' }]);
   },
 );
-
-it('a cluster below feature level 9 stores no mark', async () => {
-  const { environment, person } = await openFeatureNode(builtInModel);
-  const earlier = new NodePeople(environment, { featureLevel: 8, requireLevel: async () => {} });
-  for (const stripe of ['cus_Bea', 'cus_Cal'])
-    await earlier.identify(anIdentify({ stripe }, { contact }), anyCall);
-  expect((await person({ email: contact })).links).toMatchObject([{ by: 'email', evidence: '' }]);
-});

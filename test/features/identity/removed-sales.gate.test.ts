@@ -1,7 +1,6 @@
 /** A removal follows the money: docs/reference/people.md. Most tests share one node. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startGuardedNode } from '../../support/guarded-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { stripePayment, table } from '../../support/shop-exports.js';
 import {
   ConnectedShop,
@@ -347,18 +346,6 @@ describe('on a node of its own', () => {
     await root.remove('mia@example.com');
     expect(await importCharge({ amount_refunded: 100 })).toMatchObject({ exitCode: 1 });
     expect(await root.get('mia@example.com')).toMatchObject({ status: 'removed' });
-  });
-
-  it('a late payment stays out below feature level 9 too', async () => {
-    stayAtFeatureLevel(8);
-    const earlier = await ConnectedShop.start();
-    onTestFinished(() => earlier.shop.close());
-    await earlier.send(wooOrder(1, 'eve@example.com'));
-    await earlier.erase('eve@example.com');
-    const more = { created: Date.parse(soon()) / 1000, description: 'Order #1' };
-    const charge = stripeCharge('ch_Late', null, 'eve@example.com', more);
-    expect(await earlier.send(charge)).toEqual(['suppressed']);
-    expect((await earlier.import([charge])).output).toContain('removed-person');
   });
 
   it('an import with a masked account leaves a removed order out', async () => {

@@ -23,7 +23,7 @@ async function startNode() {
   const opened: RingfoldNode[] = [];
   onNodeOpened((node) => void opened.push(node));
   const running = await BackedUpNode.start();
-  const { ownCalls, engine } = opened[0]!;
+  const { ownCalls, readCustomer } = opened[0]!;
   const { client } = running;
 
   /** Identifies a new customer with Ada's phone number, and removes Ada as soon as the customer is begun. */
@@ -41,7 +41,7 @@ async function startNode() {
       random: seededRandom,
     };
     const request = anIdentify({ ...ids, phone: PHONE }, { isPassive: true });
-    return await new NodePeople(environment, engine.catalog).identify(request, anyCall);
+    return await new NodePeople({ ...environment, readCustomer }).identify(request, anyCall);
   };
   return Object.assign(running, { ownCalls, identifyOvertaken });
 }

@@ -6,7 +6,6 @@ import type { Model } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { trackerOn } from '../../support/tracker.js';
 import { openFeatureNode } from '../feature-node.js';
 
@@ -79,13 +78,6 @@ describe('a link that only a browser has claimed', () => {
     await server(page('max'));
     expect((await person({ anonymous: anonymousId })).personId).toBe('ana');
   });
-
-  it('is not marked at feature level 7', async () => {
-    const { node, browser, person } = await openShop();
-    stayAtFeatureLevel(7, node);
-    await browser(page('ana'));
-    expect((await person('ana')).links).toMatchObject([{ evidence: '' }]);
-  });
 });
 
 describe("a guest's order on somebody else's device", () => {
@@ -122,9 +114,8 @@ describe("a guest's address in the context", () => {
   const REFUND = { ...ORDER, event: 'Order Refunded', messageId: 'm-2' };
   const LOG_IN = { type: 'identify', userId: 'max', anonymousId, timestamp: '2024-01-03' };
 
-  it.each([7, 8])('lets a refund with only the device reach the order, at level %i', async (level) => {
-    const { node, server, person } = await openShop(builtInModel);
-    if (level === 7) stayAtFeatureLevel(level, node);
+  it('lets a refund with only the device reach the order', async () => {
+    const { server, person } = await openShop(builtInModel);
     await server(page('ana'));
     await server(PLACED, REFUND);
     await server(REFUND, { ...REFUND, messageId: 'm-3', anonymousId: 'other' });

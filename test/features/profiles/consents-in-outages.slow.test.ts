@@ -2,12 +2,9 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
 import { InnerContext } from '../../../src/features/reserved-streams.js';
 import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
-import { collect } from '../../support/collect.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
 import { day, hook, SimulatedShop } from '../reports/simulated-shop.js';
 import { shopifyCustomer } from '../webhooks/connected-shop.js';
@@ -209,20 +206,4 @@ it('asks for the event again if the mark cannot be stored either', async () => {
   shop.beforeJobWrite = undefined;
   expect(await shop.node.store.append(request, shop.context)).toMatchObject({ repeated: true });
   expect(await agreedPurposes(up)).toEqual([SMS]);
-});
-
-it('stores and restores no such mark before the upgrade', async () => {
-  const [marked, unmarked] = [(await linkedPair()).up, (await linkedPair()).up];
-  await shop.takeDown(shop.ordinaryPartition);
-  await append(marked, [no(2)]);
-  stayAtFeatureLevel(FEATURE_LEVELS.consentMarks - 1, ...shop.cluster.running.map(({ node }) => node));
-  expect(await append(unmarked, [no(2)])).toEqual(['consents-unchecked']);
-  await shop.rest();
-  const chunks = await collect(
-    shop.node.store.export({ customerId: marked, after: new Uint8Array() }, shop.context),
-  );
-  const [history] = chunks.flatMap(({ customers }) => customers);
-  await expect(shop.node.store.restore(history!, shop.context)).rejects.toThrow(
-    'marks of unfinished consents',
-  );
 });

@@ -1,12 +1,10 @@
 /** A shop's "not subscribed" for one customer can make a linked customer's repeated yes count, but only while they are linked. */
 import { expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { StatedConsent } from '../../../src/core/shop/profile/decide.js';
 import { InnerContext } from '../../../src/features/reserved-streams.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anEvent } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
 
@@ -82,14 +80,6 @@ it.for(WAYS)("keeps a device's dated yes when the provisional link ends by %s", 
   await endLinkBy[way]();
   expect((await person(ids.payer)).ids).not.toContain(ids.guest);
   expect(await isMailed(ids.payer)).toBe(true);
-});
-
-it.for(WAYS)("ends a guest's yes before the upgrade too, when the link ends by %s", async (way) => {
-  const { node, ids, subscribe, endLinkBy, isMailed } = await open();
-  stayAtFeatureLevel(FEATURE_LEVELS.consentMarks - 1, node);
-  await subscribe(ids.guest, { unasked: ids.payer });
-  await endLinkBy[way]();
-  expect(await isMailed(ids.guest)).toBe(false);
 });
 
 it('ends a yes when a device with the answer is removed', async () => {

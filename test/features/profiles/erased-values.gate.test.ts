@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { collect } from '../../support/collect.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { stripeEvent } from '../../support/vendor-deliveries.js';
 import {
   ConnectedShop,
@@ -229,16 +228,4 @@ describe('a deleted email address', () => {
     await shop.shop.client.append((await shop.idOf({ email }))!, deletion);
     expect([await shop.mailed(email), await shop.mailed('.invalid')]).toEqual([[], []]);
   });
-});
-
-it('writes no event that an older node would fold differently', async () => {
-  stayAtFeatureLevel(9);
-  const old = await ConnectedShop.start();
-  onTestFinished(() => old.shop.close());
-  const { email, update } = account();
-  await old.send(update(month(1)), update(month(2), { email: null }), wooOrder(1, email));
-  await old.import([wooOrder(2, email, undefined, 'Zoe')], '--identify');
-  expect((await old.person({ email }))!.state!.profile).toMatchObject({ email });
-  expect(await old.tracesOf('name-changed')).not.toEqual([]);
-  expect([await old.tracesOf('billingNameOf'), await old.tracesOf('deleted.invalid')]).toEqual([[], []]);
 });

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { customer } from '../../../src/core/model/index.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { CLEO, codesOf, month, NEWS, openShop } from './opt-out-shop.js';
 
 const OPT_OUT = `Email,At\n${CLEO},2024-06-01T09:00:00Z\n`;
@@ -186,16 +185,12 @@ describe('an import', () => {
     expect(output).toContain('address-not-searched');
   });
 
-  it('of an export with opt-outs warns if there were customers, and waits for the upgrade', async () => {
+  it('of an export with opt-outs warns if there were customers', async () => {
     const elsewhere = await openShop(0);
     await elsewhere.optOut({ email: CLEO });
     const { stdout } = await elsewhere.run('export');
     expect((await (await openShop(0)).shop.import(stdout)).output).not.toContain('opt-outs-restored');
     expect((await (await openShop(1)).shop.import(stdout)).output).toContain('opt-outs-restored');
-    stayAtFeatureLevel(10);
-    expect((await (await openShop(0)).shop.import(stdout)).output).toContain(
-      'keep the opt-outs of addresses',
-    );
   });
 
   it('of an export does not bring back a yes from before an opt-out', async () => {
@@ -332,14 +327,6 @@ describe('an opt-out by address', () => {
     const { stdout } = await run('export');
     expect(stdout).toContain('opted-out');
     expect(stdout).not.toContain('cleo');
-  });
-
-  it('reaches all customers before the upgrade, but is not kept', async () => {
-    stayAtFeatureLevel(10);
-    const { run, importWith, subscribed } = await openShop();
-    await importWith('optOuts', OPT_OUT);
-    expect(await subscribed()).toEqual([]);
-    expect((await run('export')).stdout).not.toContain('opted-out');
   });
 });
 

@@ -1,8 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Address, CustomerState } from '../../../src/core/model/index.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { signed, stripeEvent } from '../../support/vendor-deliveries.js';
@@ -144,10 +143,7 @@ describe('an address without a street', () => {
     expect(await addressOf(email)).toEqual(WHOLE);
   });
 
-  it('waits for the upgrade, and is added by the next import', async () => {
-    const upgrade = stayAtFeatureLevel(8);
-    const old = await TrackedShop.start({ partitions: 1 });
-    onTestFinished(() => old.close());
+  it('that an earlier release has left out is added by the next import', async () => {
     const mapping = join(await temporaryDirectory(), 'members.json');
     const address = { members: { city: 'City', country: 'Country Code' } };
     const events = [
@@ -159,21 +155,13 @@ describe('an address without a street', () => {
       email: newEmail(),
       words,
     }));
+    for (const { email, words } of imports)
+      expect((await shop.import(list(email).replace('Bodø,NO', ','), ...words)).exitCode).toBe(0);
     for (const { email, words } of imports) {
-      const { exitCode, output } = await old.import(list(email), ...words);
-      expect([exitCode, output]).toEqual([0, expect.stringContaining('partial-address-not-stored')]);
-    }
-    expect((await report(newEmail(), PARTIAL, 2, old)).warnings).toMatchObject([{ code: 'not-stored' }]);
-    const event = { type: 'address-changed', data: { address: PARTIAL } };
-    await expect(old.client.append('ola', event)).rejects.toMatchObject({
-      details: { neededFeatureLevel: '9' },
-    });
-    upgrade();
-    for (const { email, words } of imports) {
-      const { exitCode, output } = await old.import(list(email), ...words);
+      const { exitCode, output } = await shop.import(list(email), ...words);
       expect([exitCode, output]).toEqual([0, expect.not.stringContaining('converted')]);
-      expect(await addressOf(email, old)).toEqual(PARTIAL);
-      expect(await old.import(list(email), ...words)).toMatchObject({
+      expect(await addressOf(email)).toEqual(PARTIAL);
+      expect(await shop.import(list(email), ...words)).toMatchObject({
         exitCode: 0,
         events: 0,
         correctedEvents: 0,

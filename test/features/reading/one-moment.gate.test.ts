@@ -1,12 +1,10 @@
 /** Writes between the reads of one call. */
 import { describe, expect, it, vi } from 'vitest';
 import type { WantedCustomer } from '../../../src/core/customer-reading.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { parseJsonBytes, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { listsOf, segmentsOf } from '../../support/segments.js';
 import { anAppend, anEvent, anOrder } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -19,19 +17,16 @@ const OVERVIEW = {
 };
 
 /** Ana, Ben and Cy are one person with an order each. No segment is defined, so only the test's calls read them. */
-async function openPerson(featureLevel: number = FEATURE_LEVELS.readings) {
+async function openPerson() {
   const shop = await openFeatureNode(builtInModel);
   const { node, append, link } = shop;
   let orderCount = 0;
   const order = (id: string) => append(id, anOrder(`${id}-${++orderCount}`));
   for (const id of ['ana', 'ben', 'cy']) await order(id);
   for (const id of ['ben', 'cy']) await link('ana', id);
-  if (featureLevel < FEATURE_LEVELS.readings) stayAtFeatureLevel(featureLevel, node);
   /** Runs the task before each read of a customer, except for the task's own reads. */
   function beforeReads(task: (customerId: string) => unknown): void {
-    const [calls, name] =
-      featureLevel < FEATURE_LEVELS.readings ? [node.ownCalls, 'get'] : [node, 'readCustomer'];
-    const call = Reflect.get(calls, name) as (...all: unknown[]) => unknown;
+    const call = node.readCustomer;
     let earlier: Promise<unknown> = Promise.resolve();
     const read = (wanted: WantedCustomer, context: typeof anyCall) => {
       if (context.principal !== 'reader') return call(wanted, context);
@@ -39,7 +34,7 @@ async function openPerson(featureLevel: number = FEATURE_LEVELS.readings) {
       earlier = answer.catch(() => undefined);
       return answer;
     };
-    Object.assign(calls, { [name]: read });
+    Object.assign(node, { readCustomer: read });
   }
   const reader = { ...anyCall, principal: 'reader' };
   async function overview() {
@@ -56,11 +51,11 @@ function hasNoGap(orderIds: readonly string[]): boolean {
   return Math.max(...orderIds.map((id) => Number(id.split('-')[1]))) === orderIds.length;
 }
 
-describe.each([FEATURE_LEVELS.readings, FEATURE_LEVELS.readings - 1])('at feature level %i', (level) => {
+describe('a reading', () => {
   it.each(['ana', 'ben', 'cy'])(
     'a person whose customer %s is written without pause is of one moment',
     async (id) => {
-      const { order, beforeReads, overview } = await openPerson(level);
+      const { order, beforeReads, overview } = await openPerson();
       let isFirst = true;
       beforeReads(async (readId) => {
         // Whoever has read Ana before this order, and the busy customer after the next one, has a gap.
@@ -78,7 +73,7 @@ describe.each([FEATURE_LEVELS.readings, FEATURE_LEVELS.readings - 1])('at featur
   );
 
   it('two customers that are written without pause give one set of heads, with every acknowledged write', async () => {
-    const { order, beforeReads, overview } = await openPerson(level);
+    const { order, beforeReads, overview } = await openPerson();
     let readCount = 0;
     beforeReads(async () => {
       readCount++;
@@ -91,7 +86,7 @@ describe.each([FEATURE_LEVELS.readings, FEATURE_LEVELS.readings - 1])('at featur
   });
 
   it('a customer that is removed between two reads is left out whole', async () => {
-    const { node, beforeReads, overview } = await openPerson(level);
+    const { node, beforeReads, overview } = await openPerson();
     const seen = new Set<string>();
     let removal: Promise<unknown> | undefined;
     beforeReads(async (id) => {
@@ -104,7 +99,7 @@ describe.each([FEATURE_LEVELS.readings, FEATURE_LEVELS.readings - 1])('at featur
   });
 
   it('a redaction between the state and the pages of a long history starts the read again', async () => {
-    const { node, reader } = await openPerson(level);
+    const { node, reader } = await openPerson();
     const orders = Array.from({ length: 100 }, (_, at) => anOrder(`dee-${at}`, 10));
     await node.store.append(anAppend('dee', orders), anyCall);
     const { read } = node.ownCalls;

@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import type { StreamEvents } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { removalConflict } from '../../../src/core/stream/removal-guard.js';
@@ -20,12 +19,10 @@ import { openFeatureNode } from '../feature-node.js';
 
 const digest = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest().subarray(0, 16);
 
-async function open(featureLevel = FEATURE_LEVEL) {
+async function open() {
   const opened = await openFeatureNode(builtInModel);
   const { node, calls } = opened;
-  const catalog = { featureLevel, requireLevel: async () => {} };
-  const environment = { ...opened.people.services, calls };
-  const parts = { ...environment, catalog, digest, people: new NodePeople(environment, catalog) };
+  const parts = { ...opened.environment, digest, people: new NodePeople(opened.environment) };
   const newReporter = () => {
     const reporter = new Reporter({ ...parts, admission: node.features.admission }, new SaleWriter(parts));
     return (report: unknown) => onceBuilt(() => reporter.report({ report }, anyCall));
@@ -134,29 +131,20 @@ it('reads a long history once for all reports, and once for all pages', async ()
   expect((await page()).orderCount).toBe(2102);
 });
 
-it.each([7, FEATURE_LEVEL])(
-  'leaves nothing of a person who is removed meanwhile, at level %i',
-  async (level) => {
-    const { node, report, beforeAppend, removePerson } = await open(level);
-    beforeAppend('ana', () => removePerson('ana'));
-    expect((await report(orderReport())).status).toBe('suppressed');
-    expect(await eventsOf(node.store, 'ana')).toEqual([]);
-  },
-);
+it('leaves nothing of a person who is removed meanwhile', async () => {
+  const { node, report, beforeAppend, removePerson } = await open();
+  beforeAppend('ana', () => removePerson('ana'));
+  expect((await report(orderReport())).status).toBe('suppressed');
+  expect(await eventsOf(node.store, 'ana')).toEqual([]);
+});
 
-it.each([7, FEATURE_LEVEL])(
-  'does not bring back a buyer who is removed meanwhile, at level %i',
-  async (level) => {
-    const { node, report, beforeAppend, removePerson } = await open(level);
-    await report(orderReport());
-    beforeAppend('ana', () => removePerson('ana'));
-    // An earlier level cannot suppress the order, so its payment stays with the payer.
-    expect(await report(paymentReport({}, { customerId: 'payer' }))).toMatchObject(
-      level === FEATURE_LEVEL ? { status: 'suppressed' } : { customerId: 'payer' },
-    );
-    expect(await eventsOf(node.store, 'ana')).toEqual([]);
-  },
-);
+it('does not bring back a buyer who is removed meanwhile', async () => {
+  const { node, report, beforeAppend, removePerson } = await open();
+  await report(orderReport());
+  beforeAppend('ana', () => removePerson('ana'));
+  expect(await report(paymentReport({}, { customerId: 'payer' }))).toMatchObject({ status: 'suppressed' });
+  expect(await eventsOf(node.store, 'ana')).toEqual([]);
+});
 
 it("stores a new buyer's sale alone if the owner refuses it together with the address", async () => {
   const { node, calls, report } = await open();
@@ -180,21 +168,7 @@ it('finishes an interrupted move when the report is repeated', async () => {
   expect(JSON.stringify((await person('payer')).state)).not.toMatch(/\b3400\b/);
 });
 
-it('stores sums at level 7, and says that it cannot keep a date alone', async () => {
-  const { node, report } = await open(7);
-  await report(orderReport());
-  await report(orderReport({ totalMinor: 3000 }, { asOf: day(2) }));
-  expect(await report(orderReport({ totalMinor: 3000 }, { asOf: day(3) }))).toMatchObject({
-    status: 'unchanged',
-    warnings: [{ code: 'not-stored' }],
-  });
-  expect(await eventsOf(node.store, 'ana')).toMatchObject([
-    { type: 'order-placed' },
-    { type: 'order-corrected' },
-  ]);
-});
-
-it("refuses an import's tags below feature level 9, so that it compares them itself", async () => {
+it("stores an import's tags", async () => {
   const tags = { kind: 'all', names: ['gold'] };
   const row = {
     source: 'crm',
@@ -203,18 +177,5 @@ it("refuses an import's tags below feature level 9, so that it compares them its
     profile: {},
     import: { metadata: { list: { name: 'crm' } }, tags },
   };
-  await expect((await open(8)).report(row)).rejects.toMatchObject({ details: { reason: 'unsupported' } });
-  expect((await (await open(9)).report(row)).events).toEqual([{ type: 'tagged', data: { tag: 'gold' } }]);
-});
-
-it('stores a profile without its traits and times below feature level 8, and says so', async () => {
-  const { report, people } = await open(7);
-  const profile = { name: 'Ana', traits: { plan: 'pro' } };
-  expect(await report({ source: 'crm', customerId: 'ana', profile })).toMatchObject({
-    events: [{ type: 'registered', data: { name: 'Ana' } }],
-    warnings: [{ code: 'not-stored', message: expect.stringContaining('traits.plan') }],
-  });
-  expect(await people.services.streams.lookUp('ana', '$profile', anyCall)).toMatchObject({
-    status: 'not_found',
-  });
+  expect((await (await open()).report(row)).events).toEqual([{ type: 'tagged', data: { tag: 'gold' } }]);
 });

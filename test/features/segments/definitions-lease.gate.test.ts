@@ -1,11 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { DEFINITIONS_ID } from '../../../src/features/segments/aggregates.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { segmentsOf } from '../../support/segments.js';
 import { anAppend, anOrder } from '../../support/store-requests.js';
 
@@ -41,9 +39,8 @@ async function shop(confirmEveryRead = false) {
   };
 }
 
-it('every node sees a change once it has returned, also an unchanged repeat and from a node that lags an upgrade', async () => {
+it('every node sees a change once it has returned, also an unchanged repeat', async () => {
   const { cluster, owner, define, ask } = await shop();
-  stayAtFeatureLevel(FEATURE_LEVELS.definitionLeases - 1, owner);
   await define('other', ordered(9));
   const steps = [
     [() => define(name, ordered(1)), current(name)],
@@ -106,9 +103,6 @@ it('while the definitions are down, only a person and its segments are answered,
   for (const members of [page, { ...page, customerId }])
     await expect(store.listSegmentMembers(members, anyCall)).rejects.toMatchObject({ retryable: true });
 
-  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.definitionLeases - 1, reader);
-  await expect(ask()).rejects.toMatchObject({ retryable: true });
-  upgrade();
   cluster.network.heal();
   await cluster.settled();
   expect(await ask()).toEqual(current(name));

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import type { Comparison, Condition } from '../../../src/core/shop/segments.js';
@@ -14,7 +13,6 @@ import { DECIMAL_LENGTH_MAX } from '../../../src/lib/numbers/decimal.js';
 import { factsAt, factsWith } from './facts.js';
 
 const NOW_MS = Date.parse('2026-11-27T12:00:00Z');
-const OLDER = FEATURE_LEVELS.meanings - 1;
 const plan = defineAggregate({
   type: 'plan',
   stateVersion: 1,
@@ -35,61 +33,60 @@ const plan = defineAggregate({
 });
 const extended = customer.extend({ stateVersion: 1, initial: { trialEndsAt: 0 }, events: {} });
 const model = createModel([extended, activity, plan]);
-const parse = (condition: Condition, level?: number) =>
-  parsePredicate(JSON.stringify(condition), model, level);
+const parse = (condition: Condition) => parsePredicate(JSON.stringify(condition), model);
 const check = async (condition: Condition) => await checkPredicate(parse(condition), model, async () => []);
 const seen = { did: 'seen', aggregate: 'activity' };
 const chosen = { did: 'chosen', aggregate: 'plan' };
 const completed = { did: 'Order Completed', aggregate: 'activity' };
 const trait = (comparison: Comparison) => ({ state: 'profile.traits.x', ...comparison });
 
-it.each<[field: string, value: unknown, Comparison, holds: boolean, heldBefore: boolean]>([
-  ['price', '9.00', { gt: '100' }, false, true],
-  ['price', '120.00', { gt: 100 }, true, false],
-  ['price', '120.00', { eq: 120 }, true, false],
-  ['price', 'n/a', { gt: '100' }, false, true],
-  ['price', '', { lt: 1 }, false, false],
-  ['price', '1e3', { eq: 1000 }, false, false],
-  ['price', '9'.repeat(DECIMAL_LENGTH_MAX + 1), { gt: 1 }, false, false],
-  ['sizes', ['42.0'], { contains: 42 }, true, false],
-  ['agent', '007', { in: ['7', 7] }, false, false],
-  ['agent', 7, { in: ['007', '+7'] }, false, false],
-  ['agent', '9007199254740993', { eq: '9007199254740992' }, false, false],
-  ['month', '09', { lt: 10 }, true, false],
-  ['sku', '1.10', { eq: '1.1' }, false, false],
-  ['sku', '2026-11-05', { eq: '2026-11' }, false, false],
-  ['sku', ' A-7 ', { in: ['B-1', 'A-7'] }, true, false],
-  ['sku', 'A-7', { eq: 'A-7 ' }, true, false],
-  ['sku', '\u212a-7', { eq: 'K-7' }, true, false],
-  ['sku', 'A-70', { eq: 'A-7' }, false, false],
-  ['title', 'A "B"', { eq: 'A "B"' }, true, true],
-  ['title', 'A-7', { ne: 'B-1' }, true, true],
-  ['product_id', 7, { eq: '7' }, true, false],
-  ['orderId', '1000', { gt: '999' }, true, false],
-  ['App Version', '1.10.2', { gt: '1.9' }, true, false],
-  ['postalCode', '10115', { gte: '1', lt: '2' }, true, true],
-  ['zip', '01067', { eq: 1067 }, false, false],
-  ['name', 'Eva', { gte: 'E', lt: 'F', ne: 'eva' }, true, true],
-  ['due', '2030-01-01', { lt: 'today' }, false, true],
-  ['due', '2026-11-27', { gte: 'now', lte: 'now' }, true, false],
-  ['due', '2026-11-28', { eq: 'tomorrow' }, true, false],
-  ['due', 'today', { eq: 'today' }, true, true],
-  ['due', '2026-11-27T13:00:00+01:00', { eq: '2026-11-27T12:00:00Z' }, true, false],
-  ['due', '2026-11-27 23:59', { lte: '2026-11-27' }, true, false],
-  ['due', '2026-11-30', { eq: '2026-11', lt: '2026-12' }, true, false],
-  ['due', '2026-11-27', { gte: '2026', lt: '2027' }, true, true],
-  ['due', '2026-02-31', { lt: 'now' }, false, true],
-  ['due', 20261127, { lt: 'now' }, false, false],
-  ['dueAtMs', 0, { lt: 'now' }, false, false],
-  ['dueAtMs', UNDATED_AT_MS, { lt: 'now' }, false, false],
-  ['dueAtMs', 5000, { eq: '1970-01-01' }, true, false],
-  ['email', 'Eva@Example.com', { in: ['eva@example.com'] }, true, false],
-  ['referrer', 'eva@example.com', { ne: ' EVA@example.com' }, false, true],
-  ['phone', '0049 (0)30 555-0142', { eq: '+49305550142' }, true, false],
-  ['phone', 'Pixel 9', { eq: 'Galaxy 9' }, false, false],
-  ['tags', ['Straße'], { eq: 'STRASSE', contains: 'strasse' }, true, false],
-  ['tags', ['1.0'], { eq: '1' }, false, false],
-])('%s: %j with %j is %s, and %s before the upgrade', (field, value, comparison, holds, heldBefore) => {
+it.each<[field: string, value: unknown, Comparison, holds: boolean]>([
+  ['price', '9.00', { gt: '100' }, false],
+  ['price', '120.00', { gt: 100 }, true],
+  ['price', '120.00', { eq: 120 }, true],
+  ['price', 'n/a', { gt: '100' }, false],
+  ['price', '', { lt: 1 }, false],
+  ['price', '1e3', { eq: 1000 }, false],
+  ['price', '9'.repeat(DECIMAL_LENGTH_MAX + 1), { gt: 1 }, false],
+  ['sizes', ['42.0'], { contains: 42 }, true],
+  ['agent', '007', { in: ['7', 7] }, false],
+  ['agent', 7, { in: ['007', '+7'] }, false],
+  ['agent', '9007199254740993', { eq: '9007199254740992' }, false],
+  ['month', '09', { lt: 10 }, true],
+  ['sku', '1.10', { eq: '1.1' }, false],
+  ['sku', '2026-11-05', { eq: '2026-11' }, false],
+  ['sku', ' A-7 ', { in: ['B-1', 'A-7'] }, true],
+  ['sku', 'A-7', { eq: 'A-7 ' }, true],
+  ['sku', '\u212a-7', { eq: 'K-7' }, true],
+  ['sku', 'A-70', { eq: 'A-7' }, false],
+  ['title', 'A "B"', { eq: 'A "B"' }, true],
+  ['title', 'A-7', { ne: 'B-1' }, true],
+  ['product_id', 7, { eq: '7' }, true],
+  ['orderId', '1000', { gt: '999' }, true],
+  ['App Version', '1.10.2', { gt: '1.9' }, true],
+  ['postalCode', '10115', { gte: '1', lt: '2' }, true],
+  ['zip', '01067', { eq: 1067 }, false],
+  ['name', 'Eva', { gte: 'E', lt: 'F', ne: 'eva' }, true],
+  ['due', '2030-01-01', { lt: 'today' }, false],
+  ['due', '2026-11-27', { gte: 'now', lte: 'now' }, true],
+  ['due', '2026-11-28', { eq: 'tomorrow' }, true],
+  ['due', 'today', { eq: 'today' }, true],
+  ['due', '2026-11-27T13:00:00+01:00', { eq: '2026-11-27T12:00:00Z' }, true],
+  ['due', '2026-11-27 23:59', { lte: '2026-11-27' }, true],
+  ['due', '2026-11-30', { eq: '2026-11', lt: '2026-12' }, true],
+  ['due', '2026-11-27', { gte: '2026', lt: '2027' }, true],
+  ['due', '2026-02-31', { lt: 'now' }, false],
+  ['due', 20261127, { lt: 'now' }, false],
+  ['dueAtMs', 0, { lt: 'now' }, false],
+  ['dueAtMs', UNDATED_AT_MS, { lt: 'now' }, false],
+  ['dueAtMs', 5000, { eq: '1970-01-01' }, true],
+  ['email', 'Eva@Example.com', { in: ['eva@example.com'] }, true],
+  ['referrer', 'eva@example.com', { ne: ' EVA@example.com' }, false],
+  ['phone', '0049 (0)30 555-0142', { eq: '+49305550142' }, true],
+  ['phone', 'Pixel 9', { eq: 'Galaxy 9' }, false],
+  ['tags', ['Straße'], { eq: 'STRASSE', contains: 'strasse' }, true],
+  ['tags', ['1.0'], { eq: '1' }, false],
+])('%s: %j with %j is %s', (field, value, comparison, holds) => {
   const data = { [field]: value };
   const facts = factsAt(NOW_MS, data, [{ atMs: NOW_MS, data }]);
   for (const condition of [
@@ -97,24 +94,21 @@ it.each<[field: string, value: unknown, Comparison, holds: boolean, heldBefore: 
     { ...seen, where: { [field]: comparison } },
   ]) {
     expect(evaluate(parse(condition), facts).holds).toBe(holds);
-    expect(evaluate(parse(condition, OLDER), facts).holds).toBe(heldBefore);
   }
 });
 
-it.each([
-  [[0.7, 0.1], 0.7 + 0.1],
-  [['0.70', 0.1, 'free', null], 0.1],
-  [[1e21, 0.8, 1e-7, -1e-7, -1e21], 0],
-])('the sum of %j is exactly 0.8, and %d before the upgrade', (prices, before) => {
-  const facts = factsAt(
-    NOW_MS,
-    {},
-    prices.map((price) => ({ atMs: NOW_MS, data: { price } })),
-  );
-  const condition = { ...seen, sum: 'price', eq: 0.8 };
-  expect(evaluate(parse(condition), facts)).toMatchObject({ holds: true, value: 0.8 });
-  expect(evaluate(parse(condition, OLDER), facts)).toMatchObject({ holds: false, value: before });
-});
+it.each([[[0.7, 0.1]], [['0.70', 0.1, 'free', null]], [[1e21, 0.8, 1e-7, -1e-7, -1e21]]])(
+  'the sum of %j is exactly 0.8',
+  (prices) => {
+    const facts = factsAt(
+      NOW_MS,
+      {},
+      prices.map((price) => ({ atMs: NOW_MS, data: { price } })),
+    );
+    const condition = { ...seen, sum: 'price', eq: 0.8 };
+    expect(evaluate(parse(condition), facts)).toMatchObject({ holds: true, value: 0.8 });
+  },
+);
 
 it('finds a text that the JSON of an event has escaped, or that has another composed form', () => {
   const holds = (json: string, sku: string) => {
@@ -212,14 +206,11 @@ describe('a new condition', () => {
     { all: [seen, { not: completed }, { not: { did: 'order-placed' } }] },
     { did: 'Order Updated', aggregate: 'activity' },
     trait({ gt: 'A100', lt: '2026-W05', ne: 'now' }),
-  ])('%j is accepted at any level', async (condition) => expect(await check(condition)).toEqual([]));
-
-  it.each<[Condition, string]>([
-    [trait({ lt: 'now' }), 'with the relative time "now"'],
-    [{ did: 'traits-changed', where: { 'traits.due': { gt: 'today' } } }, 'the relative time "today"'],
-    [{ state: 'orders.lastAtMs', eq: '2026-11-27' }, 'which is a number, with "2026-11-27"'],
-    [{ state: 'trialEndsAt', lt: '2026-11-27' }, "compare 'trialEndsAt'"],
-    [{ state: 'price', aggregate: 'plan', gt: 9.5 }, 'which is a text, with 9.5'],
-    [{ ...chosen, sum: 'price', gt: 1 }, "add up 'price'"],
-  ])('%j needs the upgrade', async (condition, form) => expect((await check(condition))[0]).toContain(form));
+    trait({ lt: 'now' }),
+    { did: 'traits-changed', where: { 'traits.due': { gt: 'today' } } },
+    { state: 'orders.lastAtMs', eq: '2026-11-27' },
+    { state: 'trialEndsAt', lt: '2026-11-27' },
+    { state: 'price', aggregate: 'plan', gt: 9.5 },
+    { ...chosen, sum: 'price', gt: 1 },
+  ])('%j is accepted', (condition) => expect(check(condition)).resolves.toBeUndefined());
 });

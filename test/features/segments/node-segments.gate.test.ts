@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import type { Backfill } from '../../../src/core/shop/segment-trigger.js';
 import type { Condition } from '../../../src/core/shop/segments.js';
@@ -10,7 +9,6 @@ import { NodeSegments } from '../../../src/features/segments/node-segments.js';
 import { reconcile } from '../../../src/features/segments/reconcile-memberships.js';
 import { batchesOf } from '../../../src/lib/async/batches.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { DAY_MS, segmentsOf } from '../../support/segments.js';
 import { anEvent, anOrder } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -164,15 +162,6 @@ it("an owner that lacks a segment's aggregate does not stop the evaluations", as
   expect(await segmentsOf(() => node.store).changes('ana')).toEqual([]);
 });
 
-it('an owner that does not know segments has none, but only before the upgrade', async () => {
-  const { node, segments, fail } = await withSegment(BY_STATE);
-  fail('get', 'UNKNOWN_AGGREGATE');
-  const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.segments - 1, node);
-  expect(await segments.listSegments({ name: '' }, anyCall)).toEqual([]);
-  upgrade();
-  await expect(segments.listSegments({ name: '' }, anyCall)).rejects.toThrow('get has failed');
-});
-
 it.each<[string, Condition, number]>([
   ['to find the cause of a change', BY_STATE, 1100],
   ['for a window', { did: 'order-placed', within: '36h' }, 300],
@@ -201,13 +190,6 @@ it('a cluster without segments reads no person', async () => {
   const get = vi.spyOn(calls, 'get');
   await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
   expect(get.mock.calls.filter(([{ customerId }]) => customerId !== DEFINITIONS_ID)).toEqual([]);
-});
-
-it('net sales wait for the upgrade, because an older node cannot evaluate them', async () => {
-  const { node, segments } = await withSegment(BY_STATE);
-  stayAtFeatureLevel(FEATURE_LEVELS.ledger - 1, node);
-  const request = { name, condition: '{"netSales":"EUR","gt":0}' };
-  await expect(segments.defineSegment(request, anyCall)).rejects.toThrow('compare net sales');
 });
 
 it('a voided order counts neither for one customer nor for linked ones', async () => {

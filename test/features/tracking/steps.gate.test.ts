@@ -1,11 +1,9 @@
 /** What tracking costs, and what happens between the writes for a new user. */
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { digestKeys, identity } from '../../../src/features/identity/aggregates.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anIdentify, orderOnDay } from '../../support/people.js';
 import { eventsOf } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
@@ -60,12 +58,6 @@ describe('the steps of', () => {
     const { stepsOf } = await open();
     expect(await stepsOf(VIEW)).toEqual({ entries: 4, gets: 4 });
     expect(await stepsOf(VIEW)).toEqual({ entries: 1, gets: 4 });
-  });
-
-  it('a new user, while older nodes may complete its claim', async () => {
-    const { stepsOf, node } = await open();
-    stayAtFeatureLevel(7, node);
-    expect((await stepsOf(VIEW)).entries).toBe(6);
   });
 
   it('a new visitor', async () => {
@@ -226,9 +218,8 @@ describe.each([0, 1, 2])('before entry %i for a new user with an address and a k
 });
 
 describe('a delayed page view of a cached sender stays out', () => {
-  it.each([7, FEATURE_LEVEL])('after the person was removed and has returned, at level %i', async (level) => {
+  it('after the person was removed and has returned', async () => {
     const { stepsOf, newTracker, node, clock, removePerson, identify } = await open();
-    stayAtFeatureLevel(level, node);
     const tracker = newTracker();
     await stepsOf(viewOn(1), false, tracker);
     await removePerson('ada');
@@ -303,14 +294,6 @@ describe("a user's next page view links a removed person's device that is in use
     await track(VIEW);
     expect((await person(DEVICE)).personId).toBe('ada');
   });
-});
-
-it('a claim begins no named customer while older nodes may complete it', async () => {
-  const { stepsOf, node } = await open();
-  stayAtFeatureLevel(8, node);
-  expect(
-    (await stepsOf({ type: 'identify', userId: 'ada', traits: { email: 'ada@example.com' } })).entries,
-  ).toBe(4);
 });
 
 it('a call that completes the claim second finds the linked device', async () => {

@@ -2,14 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
 import { newWriteKey } from '../../../src/core/access/write-key-text.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { DAY_MS } from '../../support/segments.js';
 import { eventsOf } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
@@ -204,13 +202,12 @@ it('searches for retries only on a device with recent activity', async () => {
   expect(read).not.toHaveBeenCalled();
 });
 
-describe.each([FEATURE_LEVELS.removalGuards - 1, FEATURE_LEVEL])('at level %i, a removal', (level) => {
+describe('a removal', () => {
   it.each([
     ['a page view', PAGE],
     ['an order', PLACED],
   ])('that overtakes %s leaves nothing of the person', async (_, message) => {
     const { node, store, send, stored, removePerson } = await openTracker();
-    stayAtFeatureLevel(level, node);
     const append = vi.spyOn(store, 'append').mockImplementationOnce(async (request, context) => {
       await removePerson('ana');
       return await node.store.append(request, context);
@@ -236,31 +233,6 @@ it('stores a batch whose messages together start over more often than one may', 
   for (const id of conflictsLeft.keys()) expect(await eventsOf(node.store, id)).toHaveLength(1);
 });
 
-describe('a message that a removal of its customer overtakes before the upgrade', () => {
-  async function overtaken() {
-    const opened = await openTracker();
-    const { node, store } = opened;
-    stayAtFeatureLevel(FEATURE_LEVELS.removalGuards - 1, node);
-    store.append = vi.fn(async (request, context) => {
-      await node.store.remove({ customerId: 'ana' }, anyCall);
-      return await node.store.append(request, context);
-    });
-    return opened;
-  }
-
-  it('stays if the person is not suppressed', async () => {
-    const { send, stored } = await overtaken();
-    await send(PAGE);
-    expect(await stored()).toHaveLength(1);
-  });
-
-  it('fails if the suppression cannot be read', async () => {
-    const { store, fail, send } = await overtaken();
-    fail('get', 'UNAVAILABLE', () => vi.mocked(store.append).mock.calls.length > 0);
-    await expect(send(PAGE)).rejects.toThrow('get has failed');
-  });
-});
-
 it('fails a request at its deadline, and begins no further messages', async () => {
   const { node, store, clock, send } = await openTracker();
   const appends: Promise<unknown>[] = [];
@@ -282,14 +254,6 @@ describe('a write key', () => {
     const { node } = await openFeatureNode();
     await expect(node.features.writeKeys.createWriteKey({ ...aKey('shop'), rate }, anyCall)).rejects.toThrow(
       'the rate must be a whole number',
-    );
-  });
-
-  it('is refused before the upgrade', async () => {
-    const { node } = await openFeatureNode();
-    stayAtFeatureLevel(FEATURE_LEVELS.reservedAggregates - 1, node);
-    await expect(node.features.writeKeys.createWriteKey(aKey('shop'), anyCall)).rejects.toThrow(
-      'cannot keep write keys yet',
     );
   });
 

@@ -1,7 +1,6 @@
 /** An order that is gone does not count, whichever statement comes first: docs/reference/sales.md. */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { signed } from '../../support/vendor-deliveries.js';
 import { ConnectedShop, type Hook, permutationsOf, shopifyOrder, wooOrder } from './connected-shop.js';
 import { PLACED } from './payloads.js';
@@ -317,14 +316,4 @@ describe('an anonymised order', () => {
       'stored',
     ]);
   });
-});
-
-// This test comes last, because closing a shop clears the secrets of all.
-it('leaves no tombstone in a cluster that is not upgraded', async () => {
-  stayAtFeatureLevel(9);
-  const old = await ConnectedShop.start();
-  onTestFinished(() => old.shop.close());
-  await old.import([woo(2, TRASH)], '--as-of', day(3));
-  await old.send(deleted(), woo(0));
-  expect(await netOf('ann', old)).toBe(40);
 });

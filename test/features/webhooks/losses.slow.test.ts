@@ -56,14 +56,13 @@ it('the tracking port reports a refused webhook by itself once it has the secret
 async function openPort(node: ShopNode) {
   const { store } = node;
   const { people, sales, admission, deliveryParts } = node.features;
-  const { clock, catalog } = deliveryParts;
+  const { clock } = deliveryParts;
   const server = await startTrackingServer({
     store,
     people,
     sales,
     admission,
     deliveryParts,
-    catalog,
     clock,
     metrics: new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false }),
     keys: node.features.writeKeys,

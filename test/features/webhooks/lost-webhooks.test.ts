@@ -9,9 +9,9 @@ import { openFeatureNode } from '../feature-node.js';
 
 it('a loss whose answers are lost is tried ever less often, and counts once', async () => {
   const { calls, people } = await openFeatureNode();
-  const { streams, catalog } = people.services;
+  const { streams } = people.services;
   const clock = new ManualClock();
-  const losses = new LostWebhooks({ streams, catalog, clock, random: seededRandom, logger: silentLogger });
+  const losses = new LostWebhooks({ streams, clock, random: seededRandom, logger: silentLogger });
   const { append } = calls;
   const attemptsMs: number[] = [];
   calls.append = async (request) => {

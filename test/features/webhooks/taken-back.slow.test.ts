@@ -3,7 +3,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { customer, defineAggregate, filter } from '../../../src/core/model/index.js';
 import { customerEvents } from '../../../src/core/shop/customer-events.js';
 import type { VendorName } from '../../../src/core/shop/vendors.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { table } from '../../support/shop-exports.js';
 import { stripeEvent } from '../../support/vendor-deliveries.js';
 import { ConnectedShop, type Hook, permutationsOf, shopifyOrder, wooOrder } from './connected-shop.js';
@@ -626,13 +625,6 @@ describe('on a node of its own', () => {
       expect(await sumsOf(number, 'bob', own)).toEqual({ net: 30, paid: 40, refunded: 10 });
     }
     expect(number).toBeGreaterThan(8);
-  });
-
-  it('a failed refund asks for the upgrade below feature level 9', async () => {
-    stayAtFeatureLevel(8);
-    const own = await start();
-    expect(await own.send(charge(1, 2, 60), failure(1, 'refund.failed', 3))).toEqual(['stored', 'rejected']);
-    expect(await rejectionOf(own)).toContain('ringfold upgrade');
   });
 
   it('a model that lacks the corrections names them', async () => {
