@@ -75,9 +75,13 @@ describe('the manual', () => {
       if (previous === level) continue;
       const heading = `Upgrade from level ${level - 1}${previous < level - 1 ? ' or earlier' : ''}`;
       expect(releases[index]!.match(/(?<=^### )Upgrade from .*(?=\n.)/gm)).toEqual([heading]);
-      const anchor = heading.toLowerCase().replaceAll(' ', '-');
-      expect(tree.get(UPGRADE_GUIDE)!()).toContain(`${CHANGELOG}#${anchor})`);
     }
+  });
+
+  it("has an upgrade guide that names this release's level and links to its steps", () => {
+    const guide = tree.get(UPGRADE_GUIDE)!();
+    expect(guide).toContain(`This release has level ${FEATURE_LEVEL}`);
+    expect(guide).toContain(`${CHANGELOG}#upgrade-from-level-${FEATURE_LEVEL - 1})`);
   });
 
   it('can be reached from the README, every page of it', () => {
