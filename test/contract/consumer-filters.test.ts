@@ -5,7 +5,7 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { anEvent } from '../support/store-requests.js';
-import { onEmbeddedEngine, openConsumedNode } from './engine.js';
+import { openConsumedNode } from './engine.js';
 
 const MODEL = createModel([customer, activity]);
 const TAGGED = { events: [anEvent('tagged', { tag: 'vip' })] };
@@ -187,10 +187,6 @@ describe('imported events', () => {
     await mail.change('skip');
     expect((await mail.take(1)).map(nameOf)).toEqual(['ana 2']);
   });
-});
-
-onEmbeddedEngine(() => {
-  describe('a filter that gains a type', () => {});
 });
 
 it('logs once that a stopped process leaves events unhandled, and not that a wider one replaces it', async () => {

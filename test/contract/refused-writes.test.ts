@@ -5,7 +5,7 @@ import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anEvent, aRemove, aWrite, stateOf } from '../support/store-requests.js';
-import { type NodeOptions, onEmbeddedEngine, openConsumedNode } from './engine.js';
+import { type NodeOptions, openConsumedNode } from './engine.js';
 
 function walletWith(centsMax: number) {
   return defineAggregate({
@@ -242,5 +242,3 @@ describe('a refused write that the program does not handle', () => {
     expect(await mail.view()).toMatchObject({ parkedCount: 0 });
   });
 });
-
-onEmbeddedEngine(() => {});

@@ -1,7 +1,7 @@
 import type { ExpectedRevision } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 
-/** A revision that no stream reaches. An append that expects it is checked and never stored. */
+/** A revision that no stream reaches. An append that expects it stores nothing. */
 export const IMPOSSIBLE_REVISION = Number.MAX_SAFE_INTEGER;
 
 /**
