@@ -88,7 +88,11 @@ describe('a large file in Windows-1252 whose first accent comes late', () => {
   const rows = (row: (text: string, at: number) => string) =>
     Array.from({ length: ROWS }, (_, at) => row(at === LATE_ROW ? 'caf\xe9' : 'x'.repeat(1200), at)).join('');
   const events = bytesOf(rows((text, at) => note(text, `k-${at % 50}`)));
-  const table = bytesOf(`ticket,guest,remark\n${rows((text, at) => `${at},k-${at % 50},${text}\n`)}`);
+  // The first 16 MiB of a table are read before any row is stored.
+  const padding = 'p'.repeat(9000);
+  const table = bytesOf(
+    `ticket,guest,remark,padding\n${rows((text, at) => `${at},k-${at % 50},${text},${padding}\n`)}`,
+  );
   const mapping = {
     customerId: 'guest',
     events: [{ type: 'note-added', key: '{ticket}', data: { text: 'remark' } }],
@@ -109,8 +113,7 @@ describe('a large file in Windows-1252 whose first accent comes late', () => {
     expect(exitCode).toBe(2);
     expect(stderr).toContain(`line ${LATE_ROW + (mapping === undefined ? 1 : 2)} is not utf-8`);
     expect(stderr).toMatch(/--encoding\swindows-1252/);
-    // A table is read so far ahead that none of this one is stored yet.
-    expect(client.log.length > 0).toBe(mapping === undefined);
+    expect(client.log.length).toBeGreaterThan(0);
 
     expect((await importing('--encoding', 'windows-1252')).exitCode).toBe(0);
     expect(client.log).toHaveLength(ROWS);
