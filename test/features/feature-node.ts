@@ -32,6 +32,11 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
   const people = new NodePeople(environment);
   const reader = new NodePeople(environment);
 
+  /** Makes the owner answer with heads alone, as it may. States and events must then come through `calls`. */
+  function withholdContents(): void {
+    owner.readCustomer = ({ customerId }, context) => node.readCustomer({ customerId, streams: [] }, context);
+  }
+
   /** Makes the matching requests of the second node fail. */
   function fail<Name extends 'get' | 'find' | 'findReachable' | 'redact' | 'explain'>(
     name: Name,
@@ -46,5 +51,16 @@ export async function openFeatureNode(model: Model = customerModel, secondModel 
       },
     });
   }
-  return { node, clock, calls, environment, people, reader, owner, fail, ...peopleOf(() => node.store) };
+  return {
+    node,
+    clock,
+    calls,
+    environment,
+    people,
+    reader,
+    owner,
+    withholdContents,
+    fail,
+    ...peopleOf(() => node.store),
+  };
 }

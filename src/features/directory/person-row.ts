@@ -1,15 +1,15 @@
 import type { Calls } from '../../api/calls.js';
-import type { CallContext, GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import type { Person } from '../../core/shop/people.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
 import type { Reading } from '../reading/reading.js';
+import { LINEARIZABLE } from '../reserved-streams.js';
 import { consentedContact, lastWithdrawalMs, purposesBehind } from '../segments/consented-contact.js';
 import type { Predicate } from '../segments/predicate.js';
 import { netSalesInState } from './net-sales.js';
@@ -53,42 +53,20 @@ export async function readRow(
   }
 }
 
-type ReadPerson = Pick<Person, 'personId' | 'customers' | 'links' | 'state' | 'stateVersion'>;
-
 /** Reads one customer's own state through the caller's `get`, so that the caller's mask applies. */
 async function ownStateOf(calls: Pick<Calls, 'get'>, customerId: string, reading: Reading): Promise<unknown> {
   const head = await reading.headToRead(customerId, 'customer');
   if (head === undefined) return undefined;
-  return stateOf(
-    await readAlone(calls, customerId, reading, { kind: 'revision', revision: head.lastRevision }),
-  );
+  const asOf = { kind: 'revision', revision: head.lastRevision } as const;
+  const found = await calls.get({ customerId, aggregateType: 'customer', asOf, ...LINEARIZABLE }, reading);
+  return found.status === 'found' ? stateOf(found) : undefined;
 }
 
-/** Reads a customer as a person of its own. */
-async function readAlone(
-  calls: Pick<Calls, 'get'>,
-  customerId: string,
-  context: CallContext,
-  asOf?: GetRequest['asOf'],
-): Promise<ReadPerson> {
-  const found = await calls.get(
-    { customerId, aggregateType: 'customer', asOf, consistency: 'linearizable', sessionToken: '' },
-    context,
-  );
-  return {
-    personId: found.status === 'removed' ? '' : customerId,
-    customers: [{ customerId, kind: 'account', identifiers: [], state: NO_BYTES }],
-    links: [],
-    state: found.status === 'found' ? found.state : NO_BYTES,
-    stateVersion: found.status === 'found' ? found.stateVersion : 0,
-  };
-}
-
-function stateOf({ state }: ReadPerson): unknown {
+function stateOf({ state }: Pick<Person, 'state'>): unknown {
   return state.length > 0 ? parseJsonBytes(state) : undefined;
 }
 
-function rowOf(person: ReadPerson): ListedPerson {
+function rowOf(person: Person): ListedPerson {
   const { personId, customers } = person;
   // An aggregate that is not merged has a state for each customer.
   const stored = [person, ...customers].find(({ state }) => state.length > 0)?.state;

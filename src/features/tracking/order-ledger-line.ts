@@ -9,7 +9,7 @@ export type OrderLine = Pick<Line, 'type' | 'data' | 'metadata' | 'open' | 'role
 
 /**
  * Returns undefined for a refund of nothing.
- * @param canWait whether the cluster can keep a message until its order arrives. If not, the default currency applies
+ * @param canWait whether the model can keep a message until its order arrives. If not, the default currency applies
  *   to a message without an order.
  */
 export function orderLineOf(

@@ -1,14 +1,11 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { vendorNumber } from '../../../src/core/shop/vendor-customer-numbers.js';
 import { SITES_MAX } from '../../../src/core/shop/webhook-sites.js';
-import { identifierOf } from '../../../src/features/identity/vendor-number-lookup.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { type Hook, shopifyOrder, wooOrder } from '../../features/webhooks/connected-shop.js';
 import { CHANGED, EMAIL, WOO_CUSTOMER } from '../../features/webhooks/payloads.js';
 import { lossMessagesAt, SECRET, WebhookSender } from '../../features/webhooks/webhook-sender.js';
 import { anyCall } from '../../support/open-node.js';
-import { anIdentify } from '../../support/people.js';
 import { type Database, newDatabase, openShopNode } from '../engine.js';
 
 const name = 'woocommerce';
@@ -117,9 +114,10 @@ it('a key that is created again learns its site again', async () => {
 
 it('an older key keeps its customer numbers, even if a copy is the first to send', async () => {
   // Earlier releases stored the numbers under the site's header, and no site with the key.
-  const number = identifierOf(vendorNumber(name, LIVE, String(WOO_CUSTOMER.id)))!;
-  await node.store.identify(anIdentify({ [number.kind]: number.value, email: EMAIL }), anyCall);
-  expect([await send(OTHER), await send(LIVE)]).toEqual(['stored', 'rejected']);
+  const recording = vi.spyOn(node.features.writeKeys, 'learnSite').mockResolvedValue(undefined);
+  expect([await send(LIVE, CUSTOMER), await send(OTHER)]).toEqual(['stored', 'stored']);
+  recording.mockRestore();
+  expect([await send(OTHER), await send(LIVE)]).toEqual(['unchanged', 'rejected']);
   await accept(['tea.example']);
   expect(await findsNumber(LIVE)).toBe(true);
 });

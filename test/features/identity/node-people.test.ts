@@ -131,7 +131,8 @@ it('a walk over too many linked customers is refused', async () => {
 it.each(['FOLD_FAILED', 'MODEL_OUTDATED'] as const)(
   'a customer exists although its lookup fails with %s',
   async (code) => {
-    const { people, fail } = await withAnaAndBen();
+    const { people, withholdContents, fail } = await withAnaAndBen();
+    withholdContents();
     fail('get', code, ({ aggregateType }) => aggregateType === 'customer');
     expect(await people.identify(anIdentify({ customerId: 'ana' }), anyCall)).toMatchObject({
       status: 'found',
@@ -223,19 +224,24 @@ describe('a repeated call', () => {
   });
 
   it('of identify reads each stream once', async () => {
-    const { people, calls } = await withAnaAndBen();
+    const { people, calls, owner } = await withAnaAndBen();
     await people.identify(DEVICE, anyCall);
-    const get = vi.spyOn(calls, 'get');
+    const [get, readCustomer] = [vi.spyOn(calls, 'get'), vi.spyOn(owner, 'readCustomer')];
     await people.identify(DEVICE, anyCall);
     // The keys are refreshed by time.
-    const types = get.mock.calls
-      .map(([{ aggregateType }]) => aggregateType)
+    const types = [
+      ...get.mock.calls.map(([request]) => request),
+      ...readCustomer.mock.calls.flatMap(([{ streams }]) => streams),
+    ]
+      .map(({ aggregateType }) => aggregateType)
       .filter((type) => type !== '$digest-keys');
-    expect(types.sort()).toEqual(['$claim', '$identity', '$identity', '$rule', '$rule']);
+    // Both names are asked for their claim and their rule.
+    expect(types.sort()).toEqual(['$claim', '$claim', '$identity', '$identity', '$rule', '$rule']);
   });
 
   it('of person reads no events', async () => {
-    const { people, calls, link } = await withAnaAndBen();
+    const { people, calls, withholdContents, link } = await withAnaAndBen();
+    withholdContents();
     await link('ana', 'ben');
     const person = () => people.person({ who: 'ana', aggregateType: 'customer' }, anyCall);
     const first = await person();

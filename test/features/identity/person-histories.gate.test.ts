@@ -54,7 +54,8 @@ it('a person has no merged state if an earlier model has truncated one of its st
 });
 
 it("a person's separate states are refused while their nodes have different state versions", async () => {
-  const { node, calls, people, link } = await openFeatureNode(modelWith({}));
+  const { node, calls, people, withholdContents, link } = await openFeatureNode(modelWith({}));
+  withholdContents();
   for (const id of ['ana', 'ben']) await visit(node, id, 1);
   await link('ana', 'ben');
   calls.get = async (request, context) => ({
@@ -90,7 +91,8 @@ it('a stream is not read to its end once a history exceeds its page', async () =
 });
 
 it('no further stream is read once a history exceeds its page', async () => {
-  const { node, calls, people } = await openFeatureNode(modelWith({ merge: true }));
+  const { node, calls, people, withholdContents } = await openFeatureNode(modelWith({ merge: true }));
+  withholdContents();
   const customers = Array.from({ length: 32 }, (_, at) => ({ customerId: `c${at}` }));
   for (const { customerId } of customers) await visit(node, customerId, 1, LARGE_BYTES);
   const read = vi.spyOn(calls, 'read');

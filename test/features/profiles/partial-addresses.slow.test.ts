@@ -155,8 +155,13 @@ describe('an address without a street', () => {
       email: newEmail(),
       words,
     }));
-    for (const { email, words } of imports)
-      expect((await shop.import(list(email).replace('Bodø,NO', ','), ...words)).exitCode).toBe(0);
+    for (const { email, words } of imports) {
+      // In a dated list, empty cells would state that there is no address.
+      const earlier = words.includes('--as-of')
+        ? `Email,Total Orders\n${email},0\n`
+        : list(email).replace('Bodø,NO', ',');
+      expect(await shop.import(earlier, ...words)).toMatchObject({ exitCode: 0 });
+    }
     for (const { email, words } of imports) {
       const { exitCode, output } = await shop.import(list(email), ...words);
       expect([exitCode, output]).toEqual([0, expect.not.stringContaining('converted')]);

@@ -67,7 +67,8 @@ it.each([
   ['an order', orderReport()],
   ['a profile', { source: 'crm', customerId: 'ana', profile: { name: 'Ana' } }],
 ])('gives %s one budget for conflicts and removals together', async (_, sent) => {
-  const { node, calls, people, newReporter } = await open();
+  const { node, calls, people, newReporter, withholdContents } = await open();
+  withholdContents();
   await people.identify(anIdentify({ customerId: 'ana' }), anyCall);
   // This report waits for the indexes, so that the next one is sent only once.
   await newReporter()(orderReport({ id: 'first' }, { customerId: 'ben' }));

@@ -18,9 +18,10 @@ const BY_EVENTS: Condition = { did: 'order-placed' };
 const name = 'buyers';
 const isCustomer = ({ aggregateType }: { aggregateType: string }) => aggregateType === 'customer';
 
-/** Ana has an order. The test evaluates persons itself, in place of the job. */
+/** Ana has an order. The test evaluates persons itself, in place of the job. States and events come through `calls`. */
 async function withSegment(condition: Condition) {
   const opened = await openFeatureNode();
+  opened.withholdContents();
   const { services, histories } = opened.people;
   const shared = {
     services,
@@ -68,9 +69,11 @@ describe('the list of members', () => {
     ['leaves it out if the condition needs the state', BY_STATE, []],
     ['has it without a name if the condition needs only events', BY_EVENTS, [{ personId: 'ana', name: '' }]],
   ])("when a person's fold fails, %s", async (_, condition, expected) => {
-    const { evaluate, fail, members } = await withSegment(condition);
+    const { append, evaluate, fail, members } = await withSegment(condition);
     await evaluate('ana');
     await expect.poll(members).toMatchObject([{ name: 'Ana' }]);
+    // The new event ends the cached results.
+    await append('ana', anOrder('2'));
     fail('get', 'FOLD_FAILED', isCustomer);
     expect(await members()).toMatchObject(expected);
   });
@@ -116,7 +119,11 @@ describe('a preview of 606 customers on a busy node', () => {
 describe('an outage fails', () => {
   it('an evaluation, which would otherwise guess the cause of a change', async () => {
     const { node, evaluate, fail } = await withSegment(BY_STATE);
-    fail('get', 'UNAVAILABLE', ({ asOf }) => asOf !== undefined);
+    fail(
+      'get',
+      'UNAVAILABLE',
+      ({ asOf }) => asOf !== undefined && (asOf.kind === 'time' || asOf.revision < 1),
+    );
     await expect(evaluate('ana', { cause: 'import', untilMs: 1 })).rejects.toThrow('get has failed');
     expect(await segmentsOf(() => node.store).changes('ana')).toEqual([]);
   });
@@ -184,12 +191,12 @@ it('a customer without events is in no segment, even if the condition asks for n
 });
 
 it('a cluster without segments reads no person', async () => {
-  const { segments, calls } = await withSegment(BY_STATE);
+  const { segments, owner } = await withSegment(BY_STATE);
   await segments.deleteSegment({ name }, anyCall);
   await segments.listSegments({ name: '' }, anyCall);
-  const get = vi.spyOn(calls, 'get');
+  const readCustomer = vi.spyOn(owner, 'readCustomer');
   await Promise.all(['ana', 'ben'].map((customerId) => segments.getPersonSegments({ customerId }, anyCall)));
-  expect(get.mock.calls.filter(([{ customerId }]) => customerId !== DEFINITIONS_ID)).toEqual([]);
+  expect(readCustomer.mock.calls.filter(([{ customerId }]) => customerId !== DEFINITIONS_ID)).toEqual([]);
 });
 
 it('a voided order counts neither for one customer nor for linked ones', async () => {

@@ -30,7 +30,7 @@ const aKey = (name: string, isBrowser = false) => ({
 
 /** The tracker uses `store` and `people`, whose calls a test may replace. */
 async function openTracker(isBrowser = false) {
-  const { node, people, calls, fail, removePerson } = await openFeatureNode(
+  const { node, people, calls, withholdContents, removePerson } = await openFeatureNode(
     createModel([customer, activity]),
   );
   const request = aKey('shop', isBrowser);
@@ -44,7 +44,7 @@ async function openTracker(isBrowser = false) {
     store,
     calls,
     clock,
-    fail,
+    withholdContents,
     removePerson,
     /** Returns the rejections. */
     send: async (...batch: object[]) => [...(await tracker.track(key, undefined, { batch })).values()],
@@ -167,8 +167,9 @@ describe('a bad side field', () => {
 });
 
 it('does not count an order twice while the earlier orders cannot be read', async () => {
-  const { calls, send, stored } = await openTracker();
+  const { calls, withholdContents, send, stored } = await openTracker();
   await send(PLACED);
+  withholdContents();
   calls.read = () => {
     throw new RingfoldError('UNAVAILABLE', 'no leader');
   };

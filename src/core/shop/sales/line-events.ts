@@ -114,7 +114,7 @@ function entryToRecord(drafted: DraftLine, balance: Balance, [first]: readonly N
     !isAccepted && entry.kind === 'order' && entry.amounts.length > stored!.amounts.length;
   if (isEarlierTotal && asOfMs !== undefined && line.role !== 'repeat') return { ...entry, line, asOfMs };
   if (entry.entrance !== 'tracking' || entry.kind === 'order') return entry;
-  // Record the computed amount, because nodes of earlier releases cannot derive it from the order.
+  // Record the computed amount, so that a reader of the event need not derive it from the order.
   if (entry.kind === 'cancellation')
     return first?.type === line.type
       ? { ...entry, line: { ...line, data: first.data, open: undefined } }

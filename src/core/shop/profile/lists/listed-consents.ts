@@ -13,7 +13,7 @@ export function withListedConsents(statement: ProfileStatement, row: ImportedRow
   const list = listNameIn(row.metadata);
   const name = textOf(row.metadata.source) ?? textOf(list.name);
   const account = textOf(storedNumber(row.metadata));
-  // Earlier releases send no basis, and give an undated answer the list's date.
+  // The basis is optional. An undated answer then shows by having the list's date.
   const basisOf = ({ purpose, atMs }: StatedConsent) =>
     ownField(row.consents ?? {}, purpose) ?? (atMs === list.asOfMs ? 'undated' : 'dated');
   return {
