@@ -5,9 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { type Client, connect, connectAdmin, type NewEvent } from '../../src/client/index.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { recover } from '../../src/wiring/recovery.js';
+import { imageOfDirectory } from '../support/left-on-disks.js';
 import { silentLogger } from '../support/open-node.js';
 import { runAt } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -58,8 +60,8 @@ describe.each([
     const root = await unpacked(name);
     let cluster = await open(root, count);
     try {
-      expect((await cluster.nodes[0]!.admin.describeCluster(ANYBODY)).featureLevel).toBe(1);
       await expectAll(cluster.client, expected, name);
+      expect((await cluster.nodes[0]!.admin.describeCluster(ANYBODY)).featureLevel).toBe(PREVIOUS_LEVEL);
       await appendMore(cluster.client, 'before');
       await cluster.close();
 
@@ -76,32 +78,30 @@ describe.each([
 
       cluster = await open(root, count);
       await expectAll(cluster.client, expected, name, ['before', 'after']);
+      // A replica that a snapshot has replaced keeps its rows until they are cleared in the background.
+      expect(await cluster.client.awaitErasure([])).toMatchObject({ complete: true });
     } finally {
       await cluster.close();
     }
+    // That release kept its log in rows. It has moved to the write-ahead files.
+    for (let number = 1; number <= count; number++) {
+      const { rows } = await imageOfDirectory(join(root, `node-${number}`));
+      expect(rows.filter(([key]) => key.charCodeAt(1) === ROW_KINDS.entry)).toEqual([]);
+    }
   });
 
-  it('is upgraded, split, backed up and restored', async () => {
+  it('is split, backed up and restored', async () => {
     const root = await unpacked(name);
     let cluster = await open(root, count);
     try {
       const { admin } = cluster.nodes[0]!;
       const split = (partition: number) => admin.splitPartition({ partition, atHash: undefined }, ANYBODY);
       const partitions = async () => (await admin.describeCluster(ANYBODY)).partitions;
-      const founded = await partitions();
-      // The refusal is final once the nodes have a leader that confirms their level.
-      await expect(patiently(() => split(0))).rejects.toMatchObject({
-        code: 'INVALID_ARGUMENT',
-        message: expect.stringContaining('run `ringfold upgrade`'),
-      });
       // The nodes have just been started, and may not have heard of each other.
-      const isUpgraded = async () => {
-        await patiently(() => admin.upgrade({ checkOnly: false }, ANYBODY));
-        return (await admin.describeCluster(ANYBODY)).featureLevel === FEATURE_LEVEL;
-      };
-      await waitUntil(isUpgraded, 'the cluster is upgraded');
+      await expectStreams(cluster.client, expected, []);
+      const founded = await partitions();
       // Every customer of the fixture is in one of two parts that there were not before.
-      for (const { partition } of founded) await split(partition);
+      for (const { partition } of founded) await patiently(() => split(partition));
       const areThere = async (wanted: number) => (await partitions()).length === wanted;
       const splitCount = 2 * founded.length;
       await waitUntil(() => areThere(splitCount), 'the partitions are split');

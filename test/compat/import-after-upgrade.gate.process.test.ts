@@ -6,10 +6,9 @@ import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { askHttp } from '../support/http-api.js';
-import { runAt, startRealNode } from '../support/real-node.js';
+import { startRealNode } from '../support/real-node.js';
 import { ImportedShop, shopifyOrder, stripePayment, table } from '../support/shop-exports.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const FIXTURES = fileURLToPath(new URL('./fixtures/imported-at-level-6/', import.meta.url));
 const FILES = [
@@ -19,7 +18,6 @@ const FILES = [
 const CUSTOMERS = ['ines', 'jan', 'kira', 'lev', 'mo', 'nell', 'otto', 'pam', 'rui'].map(
   (name) => `${name}@example.com`,
 );
-const NAMES_UPGRADE = expect.stringContaining('ringfold upgrade');
 
 const text = (file: string) => readFileSync(join(FIXTURES, file), 'utf8');
 const total = { amountMinor: 100, currency: 'EUR' };
@@ -27,17 +25,8 @@ const items = [{ sku: 'P-1', quantity: 1 }];
 const placed = { type: 'order-placed', data: { orderId: 'A-1', itemCount: 1, total, items } };
 
 describe('files that commit 4faa682 has imported', () => {
-  it.each([
-    ['after the upgrade', false],
-    ['before and after the upgrade', true],
-  ])('give the sums and items of a first import when they are imported %s', async (_, isImportedBefore) => {
+  it('give the sums and items of a first import when they are imported again', async () => {
     const [old, fresh] = [await oldShop(), await shopWith({})];
-    if (isImportedBefore) {
-      for (const file of FILES) await old.import(text(file), '--keep-going');
-      expect(await old.sums('jan@example.com')).toMatchObject({ paid: 45, refunded: 6 });
-      expect(await old.items('ines@example.com')).toBeUndefined();
-    }
-    await upgrade(old);
     for (const file of FILES) {
       expect(await fresh.import(text(file))).toMatchObject({ exitCode: 0 });
       expect(await old.import(text(file))).toMatchObject({ exitCode: 0 });
@@ -84,11 +73,6 @@ describe('files that commit 4faa682 has imported', () => {
     expect(output).toContain('ringfold remove 0');
     expect(output).toContain('The stored time stays');
     expect((await old.import(text('woocommerce-orders.csv'))).output).toContain('The stored count stays');
-    expect((await old.import(text('shopify-orders.csv'))).output).toContain('may count twice');
-    expect(await old.import(text('stripe-charges.json'))).toMatchObject({
-      exitCode: 4,
-      output: NAMES_UPGRADE,
-    });
   });
 
   it('do not count twice with the file of the other side', async () => {
@@ -110,31 +94,7 @@ describe('files that commit 4faa682 has imported', () => {
   });
 });
 
-describe('a cluster that has not been upgraded', () => {
-  it.each([
-    placed,
-    { type: 'order-itemized', data: { orderId: 'A-1', items } },
-    { type: 'refund-corrected', data: { amount: total } },
-  ])('refuses to append or restore $type, which an older node does not know', async (event) => {
-    const [old, fresh] = [await oldShop(), await shopWith({})];
-    await expect(old.client.append('sam', event)).rejects.toMatchObject({ message: NAMES_UPGRADE });
-    await fresh.client.append('sam', event);
-    const { stdout } = await runAt(fresh.node, ['export']);
-    expect(await old.import(stdout)).toMatchObject({ exitCode: 2, output: NAMES_UPGRADE });
-    await upgrade(old);
-    expect(await old.import(stdout)).toMatchObject({ exitCode: 0, events: 1 });
-  });
-
-  it('imports new orders without their items, says so, and adds them after the upgrade', async () => {
-    const old = await oldShop();
-    const file = table([shopifyOrder('sam@example.com', 90, 14)]);
-    const leftOut = { exitCode: 0, output: expect.stringContaining('cannot keep items yet') };
-    for (const words of [['--dry-run'], []]) expect(await old.import(file, ...words)).toMatchObject(leftOut);
-    await upgrade(old);
-    expect(await old.import(file)).toMatchObject({ exitCode: 0, events: 1 });
-    expect(await old.items('sam@example.com')).toEqual(['1 Basket']);
-  });
-
+describe("that commit's store", () => {
   it('takes the items of a model file, and leaves out those that this model lacks', async () => {
     const old = await oldShop({ model: [join(FIXTURES, 'own-customer.ts')] });
     const line = JSON.stringify({ customerId: 'sam', ...placed });
@@ -145,20 +105,20 @@ describe('a cluster that has not been upgraded', () => {
     expect(await old.import(file)).toMatchObject({ ...leftOut, events: 3 });
     expect(await old.import(file)).toMatchObject({ ...leftOut, events: 0 });
   });
-});
 
-it("lists and searches that commit's customers before the upgrade", async () => {
-  const { node, client } = await oldShop();
-  await client.append('zoe', { type: 'registered', data: { name: 'Zoë Quill' } });
-  const ask = async (path: string) => (await askHttp(node.httpUrl!, `GET /v1/${path}`)).json;
-  await expect
-    .poll(() => ask('persons?sort=orders&descending'))
-    .toMatchObject({ count: (await client.list().toArray()).length });
-  expect((await ask('persons?descending')).persons[0]).toMatchObject({ name: 'Zoë Quill', orders: 0 });
-  await expect
-    .poll(() => ask('search?q=quill+zoe'))
-    .toMatchObject({ customers: [{ customerId: 'zoe' }], failures: [] });
-  expect(await ask('segments')).toEqual({ segments: [] });
+  it('lists and searches its customers', async () => {
+    const { node, client } = await oldShop();
+    await client.append('zoe', { type: 'registered', data: { name: 'Zoë Quill' } });
+    const ask = async (path: string) => (await askHttp(node.httpUrl!, `GET /v1/${path}`)).json;
+    await expect
+      .poll(() => ask('persons?sort=orders&descending'))
+      .toMatchObject({ count: (await client.list().toArray()).length });
+    expect((await ask('persons?descending')).persons[0]).toMatchObject({ name: 'Zoë Quill', orders: 0 });
+    await expect
+      .poll(() => ask('search?q=quill+zoe'))
+      .toMatchObject({ customers: [{ customerId: 'zoe' }], failures: [] });
+    expect(await ask('segments')).toEqual({ segments: [] });
+  });
 });
 
 async function oldShop(options: StartNodeOptions = {}): Promise<ImportedShop> {
@@ -172,11 +132,6 @@ async function shopWith(options: StartNodeOptions): Promise<ImportedShop> {
   const shop = new ImportedShop(await startRealNode(options));
   onTestFinished(() => shop.close());
   return shop;
-}
-
-async function upgrade({ node, client }: ImportedShop): Promise<void> {
-  await node.admin.upgrade({ checkOnly: false }, { principal: '', deadlineMs: 60_000 });
-  await waitUntil(() => client.append('upgraded', placed).then(Boolean, () => false));
 }
 
 function contents(shop: ImportedShop) {

@@ -1,4 +1,155 @@
-import { RELEASE_OF_PREVIOUS_LEVEL } from '../support/releases.js';
-import { testRaftRollingUpgrade } from './raft-rolling-upgrade.js';
+import { setTimeout as pause } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type Client, connect } from '../../src/client/index.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
+import { OrderLoad } from '../engines/postgres/order-load.js';
+import { finalStreams, judge, judgeThrough } from '../support/judge-history.js';
+import { LocalCluster } from '../support/local-cluster.js';
+import { MixedLoad } from '../support/mixed-load.js';
+import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
+import { Release, ReleasedHosts } from '../support/releases.js';
+import { runRingfold } from '../support/ringfold-process.js';
+import { times } from '../support/thorough.js';
+import { ToldEvents } from '../support/told-events.js';
+import { waitUntil } from '../support/wait-until.js';
+import { turnTakingClient } from './turn-taking-client.js';
 
-testRaftRollingUpgrade(RELEASE_OF_PREVIOUS_LEVEL);
+const CUSTOMERS = 40;
+const CALLERS = 8;
+const DEADLINE_MS = 10_000;
+/** Between the calls of each caller: it is about what fails, not about how fast it goes. */
+const PAUSE_MS = times(100, 25);
+/** After each restart, before the next one. */
+const CALLS_BETWEEN = times(50, 3000);
+/** Beside the rollback of one node. */
+const WHOLE_ROLLBACKS = times(0, 3);
+/** A removal has no id to be known by, so no client repeats it when its node stops before the answer. */
+const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;
+const TIMEOUT_MS = times(600_000, 1_800_000);
+
+const release = await Release.build();
+const postgres = installedPostgres();
+
+describe.runIf(release)(
+  'a cluster of the previous release rolls under load, and loses no write',
+  { timeout: TIMEOUT_MS },
+  () => {
+    it('on the embedded engine', () => rollNodes([], `says format ${FEATURE_LEVEL}`));
+
+    it.runIf(postgres)('on PostgreSQL', async () => {
+      const server = await PostgresServer.start(postgres!);
+      onTestFinished(() => server.stop());
+      await rollNodes(['--postgres', server.url], `level ${FEATURE_LEVEL}`);
+    });
+  },
+);
+
+/** @param refusal what the release says when it is started after `ringfold upgrade` */
+async function rollNodes(args: readonly string[], refusal: string): Promise<void> {
+  const hosts = new ReleasedHosts(release!);
+  const cluster = await LocalCluster.start(3, { hosts, args });
+  const addresses = cluster.nodes.map(({ process }) => process.address);
+  await using released = (await release!.client()).connect({ addresses });
+  await using current = connect({ addresses });
+  const clients = [released, current];
+  const client = turnTakingClient(clients);
+  const customerIds = Array.from({ length: CUSTOMERS }, (_, at) => `customer ${at}`);
+  const load = new MixedLoad({
+    client,
+    customerIds,
+    callers: CALLERS,
+    deadlineMs: DEADLINE_MS,
+    seed: 1,
+    removeProbability: 0.01,
+    pauseMs: PAUSE_MS,
+  });
+  const { history } = load;
+  const told = { client, history, customerIds: new Set(customerIds) };
+  const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
+  const reader = new Reader(client, customerIds);
+  await using orders = new OrderLoad(released);
+
+  const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
+    for (const node of nodes) {
+      await hosts.replace(cluster, node, build);
+      const enough = load.callCount + CALLS_BETWEEN;
+      await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
+      subscriber.moveOn();
+    }
+  };
+  const upgrade = (...words: string[]) =>
+    runRingfold('upgrade', '--json', '--control', cluster.nodes[1]!.process.controlAddress, ...words);
+
+  const first = cluster.nodes[0]!;
+  await roll('new');
+  for (let way = 0; way < WHOLE_ROLLBACKS; way++) {
+    await roll('released');
+    await roll('new');
+  }
+  await roll('released', [first]);
+  // The cluster record has seen the new version on every node, so `upgrade` must ask the nodes what they run.
+  const refused = await upgrade();
+  expect(refused).toMatchObject({ exitCode: 7, stderr: '' });
+  const featureLevel = PREVIOUS_LEVEL;
+  expect(JSON.parse(refused.stdout)).toMatchObject({ featureLevel, inTheWay: [{ nodeId: first.nodeId }] });
+  await roll('new', [first]);
+  expect(JSON.parse((await upgrade('--check')).stdout)).toMatchObject({ featureLevel, inTheWay: [] });
+  expect(await upgrade()).toMatchObject({ exitCode: 0, stderr: '' });
+  await expect.poll(() => released.featureLevel()).toBe(FEATURE_LEVEL);
+  await roll('new', cluster.nodes.slice(-times(1, 3)));
+
+  await orders.check();
+  await load.stop();
+  await reader.stop();
+  const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));
+  expect(failures).toEqual([]);
+  expect(reader.failures).toEqual([]);
+  expect(load.nonsense).toEqual([]);
+  const final = await finalStreams(history, current);
+  await subscriber.end(final);
+  expect(judge(history, final)).toEqual([]);
+  expect(await judgeThrough(history, clients)).toEqual([]);
+  console.log(
+    `rolling upgrade, back, and upgrade: ${load.callCount} calls, 0 failed, ` +
+      `${load.failures.length} removals not answered`,
+  );
+
+  // The release cannot come back, and says why.
+  hosts.choose(first.number, 'released');
+  await first.disconnect();
+  await first.kill('SIGTERM');
+  await expect(first.restart()).rejects.toThrow(refusal);
+}
+
+/** Reads whole streams, one after the other, and notes what fails. */
+class Reader {
+  readonly failures: string[] = [];
+  private isStopped = false;
+  private readonly done: Promise<void>;
+
+  constructor(client: Client, customerIds: readonly string[]) {
+    this.done = this.run(client, customerIds);
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.done;
+  }
+
+  private async run(client: Client, customerIds: readonly string[]): Promise<void> {
+    for (let turn = 0; !this.isStopped; turn++) {
+      try {
+        const id = customerIds[turn % customerIds.length]!;
+        let last: bigint | undefined;
+        for await (const { revision } of client.read(id, { deadlineMs: DEADLINE_MS })) {
+          if (last !== undefined && revision !== last + 1n)
+            this.failures.push(`${id}: ${revision} after ${last}`);
+          last = revision;
+        }
+      } catch (thrown) {
+        this.failures.push(String(thrown));
+      }
+      await pause(PAUSE_MS);
+    }
+  }
+}

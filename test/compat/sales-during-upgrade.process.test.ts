@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
@@ -8,7 +8,7 @@ import { Release, ReleasedHosts } from '../support/releases.js';
 import { runRingfold } from '../support/ringfold-process.js';
 import { SalesLoad, SECRET, SHOPS } from './sales-load.js';
 
-const release = await Release.build('fifth');
+const release = await Release.build();
 const postgres = installedPostgres();
 
 async function upgradeUnderLoad(engineArgs: readonly string[]): Promise<void> {
@@ -39,7 +39,7 @@ async function upgradeUnderLoad(engineArgs: readonly string[]): Promise<void> {
   }
   await load.checkAll();
 
-  expect(await current.featureLevel()).toBe(release!.featureLevel);
+  expect(await current.featureLevel()).toBe(PREVIOUS_LEVEL);
   expect(await runRingfold('upgrade', '--control', first!.process.controlAddress)).toMatchObject({
     exitCode: 0,
   });
@@ -51,7 +51,7 @@ async function upgradeUnderLoad(engineArgs: readonly string[]): Promise<void> {
 }
 
 describe.runIf(release)(
-  'orders keep their sums through a rolling upgrade of the fifth release',
+  'orders keep their sums through a rolling upgrade of the previous release',
   { timeout: 600_000 },
   () => {
     it('with Raft', () => upgradeUnderLoad([]));

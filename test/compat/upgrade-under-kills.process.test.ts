@@ -1,17 +1,11 @@
-import { cp, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
 import { expect, it } from 'vitest';
-import { segmentFileName } from '../../src/adapters/data-directory/segment-files.js';
 import { connect } from '../../src/client/index.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { judgeThrough } from '../support/judge-history.js';
 import { LocalCluster, type LocalNode } from '../support/local-cluster.js';
 import { MixedLoad } from '../support/mixed-load.js';
 import { Release, ReleasedHosts } from '../support/releases.js';
 import { runRingfold } from '../support/ringfold-process.js';
-import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -22,12 +16,12 @@ const DEADLINE_MS = 30_000;
 const CALLS_BETWEEN = times(50, 3000);
 
 it.for([1, 3])(
-  'moves %i nodes of the second release to the write-ahead log, and loses nothing to kills around the upgrade',
+  '%i nodes of the previous release lose nothing to kills around the upgrade',
   {
     timeout: times(600_000, 1_800_000),
   },
   async (nodeCount, test) => {
-    const release = await Release.build('second');
+    const release = await Release.build();
     if (release === undefined) return test.skip();
     const hosts = new ReleasedHosts(release);
     const cluster = await LocalCluster.start(nodeCount, { hosts, partitionCount: 4 });
@@ -58,16 +52,10 @@ it.for([1, 3])(
     await serve();
     for (const build of ['new', 'released', 'new'] as const) {
       await cluster.killAll();
-      for (const node of nodes) {
-        expect(await segmentFilesOf(node)).toEqual([]);
-        // A lone voter stores next to no entries.
-        if (nodeCount > 1) expect(await entryKeysOf(node)).not.toEqual([]);
-      }
       await restart(nodes, build);
     }
-    for (const node of nodes) expect(await segmentFilesOf(node)).toEqual([]);
 
-    // The nodes die while they begin their logs, with entries that are still rows.
+    // The nodes die while they learn of the new level.
     expect(await runRingfold('upgrade', '--control', first.process.controlAddress)).toMatchObject({
       exitCode: 0,
     });
@@ -84,34 +72,9 @@ it.for([1, 3])(
     expect(await judgeThrough(load.history, [client])).toEqual([]);
     expect(await judgeThrough(load.history, cluster.clients(), { consistency: 'eventual' })).toEqual([]);
 
-    // A replica that a snapshot has replaced keeps its rows until they are cleared in the background.
-    expect(await client.awaitErasure([])).toMatchObject({ complete: true });
-    for (const node of nodes) {
-      await node.disconnect();
-      expect(await node.kill('SIGTERM')).toMatchObject({ exitCode: 0 });
-      expect(await segmentFilesOf(node)).not.toEqual([]);
-      expect(await entryKeysOf(node), `node ${node.number}`).toEqual([]);
-    }
+    await first.disconnect();
+    await first.kill('SIGTERM');
     hosts.choose(first.number, 'released');
     await expect(first.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
   },
 );
-
-async function segmentFilesOf({ directory }: LocalNode): Promise<string[]> {
-  const segmentFiles = [segmentFileName(0), segmentFileName(1)];
-  return (await readdir(join(directory, 'store'))).filter((name) => segmentFiles.includes(name));
-}
-
-/** Reads a copy of a stopped node's store, because opening a LevelDB rewrites its files. */
-async function entryKeysOf({ directory }: LocalNode): Promise<string[]> {
-  const copy = await temporaryDirectory();
-  await cp(join(directory, 'store'), copy, { recursive: true });
-  const database = new ClassicLevel<Buffer, Buffer>(copy, { keyEncoding: 'buffer' });
-  try {
-    return (await database.keys().all())
-      .filter((key) => key[1] === ROW_KINDS.entry)
-      .map((key) => key.toString('hex'));
-  } finally {
-    await database.close();
-  }
-}

@@ -20,6 +20,11 @@ import { typeErrors } from './type-check.js';
 const DECLARES_CLIENT = /\b(?:const|let|using) client\b|^import .*\bclient\b.* from/m;
 const CLIENT = "const client = (await import('ringfold')).connect('ringfold://127.0.0.1:7400'); ";
 
+/** Returns a block as a module, with a `client` if it declares none. */
+export function moduleOf(text: string): string {
+  return DECLARES_CLIENT.test(text) ? text : CLIENT + text;
+}
+
 /** Throws at the first block that does not do what the page says. */
 export async function runPage(page: string, blocks: readonly CodeBlock[]): Promise<void> {
   await new PageRun(page, blocks, await PageShell.open()).run();
@@ -69,7 +74,7 @@ class PageRun {
       case 'ts':
       case 'js': {
         const path = join(this.shell.directory, `.line-${line}.m${language}`);
-        writeFileSync(path, DECLARES_CLIENT.test(text) ? text : CLIENT + text);
+        writeFileSync(path, moduleOf(text));
         this.unchecked.set(path, line);
         return;
       }

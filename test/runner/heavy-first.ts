@@ -3,10 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** These short files run for minutes. Together they also keep their load away from the tests that a clock judges. */
 const HEAVY = [
   'test/compat/rolling-upgrade.gate.process.test.ts',
-  'test/compat/other-rolling-upgrades.process.test.ts',
-  'test/compat/fourth-release.gate.process.test.ts',
-  'test/compat/fifth-release.gate.process.test.ts',
-  'test/compat/sixth-release.gate.process.test.ts',
+  'test/compat/frozen-shops.gate.test.ts',
   'test/engines/postgres/contract.gate.process.test.ts',
   'test/engines/postgres/newest.process.test.ts',
   'test/mutants/reverted-fixes.process.test.ts',

@@ -50,9 +50,17 @@ function waitingIn(image: StoreImage): string | undefined {
 
 /** A node's rows and log as they are on its disk at one moment: its process stands still while they are copied. */
 export async function imageOf(node: Pick<LocalNode, 'process' | 'directory'>): Promise<DiskImage> {
-  const directory = await whileStopped(node.process.pid, () =>
-    copyOfDirectory(join(node.directory, 'store')),
+  return imageOfCopy(
+    await whileStopped(node.process.pid, () => copyOfDirectory(join(node.directory, 'store'))),
   );
+}
+
+/** The same for a data directory that no process has open. */
+export async function imageOfDirectory(dataDirectory: string): Promise<DiskImage> {
+  return imageOfCopy(await copyOfDirectory(join(dataDirectory, 'store')));
+}
+
+async function imageOfCopy(directory: string): Promise<DiskImage> {
   const store = new LevelDbStore({ directory });
   await store.open();
   try {

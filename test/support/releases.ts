@@ -3,38 +3,27 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
 import type * as library from '../../src/client/index.js';
 import { RingfoldError } from '../../src/client/index.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
 import { type NodeHosts, ON_LOOPBACK } from './node-hosts.js';
 import { reportNotTested } from './not-tested.js';
-import { builtRelease, type ReleaseName } from './release-builds.js';
+import { builtRelease } from './release-builds.js';
 
-/** The feature level of a cluster that a release has founded. */
-const LEVELS: Record<ReleaseName, number> = { first: 1, second: 6, third: 7, fourth: 8, fifth: 9, sixth: 10 };
 const STARTER = fileURLToPath(new URL('./start-build.mjs', import.meta.url));
 
-export type { ReleaseName };
-
-/** The newest release whose upgrade has both steps: the restarts, and raising the feature level. */
-export const RELEASE_OF_PREVIOUS_LEVEL = (Object.keys(LEVELS) as ReleaseName[]).findLast(
-  (name) => LEVELS[name] < FEATURE_LEVEL,
-)!;
-
-/** A release, built from the history of this repository. */
+/** The previous release, built from the history of this repository. */
 export class Release {
-  readonly featureLevel: number;
-  private readonly root: string;
+  /** Its checkout, with its manual and examples. */
+  readonly root: string;
 
   /** @returns undefined where the history does not go back so far, as in a shallow clone */
-  static async build(name: ReleaseName): Promise<Release | undefined> {
-    const root = await builtRelease(name);
-    if (root !== undefined) return new Release(root, LEVELS[name]);
-    reportNotTested(`the ${name} release`, 'the history of this clone does not have it');
+  static async build(): Promise<Release | undefined> {
+    const root = await builtRelease();
+    if (root !== undefined) return new Release(root);
+    reportNotTested('the previous release', 'the history of this clone does not have it');
     return undefined;
   }
 
-  private constructor(root: string, featureLevel: number) {
-    this.featureLevel = featureLevel;
+  private constructor(root: string) {
     this.root = root;
   }
 
@@ -56,11 +45,8 @@ export class Release {
 export class ReleasedHosts implements NodeHosts {
   private readonly release: Release;
   private readonly newOnes = new Set<number>();
-  private readonly zones: readonly string[];
 
-  /** @param zones by node number */
-  constructor(release: Release, zones: readonly string[] = []) {
-    this.zones = zones;
+  constructor(release: Release) {
     this.release = release;
   }
 
@@ -80,9 +66,7 @@ export class ReleasedHosts implements NodeHosts {
   }
 
   async place(number: number, directory: string) {
-    const zone = this.zones[number];
-    const args = [...(await ON_LOOPBACK.place(number, directory)).args];
-    if (zone !== undefined) args.push('--zone', zone);
+    const { args } = await ON_LOOPBACK.place(number, directory);
     return { args, wrapper: this.newOnes.has(number) ? [] : this.release.wrapper };
   }
 

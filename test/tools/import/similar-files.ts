@@ -1,4 +1,5 @@
 /** Lists of three systems that give the same numbers to different people. */
+import type { Client } from '../../../src/client/index.js';
 import type { ConnectedShop } from '../../features/webhooks/connected-shop.js';
 
 export const MODES = {
@@ -30,7 +31,10 @@ export function newLists() {
 }
 
 /** Returns the first name of each person from the lists with this number. */
-export async function namesOf(connected: ConnectedShop, number: number): Promise<string[]> {
+export async function namesOf(
+  connected: Pick<ConnectedShop, 'person'> & { shop: { client: Client } },
+  number: number,
+): Promise<string[]> {
   const customers = await connected.shop.client.list().toArray();
   const persons = await Promise.all(customers.map(({ customerId }) => connected.person(customerId)));
   const names = new Map(persons.map((person) => [person?.id, person?.state?.profile.name ?? '']));

@@ -109,11 +109,11 @@ describe('while partitions are split, no session fails or goes back in time', ()
     await expectHealthy();
   });
 
-  it('with a client of the first release', async (test) => {
-    const release = await Release.build('first');
+  it('with a client of the previous release', async (test) => {
+    const release = await Release.build();
     if (release === undefined) return test.skip();
     const client = (await release.client()).connect({ addresses: nodes.map(({ address }) => address) });
-    const sessions = new Sessions(client, 'first');
+    const sessions = new Sessions(client, 'previous');
     await splitUnder(sessions);
     await client.close();
     expect(sessions.wrong).toEqual([]);

@@ -80,7 +80,7 @@ it(`${CALLERS} callers notice nothing but a delay while 1 partition becomes ${PA
   const cluster = await LocalCluster.start(3, { partitionCount: 1 });
   const addresses = cluster.nodes.map(({ process }) => process.address);
   // Its build takes a while; another test has these clients on nodes that nobody kills.
-  const release = isThorough ? await Release.build('first') : undefined;
+  const release = isThorough ? await Release.build() : undefined;
   await using client = connect({ addresses });
   await using earlier = ((await release?.client())?.connect ?? connect)({ addresses });
   const loads = [loadOf(client, 'new', (CALLERS * 3) / 4), loadOf(earlier, 'earlier', CALLERS / 4)];

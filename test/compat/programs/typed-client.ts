@@ -1,4 +1,4 @@
-/** A program of the sixth release. It begins with the typed examples of that release's manual. It is only compiled. */
+/** A program for the previous release, with the forms of its typed client. It is only compiled. */
 import {
   type Attempt,
   connect,
@@ -135,12 +135,7 @@ wallets.consume(
 );
 wallets.consume('a', { onRefused: ({ write }: WriteRefusal) => write.events.length }, () => {});
 
-// All type arguments can be given.
-type Counted = { state: number };
-wallets.consume<number, Counted>('a', (_, { state = 0 }) => ({ state }));
-wallets.consume<'sent', number, string, Counted, Counted, Counted>('a', {}, ({ data }) => ({
-  state: data.cents,
-}));
+// A definition's type arguments can be given.
 type Wallet = typeof wallet;
 export const annotated: DefinedAggregate<
   'wallet',

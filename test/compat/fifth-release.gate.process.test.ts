@@ -1,5 +1,0 @@
-import { testPostgresRollingUpgrade } from './postgres-rolling-upgrade.js';
-import { testReleasedShop } from './released-shop.js';
-
-await testReleasedShop('fifth');
-testPostgresRollingUpgrade('fifth');

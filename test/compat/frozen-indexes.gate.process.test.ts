@@ -1,0 +1,175 @@
+/**
+ * Level 10 built an index only at its first query, and left stores and backups without them. This version must add those
+ * that writes search. The tests read the stored rows, because a query would start the build itself.
+ */
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js';
+import { connect } from '../../src/client/index.js';
+import { decodeCursor } from '../../src/codec/checkpoint.js';
+import { decodeCheckpoints } from '../../src/codec/derived-rows.js';
+import type { CheckpointRecord } from '../../src/core/stream/checkpoints.js';
+import { keyInSlot } from '../../src/engines/postgres/stored-rows.js';
+import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../src/partition/rows/keys.js';
+import type { Row } from '../../src/ports/key-value-store.js';
+import { type DiskImage, durableRows } from '../support/disk-image.js';
+import { imageOf, imageOfDirectory } from '../support/left-on-disks.js';
+import { installedPostgres, PostgresServer, sql } from '../support/postgres-server.js';
+import { type NodeProcess, startRingfold, succeed } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { FILES } from './freezing/archive.js';
+import { frozenDatabase, frozenDirectory } from './frozen-stores.js';
+
+const EAGER_INDEXES = ['email', 'phone', 'order', 'payment'];
+const CUSTOMERS = 12;
+const PARTITIONS = 2;
+/** Reading an embedded store stops its node for a moment. */
+const POLL = { interval: 200 };
+
+const postgres = installedPostgres();
+
+type StoredRow = Row & { readonly partition: number };
+
+interface StoredIndex extends CheckpointRecord {
+  readonly partition: number;
+  readonly name: string;
+  /** The customers that have keys in it. */
+  readonly customerCount: number;
+}
+
+/** A node's process, and the rows that it has stored. */
+class Store {
+  readonly node: NodeProcess;
+  readonly #directory: string;
+  readonly #postgresUrl: string | undefined;
+
+  static async start({ dataDir, url }: { dataDir?: string; url?: string }): Promise<Store> {
+    const directory = dataDir ?? (await temporaryDirectory());
+    const args = ['--partitions', String(PARTITIONS), '--derive-interval-ms', '20'];
+    if (url !== undefined) args.push('--postgres', url);
+    return new Store(await startRingfold(directory, { args }), directory, url);
+  }
+
+  private constructor(node: NodeProcess, directory: string, postgresUrl: string | undefined) {
+    this.node = node;
+    this.#directory = directory;
+    this.#postgresUrl = postgresUrl;
+  }
+
+  async indexes(): Promise<StoredIndex[]> {
+    if (this.#postgresUrl === undefined)
+      return indexesIn(rowsIn(await imageOf({ directory: this.#directory, process: this.node })));
+    const query = 'select partition, key, value from ringfold.rows order by partition';
+    const rows = await sql<StoredRow>(this.#postgresUrl, query);
+    return indexesIn(rows.map((row) => ({ ...row, key: keyInSlot(row.key, row.partition) })));
+  }
+}
+
+function rowsIn(image: DiskImage): StoredRow[] {
+  return durableRows(image).map(([text, value]) => {
+    const key = Buffer.from(text, 'latin1');
+    return { partition: kindAndSlotOf(key).slot, key, value: storedValue(value) };
+  });
+}
+
+/** Returns each partition's indexes. */
+function indexesIn(rows: readonly StoredRow[]): StoredIndex[] {
+  const rowsOf = (kind: number) => rows.filter(({ key }) => kindAndSlotOf(key).kind === kind);
+  const keyRows = rowsOf(ROW_KINDS.customerKeys);
+  return rowsOf(ROW_KINDS.keepers).flatMap(({ partition, value }) =>
+    decodeCheckpoints(value)
+      .keepers.filter(({ id }) => id.startsWith('index/'))
+      .map((record) => ({
+        ...record,
+        partition,
+        name: record.id.split('/')[1]!,
+        customerCount: keyRows.filter(
+          (row) => row.partition === partition && parseDerivedKey(row.key).checkpoint === record.number,
+        ).length,
+      })),
+  );
+}
+
+/** Names each index of each partition. A rebuilt index has another number. */
+function identitiesOf(indexes: readonly StoredIndex[]): string[] {
+  return indexes.map(({ partition, id, number }) => `${partition} ${id} ${number}`).sort();
+}
+
+function isBuilt({ cursor }: StoredIndex): boolean {
+  const { fromIndex, scan } = decodeCursor(cursor);
+  return fromIndex > 0 && scan === undefined;
+}
+
+/** Waits without a query until all partitions have the four indexes, with the keys of all customers. */
+async function expectIndexesAppear(store: Store): Promise<void> {
+  const summaries = async () => {
+    const built = (await store.indexes()).filter(isBuilt);
+    return EAGER_INDEXES.map((name) => {
+      const parts = built.filter((index) => index.name === name);
+      const customers = parts.reduce((sum, { customerCount }) => sum + customerCount, 0);
+      return { name, partitions: parts.length, customers };
+    });
+  };
+  await expect
+    .poll(summaries, POLL)
+    .toEqual(EAGER_INDEXES.map((name) => ({ name, partitions: PARTITIONS, customers: CUSTOMERS })));
+}
+
+/** A report or a removal that needed another index would add it to the store. */
+async function expectWritesNeedNoBuild(store: Store): Promise<void> {
+  await expect.poll(async () => (await store.indexes()).every(isBuilt), POLL).toBe(true);
+  const before = identitiesOf(await store.indexes());
+  await using client = connect(store.node.address);
+  const origin = { source: 'shop', asOf: new Date() };
+  const order = { id: 'B-1', currency: 'EUR', totalMinor: 700, itemCount: 1 };
+  expect(await client.report({ ...origin, email: 'new@example.com', order })).toMatchObject({
+    status: 'stored',
+  });
+  const payment = { id: 'pay-1', orderId: 'A-5', currency: 'EUR', amountMinor: 100 };
+  const paid = await client.report({ ...origin, source: 'bank', customerId: 'customer-5', payment });
+  expect(paid).toMatchObject({ status: 'stored' });
+  await client.persons.remove((await client.person('customer-7'))!);
+  expect(identitiesOf(await store.indexes())).toEqual(before);
+}
+
+async function expectBuilt(store: Store): Promise<void> {
+  await expectIndexesAppear(store);
+  await expectWritesNeedNoBuild(store);
+}
+
+async function restored(store: Store): Promise<Store> {
+  const { root } = await frozenDirectory('unindexed', 10);
+  await succeed(['restore', join(root, FILES.backups), '--address', store.node.address]);
+  return store;
+}
+
+describe('the indexes that writes search', () => {
+  it('are built without a query after the start', async () =>
+    expectBuilt(await Store.start(await frozenDirectory('unindexed', 10))));
+
+  it('are built without a query after a restore', async () =>
+    expectBuilt(await restored(await Store.start({}))));
+
+  it('are not built again', async () => {
+    const { dataDir } = await frozenDirectory('partly-indexed', 10);
+    const built = indexesIn(rowsIn(await imageOfDirectory(dataDir)));
+    expect(built.map(({ name }) => name)).toEqual(['email', 'phone', 'email', 'phone']);
+    const store = await Store.start({ dataDir });
+    await expectBuilt(store);
+    expect(identitiesOf(await store.indexes())).toEqual(expect.arrayContaining(identitiesOf(built)));
+  });
+});
+
+describe.runIf(postgres)('on PostgreSQL, the indexes that writes search', () => {
+  let server: PostgresServer;
+  beforeAll(async () => {
+    server = await PostgresServer.start(postgres!);
+  });
+  afterAll(() => server.stop());
+
+  it('are built without a query after the start', async () =>
+    expectBuilt(await Store.start(await frozenDatabase('unindexed', 10, server.url))));
+
+  it('are built without a query after a restore', async () =>
+    expectBuilt(await restored(await Store.start({ url: server.url }))));
+});
