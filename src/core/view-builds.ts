@@ -78,6 +78,14 @@ export function clusterBuildsOf(nodes: readonly NodeBuilds[]): ClusterBuilds {
   return { isComplete, builds };
 }
 
+/** Whether the view would answer at once in every partition. */
+export function isBuiltEverywhere(nodes: readonly NodeBuilds[], view: ViewName): boolean {
+  const parts = nodes.flatMap(({ views }) => views).filter((part) => keyOfView(part) === keyOfView(view));
+  const countedHashes = parts.reduce((sum, part) => sum + part.countedHashes, 0);
+  const isCounted = clusterBuildsOf(nodes).isComplete && countedHashes === HASH_SPACE_SIZE;
+  return isCounted && stateOf(parts, false) === undefined;
+}
+
 /** @param isMissed a leader's model lacks a view that writes need */
 function stateOf(parts: readonly NodeBuild[], isMissed: boolean): ViewBuild['state'] | undefined {
   if (isMissed || parts.some((part) => part.hasStopped)) return 'stopped';

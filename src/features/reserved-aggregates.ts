@@ -5,7 +5,6 @@ import { segmentEvents } from '../core/model/segment-events.js';
 import {
   claim,
   digestKeys,
-  earlierRefusalsIndex,
   identity,
   linksIndex,
   namedSalesIndex,
@@ -49,7 +48,6 @@ export function withReservedAggregates(model: Model): Model {
       membersIndex,
       linksIndex,
       refusalsIndex,
-      earlierRefusalsIndex,
       namedSalesIndex,
       marksIndex,
       ...(hasCustomer ? [numbersIndex] : []),

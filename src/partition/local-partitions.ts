@@ -22,7 +22,6 @@ export type NodeEnvironment = Omit<
   | 'sessionToken'
   | 'logErasure'
   | 'logger'
-  | 'featureLevel'
   | 'splits'
   | 'onDamage'
   | 'sharedJobs'
@@ -121,7 +120,7 @@ export class LocalPartitions {
     logErasure: LogErasure,
     stopLog: (error: RingfoldError) => void,
   ): Partition {
-    const { storage, writes, catalog } = this.engine;
+    const { storage, writes } = this.engine;
     const foundedRange = this.map.foundedRange(number);
     // This is only the initial range: a stored range replaces it, and an empty copy gets one with its rows.
     const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
@@ -135,7 +134,6 @@ export class LocalPartitions {
       sharedJobs: this.sharedJobs,
       hasSplitLeftovers: (range) => this.#hasSplitLeftovers(range),
       sessionToken: (range, position) => this.sessionToken(range, position),
-      featureLevel: () => catalog.featureLevel,
       onDamage: (_, error) => {
         // A late reader of a replaced copy: its slot is being cleared, so nothing is damaged.
         if (this.partitions.get(number) !== partition) return;

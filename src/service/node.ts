@@ -29,6 +29,7 @@ import { FoldCache } from '../partition/read/fold-cache.js';
 import { FilterMemory } from '../partition/rows/bloom-filter.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
+import { ViewVersions } from '../partition/views/view-versions.js';
 import { WritePacer } from '../partition/views/write-pacer.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
@@ -203,6 +204,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     this.foldCache = new FoldCache(settings.foldCacheBytes, cacheSeed);
     this.jobs = new JobRunner(clock, logger, parts.jobObserver);
     const viewProblems = new ViewProblems(logger);
+    const viewVersions = new ViewVersions(parts.model, () => catalog.featureLevel);
     const local = new LocalPartitions(
       engine,
       {
@@ -224,6 +226,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         scanSteps: new Semaphore(SCAN_STEPS_MAX),
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
+        viewVersions,
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,
         onRestoration: () => this.handleRestoration(),
@@ -263,6 +266,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     const builds = new BuildSurvey({
       model: parts.model,
       builtInModel,
+      viewVersions,
       clock,
       engine,
       partitions: local,
@@ -270,6 +274,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     });
     const queries = new KeyQueries({
       builds,
+      viewVersions,
       engine,
       partitions: local,
       ownerWatch,
@@ -279,6 +284,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     });
     this.queries = queries;
     local.addJob(new ExpirySweepJob(parts.model, clock, local, queries));
+    void builds.retireReplacedViews(stopping);
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
       engine,
@@ -320,6 +326,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       partitions: local,
       gate: this.gate,
       builds,
+      viewVersions,
     });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.#changedFolds = new ChangedFolds(given.model, catalog, logger);

@@ -1,5 +1,3 @@
-import { FEATURE_LEVELS } from '../feature-levels.js';
-
 /**
  * The state versions of built-in aggregates start here, while authors count from 1. So a state stored for a built-in
  * aggregate is never mistaken for a state of the aggregate that replaces it.
@@ -52,14 +50,6 @@ export function authorStateVersion(aggregate: Versioned): number {
   return Math.floor((aggregate.stateVersion - BUILT_IN_STATE_VERSIONS_FROM) / EXTENSION_VERSION_STEP);
 }
 
-/** Whether a cluster of this feature level keeps an index or projection. */
-export function isInUse(
-  { fromLevel = 0, retiredAtLevel }: { readonly fromLevel?: number; readonly retiredAtLevel?: number },
-  featureLevel: number,
-): boolean {
-  return featureLevel >= fromLevel && (retiredAtLevel === undefined || featureLevel < retiredAtLevel);
-}
-
 /** A model file may use a date as a view's version, which is higher than any built-in version. */
 const BUILT_IN_VIEW_VERSIONS_MAX = 1000;
 
@@ -69,12 +59,6 @@ export function isBuiltInViewVersion(version: number): boolean {
 }
 
 /** Whether a view is built even if nobody queries it. That holds for every view of a model file. */
-export function beginsUnasked(
-  view: { readonly version: number; readonly isEager?: boolean },
-  featureLevel: number,
-): boolean {
-  return (
-    !isBuiltInViewVersion(view.version) ||
-    (view.isEager === true && featureLevel >= FEATURE_LEVELS.eagerIndexes)
-  );
+export function beginsUnasked(view: { readonly version: number; readonly isEager?: boolean }): boolean {
+  return !isBuiltInViewVersion(view.version) || view.isEager === true;
 }

@@ -42,12 +42,8 @@ interface Derived {
    */
   readonly fingerprint: string;
   /**
-   * Marks an earlier version of a built-in view. It is kept for nodes of an earlier release until the cluster has this
-   * feature level.
-   */
-  readonly retiredAtLevel?: number;
-  /**
-   * The feature level from which a built-in view is built. Below it, a node of an earlier release can lead a partition.
+   * The feature level from which a built-in view is built. Below it, a node of the previous release can lead a partition.
+   * `partition/views/view-versions.ts` explains how such a view replaces an earlier version.
    */
   readonly fromLevel?: number;
   /** Marks a built-in view that writes search. It is kept from the first event, while others begin at their first query. */

@@ -1,7 +1,6 @@
 import { firstTextField } from '../../lib/json/first-text-field.js';
 import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { defineBuiltInIndex } from '../model/define-index.js';
 import {
@@ -18,38 +17,32 @@ import { customer } from './customer.js';
 import { nameKeys, selectNames, writtenName } from './name-keys.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from './sales/payment-references.js';
 
-/** Creates one version of an index whose keys are texts passed through `normalize`. */
-type Versions = (version: number, normalize: (text: string) => string) => Index;
+const emailIndex = defineBuiltInIndex({
+  name: 'email',
+  version: 2,
+  of: customer,
+  normalize: normalEmail,
+  keys: (state) => [state.profile.email],
+  events: ['registered', 'email-changed'],
+});
 
-const emailIndex: Versions = (version, normalize) =>
-  defineBuiltInIndex({
-    name: 'email',
-    version,
-    of: customer,
-    normalize,
-    keys: (state) => [state.profile.email],
-    events: ['registered', 'email-changed'],
-  });
+const phoneIndex = defineBuiltInIndex({
+  name: 'phone',
+  version: 2,
+  of: customer,
+  normalize: normalPhone,
+  keys: (state) => [state.profile.phone],
+  events: ['registered', 'phone-changed'],
+});
 
-const phoneIndex: Versions = (version, normalize) =>
-  defineBuiltInIndex({
-    name: 'phone',
-    version,
-    of: customer,
-    normalize,
-    keys: (state) => [state.profile.phone],
-    events: ['registered', 'phone-changed'],
-  });
-
-const orderIndex: Versions = (version, normalize) =>
-  defineBuiltInIndex({
-    name: 'order',
-    version,
-    of: customer,
-    normalize,
-    eventKeys: (event) => (event.type === 'order-placed' ? [orderIdOf(event)] : []),
-    events: ['order-placed'],
-  });
+const orderIndex = defineBuiltInIndex({
+  name: 'order',
+  version: 2,
+  of: customer,
+  normalize: normalOrderId,
+  eventKeys: (event) => (event.type === 'order-placed' ? [orderIdOf(event)] : []),
+  events: ['order-placed'],
+});
 
 /** Parsing an order with its items would be a fifth of the work of all eager indexes. */
 function orderIdOf(event: {
@@ -67,26 +60,21 @@ const paymentIndex = defineBuiltInIndex({
   events: REFERENCING_EVENTS,
 });
 
-function tagIndex(version: number, keysOf: (tags: readonly string[]) => readonly string[]): Index {
-  return defineBuiltInIndex({
-    name: 'tag',
-    version,
-    of: customer,
-    keys: (state) => keysOf(state.tags),
-    events: ['tagged', 'untagged'],
-  });
-}
+const tagIndex = defineBuiltInIndex({
+  name: 'tag',
+  version: 3,
+  of: customer,
+  keys: (state) => tagKeys(state.tags),
+  events: ['tagged', 'untagged'],
+});
 
-function lastOrderIndex(version: number): Index {
-  const index = defineBuiltInIndex({
-    name: 'last-order',
-    version,
-    of: customer,
-    keys: ({ orders: { lastAtMs } }) => [lastAtMs === null ? undefined : momentText(lastAtMs)],
-    events: ['order-placed', 'order-voided', 'order-reported'],
-  });
-  return { ...index, select: selectTimes };
-}
+const lastOrderIndex = defineBuiltInIndex({
+  name: 'last-order',
+  version: 2,
+  of: customer,
+  keys: ({ orders: { lastAtMs } }) => [lastAtMs === null ? undefined : momentText(lastAtMs)],
+  events: ['order-placed', 'order-voided', 'order-reported'],
+});
 
 /** The built-in index `name`. It is exported so that the search can tell it from a custom index of the same name. */
 export const nameIndex: Index = {
@@ -102,32 +90,15 @@ export const nameIndex: Index = {
   readsListedEventsOnly: true,
 };
 
-/** Earlier versions, which nodes of an earlier release still maintain and query. Their keys must not change. */
-const earlierIndexes: Index[] = [
-  emailIndex(1, (text) => text.toLowerCase()),
-  phoneIndex(1, (text) => text.replace(/[^+0-9]/g, '').replace(/^00/, '+')),
-  tagIndex(1, (tags) => tags),
-  orderIndex(1, (text) => text),
-].map((index) => ({ ...index, retiredAtLevel: FEATURE_LEVELS.normalKeys }));
-
-/** The built-in indexes. Raise an index's version when its keys change. */
+/** The built-in indexes. When an index's keys change, add a new version with a `fromLevel` beside it. */
 export const customerIndexes: readonly Index[] = [
-  { ...emailIndex(2, normalEmail), isEager: true, readsListedEventsOnly: true },
-  { ...phoneIndex(2, normalPhone), select: selectPhones, isEager: true, readsListedEventsOnly: true },
-  {
-    ...tagIndex(3, tagKeys),
-    select: selectTags,
-    shownKey: tagOf,
-    fromLevel: FEATURE_LEVELS.keptTags,
-    readsListedEventsOnly: true,
-  },
-  { ...orderIndex(2, normalOrderId), isEager: true },
-  { ...lastOrderIndex(2), fromLevel: FEATURE_LEVELS.orderTimes },
+  { ...emailIndex, isEager: true, readsListedEventsOnly: true },
+  { ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true },
+  { ...tagIndex, select: selectTags, shownKey: tagOf, readsListedEventsOnly: true },
+  { ...orderIndex, isEager: true },
+  { ...lastOrderIndex, select: selectTimes },
   nameIndex,
-  { ...paymentIndex, fromLevel: FEATURE_LEVELS.ledger, isEager: true },
-  { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf, retiredAtLevel: FEATURE_LEVELS.keptTags },
-  { ...lastOrderIndex(1), retiredAtLevel: FEATURE_LEVELS.orderTimes },
-  ...earlierIndexes,
+  { ...paymentIndex, isEager: true },
 ];
 
 function selectPhones({ prefix, ...others }: KeySelection) {

@@ -1,7 +1,6 @@
 /** The reserved streams that hold identifiers and links. docs/internals/decisions/0043-links-have-two-halves.md explains them. */
 
 import { z } from 'zod';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
@@ -317,42 +316,29 @@ export const linksIndex = reservedIndex(
 );
 
 /** Finds the customers that a sale names as buyer or payer, although it is stored under another customer. */
-export const namedSalesIndex = {
-  ...reservedIndex(
-    defineBuiltInIndex({
-      name: 'named-sales',
-      version: 1,
-      of: identity,
-      eventKeys: (event) => (event.type === 'sale-named' ? [customerHash('', event.data.sale)] : []),
-      events: ['sale-named'],
-    }),
-  ),
-  fromLevel: FEATURE_LEVELS.removedSales,
-};
+export const namedSalesIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'named-sales',
+    version: 1,
+    of: identity,
+    eventKeys: (event) => (event.type === 'sale-named' ? [customerHash('', event.data.sale)] : []),
+    events: ['sale-named'],
+  }),
+);
 
 /** Finds the customers that were refused an identifier. Junk and blocked identifiers belong to nobody. */
-function refusalsIndexOf(version: number) {
-  return reservedIndex(
-    defineBuiltInIndex({
-      name: 'refusals',
-      version,
-      of: identity,
-      eventKeys: (event) =>
-        event.type === 'refused' && !['junk', 'blocked'].includes(event.data.reason)
-          ? [customerHash('', event.data.value)]
-          : [],
-      events: ['refused'],
-    }),
-  );
-}
-
-export const refusalsIndex = { ...refusalsIndexOf(2), fromLevel: FEATURE_LEVELS.removalRecords };
-
-/**
- * The first version of the index of refusals. The upgrade replaces it, because a leader of an earlier release drops a
- * customer's keys when it redacts.
- */
-export const earlierRefusalsIndex = { ...refusalsIndexOf(1), retiredAtLevel: FEATURE_LEVELS.removalRecords };
+export const refusalsIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'refusals',
+    version: 2,
+    of: identity,
+    eventKeys: (event) =>
+      event.type === 'refused' && !['junk', 'blocked'].includes(event.data.reason)
+        ? [customerHash('', event.data.value)]
+        : [],
+    events: ['refused'],
+  }),
+);
 
 /** The keys of the digests that name hidden customers. An import of another cluster's export adds that cluster's key. */
 export const digestKeys = defineReserved({

@@ -1,6 +1,5 @@
 import type { Coverage } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
 import { metadataOf } from '../../core/model/stored-json.js';
@@ -24,21 +23,18 @@ import type { IdentityServices } from './services.js';
 const SEPARATOR = '\t';
 
 /** Finds the customers under which an import has stored a vendor's number. */
-export const numbersIndex = {
-  ...reservedIndex(
-    defineBuiltInIndex({
-      name: 'numbers',
-      version: 1,
-      of: customer,
-      eventKeys(event) {
-        const imported = importedNumberOf(event);
-        return imported === undefined ? [] : [prefixOf(imported) + imported.origin];
-      },
-      events: NUMBERED_EVENTS,
-    }),
-  ),
-  fromLevel: FEATURE_LEVELS.removedSales,
-};
+export const numbersIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'numbers',
+    version: 1,
+    of: customer,
+    eventKeys(event) {
+      const imported = importedNumberOf(event);
+      return imported === undefined ? [] : [prefixOf(imported) + imported.origin];
+    },
+    events: NUMBERED_EVENTS,
+  }),
+);
 
 export interface NumberedCustomer extends ImportedNumber {
   readonly customerId: string;

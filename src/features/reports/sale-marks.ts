@@ -6,7 +6,6 @@
 import { z } from 'zod';
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, ExpectedRevision, StreamEvents, StreamGuard } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
@@ -90,24 +89,21 @@ export const saleMarks = defineReserved({
 export type MarksKey = [sinceMs: number, count: number, subject?: Subject];
 
 /** Finds the customers with open marks. */
-export const marksIndex = {
-  ...reservedIndex(
-    defineBuiltInIndex({
-      name: 'marks',
-      version: 1,
-      of: saleMarks,
-      keys({ open }) {
-        const sales = open.filter(isSaleMark);
-        return [
-          ...(sales.length === 0 ? [] : [[sales[0]!.atMs, sales.length]]),
-          ...open.filter(isConsentMark).map(({ atMs }) => [atMs, 1, 'consents']),
-        ];
-      },
-      events: ['marked', 'cleared'],
-    }),
-  ),
-  fromLevel: FEATURE_LEVELS.saleMarks,
-};
+export const marksIndex = reservedIndex(
+  defineBuiltInIndex({
+    name: 'marks',
+    version: 1,
+    of: saleMarks,
+    keys({ open }) {
+      const sales = open.filter(isSaleMark);
+      return [
+        ...(sales.length === 0 ? [] : [[sales[0]!.atMs, sales.length]]),
+        ...open.filter(isConsentMark).map(({ atMs }) => [atMs, 1, 'consents']),
+      ];
+    },
+    events: ['marked', 'cleared'],
+  }),
+);
 
 function withMark(open: readonly Mark[], added: Mark): Mark[] {
   if (isConsentMark(added))

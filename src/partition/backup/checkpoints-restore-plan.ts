@@ -1,16 +1,14 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinFilters } from '../../core/consumer-filter.js';
-import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { Model } from '../../core/model/model.js';
+import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import type { BackedUpCheckpoint, CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { checkpointIdOf, consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
-import { definitionOf } from '../views/derive-step.js';
+import { type Derived, definitionOf } from '../views/derive-step.js';
 
 /** One part of a backup, with the list of its views and consumers. */
 export interface ListedPart extends KeyRange {
@@ -169,10 +167,12 @@ export class CheckpointsPlan {
 }
 
 /** The indexes and projections that a node keeps, as a list of checkpoints without rows. */
-export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
-  const keepers = [...indexes, ...projections]
-    .filter((view) => isInUse(view, FEATURE_LEVEL))
-    .map((view) => ({ ...definitionOf(view), cursor: { fromIndex: 0, sentEvents: 0 }, hasRows: false }));
+export function encodedViewsOf(views: readonly Derived[]): Uint8Array {
+  const keepers = views.map((view) => ({
+    ...definitionOf(view),
+    cursor: { fromIndex: 0, sentEvents: 0 },
+    hasRows: false,
+  }));
   return encodeCheckpointsChunk({ kind: 'list', keepers });
 }
 

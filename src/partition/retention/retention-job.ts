@@ -13,7 +13,7 @@ import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Retain } from '../../core/model/aggregate.js';
-import { beginsUnasked, isInUse } from '../../core/model/built-in-versions.js';
+import { beginsUnasked } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import type { SetEntry, TruncationEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
@@ -31,11 +31,12 @@ import {
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
+import type { ViewVersions } from '../views/view-versions.js';
 import { type DueTruncation, RetentionHolds } from './retention-holds.js';
 
 export interface RetentionEnvironment {
   model: Model;
-  featureLevel: () => number;
+  viewVersions: ViewVersions;
   /** Replaces `TRUNCATION_INTERVAL_MS`, for simulations that are shorter than that. */
   truncationIntervalMs?: number | undefined;
 }
@@ -309,18 +310,17 @@ export class RetentionJob implements Job {
     recordedAtMs: number,
     nowMs: number,
   ): Promise<boolean> {
-    const { model } = this.environment;
+    const { model, viewVersions } = this.environment;
     const { aggregateType } = due;
     const behind = await this.holds.find(scope, due);
     const ofType = (one: { aggregateType: string }) => one.aggregateType === aggregateType;
     const checkpoints = scope.checkpoints().keepers.filter(ofType);
     const definitions = [...model.indexes, ...model.projections].filter(ofType);
     // Wait for the views that are about to begin, but not for those that begin only when queried.
-    const level = this.environment.featureLevel();
     const isToBegin = definitions.some(
       (one) =>
-        isInUse(one, level) &&
-        beginsUnasked(one, level) &&
+        viewVersions.isKept(one) &&
+        beginsUnasked(one) &&
         !checkpoints.some((checkpoint) => checkpoint.id === idOf(one)),
     );
     if (isToBegin || this.views.isBuilding(aggregateType)) return false;

@@ -40,14 +40,10 @@ export class ExpiringTotals {
   private readonly counted = new Map<string, Counted>();
   sizeBytes = 0;
 
-  /**
-   * @param areRunsKnown every node of the cluster can read runs
-   * @param onMerged is called when a key has too many runs to keep them apart
-   */
+  /** @param onMerged is called when a key has too many runs to keep them apart */
   constructor(
     definition: Projection,
     totalRowOf: (key: Uint8Array) => Uint8Array | undefined,
-    areRunsKnown: boolean,
     onMerged: () => void,
   ) {
     this.onMerged = onMerged;
@@ -56,7 +52,7 @@ export class ExpiringTotals {
     this.totalRowOf = totalRowOf;
     // Runs (bursts of events) let readers work out when a key expires across partitions. A total by customer has all its
     // events in one partition, so it needs none.
-    this.keepsRuns = areRunsKnown && !definition.isByCustomer;
+    this.keepsRuns = !definition.isByCustomer;
   }
 
   /**

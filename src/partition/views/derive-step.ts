@@ -1,6 +1,5 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
@@ -28,6 +27,7 @@ import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
 import type { ViewProblems } from './view-problems.js';
+import type { ViewVersions } from './view-versions.js';
 import type { WritePacer } from './write-pacer.js';
 
 /** A view: an index or a projection. */
@@ -36,7 +36,7 @@ export type Derived = Index | Projection;
 /** What the views of all partitions on a node share. */
 export interface ViewEnvironment {
   model: Model;
-  featureLevel: () => number;
+  viewVersions: ViewVersions;
   /** The time between two rounds of updating the views. */
   deriveIntervalMs: number;
   /** Limits the steps that scan the store to `SCAN_STEPS_MAX` at a time. */
@@ -103,11 +103,8 @@ export class DeriveStep {
         const counter =
           definition.expiresAfterMs === undefined
             ? new Totals(this.guarded(definition), totalRowOf)
-            : new ExpiringTotals(
-                this.guarded(definition),
-                totalRowOf,
-                environment.featureLevel() >= FEATURE_LEVELS.totalRuns,
-                () => environment.viewProblems.recordMergedRuns(this.listed(definition)),
+            : new ExpiringTotals(this.guarded(definition), totalRowOf, () =>
+                environment.viewProblems.recordMergedRuns(this.listed(definition)),
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {

@@ -1,6 +1,6 @@
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { beginsUnasked, isBuiltInViewVersion, isInUse } from '../../core/model/built-in-versions.js';
+import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import type { Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
@@ -15,6 +15,7 @@ import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
 import { isEarlierVersion, Track } from './view-track.js';
+import { replaced } from './view-versions.js';
 import type { EagerViews } from './write-pacer.js';
 
 /** Steps in one round. Then the node's other work gets its turn. */
@@ -41,8 +42,10 @@ export class Deriver implements EagerViews {
   /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
-  /** The feature level at which the tracks were loaded. It decides which views there are. */
-  private loadedAtLevel = 0;
+  /** The revision of `ViewVersions` at which the tracks were loaded. */
+  private loadedRevision = 0;
+  /** A retired view is still stored. The next save drops it, and an idle partition needs one for that. */
+  #hasRetiredRows = false;
   /** The views that were queried. Some built-in views are built only after their first query. */
   private readonly queried = new Set<Derived>();
   /** The highest index that somebody has asked for. */
@@ -86,9 +89,7 @@ export class Deriver implements EagerViews {
 
   changesEagerView(entry: LogEntry): boolean {
     if (entry.kind !== 'append') return false;
-    const eager = this.environment.model.indexes.filter(
-      (view) => view.isEager && beginsUnasked(view, this.loadedAtLevel),
-    );
+    const eager = this.environment.model.indexes.filter((view) => view.isEager);
     return entry.streams.some(({ aggregateType, events }) =>
       events.some(({ type }) => eager.some((view) => takes(view, aggregateType, type))),
     );
@@ -155,6 +156,7 @@ export class Deriver implements EagerViews {
    * @throws UNAVAILABLE when the view is still behind at `untilMs`; MODEL_OUTDATED
    */
   async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
+    const { viewVersions } = this.environment;
     if (!this.queried.has(view)) {
       this.queried.add(view);
       // Wait for the step in progress, because it may load the tracks without this view.
@@ -164,7 +166,8 @@ export class Deriver implements EagerViews {
     for (;;) {
       const counted = this.counted(view, index);
       if (counted !== undefined) return counted;
-      if (!this.isInUse(view)) throw replacedByUpgrade(view);
+      if (viewVersions.isRetired(view)) throw replaced(view);
+      if (!viewVersions.hasLevel(view)) throw beingBuilt(view);
       const outdated = this.sources.failureOf(view);
       if (outdated !== undefined) throw outdated;
       // A leader with a newer model may have dropped the view meanwhile. If so, forget the loaded progress, so that the
@@ -225,7 +228,7 @@ export class Deriver implements EagerViews {
   private async stepOnce(index: number): Promise<boolean> {
     this.scope.check();
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
-    if (this.loadedAtLevel !== this.environment.featureLevel()) this.unload();
+    if (this.loadedRevision !== this.environment.viewVersions.revision) this.unload();
     this.tracks ??= await this.load();
     const { tracks } = this;
     const track = this.nextTrack(tracks, index);
@@ -275,12 +278,16 @@ export class Deriver implements EagerViews {
 
   private async load(): Promise<Track[]> {
     await this.scope.readIndex();
-    const { model, viewProblems } = this.environment;
-    this.loadedAtLevel = this.environment.featureLevel();
+    const { model, viewProblems, viewVersions } = this.environment;
     const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
+    for (const [view] of viewVersions.outgoing) if (!records.has(idOf(view))) viewVersions.retire(view);
+    this.loadedRevision = viewVersions.revision;
+    this.#hasRetiredRows = viewsOf(model).some(
+      (view) => viewVersions.isRetired(view) && records.has(idOf(view)),
+    );
     const places = new Map<string, { context: DeriveContext; cursor: Cursor; views: Track['views'] }>();
     for (const view of viewsOf(model)) {
-      if (this.sources.failureOf(view) !== undefined || !this.isInUse(view)) continue;
+      if (this.sources.failureOf(view) !== undefined || !viewVersions.isKept(view)) continue;
       const record = records.get(idOf(view));
       const isBuiltIn = isBuiltInViewVersion(view.version);
       if (record === undefined && !this.isWanted(view, records.keys())) continue;
@@ -304,12 +311,8 @@ export class Deriver implements EagerViews {
 
   /** Whether a view without a checkpoint begins now. A new version of a stored view needs no query. */
   private isWanted(view: Derived, storedIds: Iterable<string>): boolean {
-    if (beginsUnasked(view, this.environment.featureLevel()) || this.queried.has(view)) return true;
+    if (beginsUnasked(view) || this.queried.has(view)) return true;
     return [...storedIds].some((id) => isEarlierVersion(id, view));
-  }
-
-  private isInUse(view: Derived): boolean {
-    return isInUse(view, this.environment.featureLevel());
   }
 
   private isStored({ number }: CheckpointRecord): boolean {
@@ -332,6 +335,10 @@ export class Deriver implements EagerViews {
     const isAhead = (one: Track, other: Track) =>
       (one.readIndex - other.readIndex || one.progress - other.progress) > 0;
     if (behind.length > 0) return behind.reduce((one, other) => (isAhead(other, one) ? other : one));
+    if (this.#hasRetiredRows) {
+      this.#hasRetiredRows = false;
+      return tracks[0];
+    }
     // Saving one track leaves the others unsaved. In a rollout they cannot be joined, and would take turns for ever.
     const isDue = (track: Track) => track.isIdle && (tracks.length === 1 || track.mayHaveUnsavedEvents);
     return tracks.find((track) => track.isUnsaved && (this.isSettling || isDue(track)));
@@ -371,11 +378,4 @@ export class Deriver implements EagerViews {
 function stoppedBy(aggregateType: string, cause: RingfoldError): RingfoldError {
   const message = `the indexes and projections of '${aggregateType}' have stopped, so all calls that search them fail: ${cause.message}`;
   return new RingfoldError(cause.code, message, { details: cause.details, cause });
-}
-
-function replacedByUpgrade({ kind, name }: Derived): RingfoldError {
-  return new RingfoldError(
-    'UNAVAILABLE',
-    `the cluster's upgrade has just replaced ${kind} '${name}'; try again`,
-  );
 }

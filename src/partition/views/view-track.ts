@@ -1,15 +1,13 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { isBuiltInViewVersion, isInUse } from '../../core/model/built-in-versions.js';
-import { canRead } from '../../core/model/rollout.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
+import { canRead, viewsOf } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
-import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
 import { isIndex } from '../write/apply-checkpoint-changes.js';
@@ -219,8 +217,7 @@ export class Track {
   }
 
   private async save(keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
-    const { scope, environment } = this.context;
-    checkFeatureLevel(environment.featureLevel(), FEATURE_LEVELS.views, 'keep indexes');
+    const { scope } = this.context;
     const { cursor } = this.feed;
     const dropped = cursor.scan === undefined ? this.replacedVersions() : [];
     if (!(await saveCheckpoints(scope, cursor, { keepers, derivedAtIndex, dropped }))) {
@@ -242,13 +239,10 @@ export class Track {
    */
   private replacedVersions(): string[] {
     const { scope, environment } = this.context;
-    const { indexes, projections } = environment.model;
-    const dropsBuiltIn = environment.featureLevel() >= FEATURE_LEVELS.eagerIndexes;
-    const inUse = [...indexes, ...projections].filter((view) => isInUse(view, environment.featureLevel()));
-    const known = new Set(inUse.map(idOf));
+    const { model, viewVersions } = environment;
+    const known = new Set(viewsOf(model).flatMap((view) => (viewVersions.isRetired(view) ? [] : idOf(view))));
     const isReplaced = (id: string) =>
-      [...this.views.keys()].some((view) => isEarlierVersion(id, view)) ||
-      (isBuiltInId(id) && dropsBuiltIn && !indexes.some((index) => idOf(index) === id));
+      isBuiltInId(id) || [...this.views.keys()].some((view) => isEarlierVersion(id, view));
     return scope
       .checkpoints()
       .keepers.map(({ id }) => id)

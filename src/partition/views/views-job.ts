@@ -10,7 +10,6 @@
 
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { isOutgoing } from '../../core/model/rollout.js';
@@ -85,8 +84,7 @@ export class ViewsJob implements Job {
       if (deriver.hasBacklog) backlog.ring();
     });
     for (;;) {
-      if (environment.featureLevel() >= FEATURE_LEVELS.views)
-        while (!(await deriver.count())) await scope.nextSlice();
+      while (!(await deriver.count())) await scope.nextSlice();
       backlog.reset();
       await scope.nextRound(environment.deriveIntervalMs, backlog);
     }

@@ -1,13 +1,12 @@
 import { nodeBuildsCoding } from '../../codec/wire/view-builds.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import {
   type ClusterBuilds,
   clusterBuildsOf,
+  isBuiltEverywhere,
   keyOfView,
   type NodeBuild,
   type NodeBuilds,
@@ -19,14 +18,16 @@ import type { JobRunner } from '../../partition/jobs.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Derived } from '../../partition/views/derive-step.js';
 import { beingBuilt, type PartitionBuild } from '../../partition/views/view-progress.js';
-import { type Clock, within } from '../../ports/clock.js';
+import type { ViewVersions } from '../../partition/views/view-versions.js';
+import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 
 export interface BuildSurveyOptions {
   model: Model;
   builtInModel: Model;
+  viewVersions: ViewVersions;
   clock: Clock;
-  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+  engine: Pick<Engine, 'nodeId' | 'ownership' | 'peers'>;
   partitions: Pick<LocalPartitions, 'owned'>;
   jobs: Pick<JobRunner, 'stalled'>;
 }
@@ -60,8 +61,8 @@ export class BuildSurvey {
 
   /** This node's report. */
   here(): NodeBuilds {
-    const { model, engine, partitions, jobs } = this.#options;
-    const views = viewsOf(model).filter((view) => isInUse(view, engine.catalog.featureLevel));
+    const { model, viewVersions, partitions, jobs } = this.#options;
+    const views = viewsOf(model).filter((view) => viewVersions.hasLevel(view));
     views.sort(byName);
     const stalled = new Set(jobs.stalled.filter(({ job }) => job === 'views').map((one) => one.partition));
     const led = partitions.owned().flatMap(({ number, range: { start, end }, views: job }) => {
@@ -74,15 +75,16 @@ export class BuildSurvey {
       views: views.map((view, at) =>
         this.#sum(
           view,
-          led.map(({ parts }) => parts[at]!),
+          // A retired view stays listed, or nodes that still need it would take it for missing from this model.
+          viewVersions.isRetired(view) ? [] : led.map(({ parts }) => parts[at]!),
         ),
       ),
     };
   }
 
-  /** Never fails. Undefined at a feature level at which no index is built unasked, so that no store is known to be ready. */
-  async cluster(): Promise<ClusterBuilds | undefined> {
-    return this.#hasLevel ? await this.#ask() : undefined;
+  /** Never fails. */
+  async cluster(): Promise<ClusterBuilds> {
+    return clusterBuildsOf(await this.#reports());
   }
 
   /** Returns the refusal of a query for a view that is being built, with the progress of the whole cluster. */
@@ -90,7 +92,7 @@ export class BuildSurvey {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#shared === undefined || nowMs - this.#shared.atMs >= SHARED_MS)
-      this.#shared = { atMs: nowMs, builds: this.#ask() };
+      this.#shared = { atMs: nowMs, builds: this.cluster() };
     const waitMs = Math.max(0, Math.min(REFUSAL_WAIT_MS_MAX, (deadlineMs - nowMs) / 2));
     const known = await within(clock, waitMs, this.#shared.builds);
     if (!known?.isComplete) return beingBuilt(view);
@@ -99,14 +101,24 @@ export class BuildSurvey {
     return beingBuilt(view, progressText(build ?? { state: 'catching_up', percent: 0 }));
   }
 
-  get #hasLevel(): boolean {
-    return this.#options.engine.catalog.featureLevel >= FEATURE_LEVELS.buildSurveys;
+  /** Retires each old version of a built-in view once its successor is complete. Resolves when none is left. */
+  async retireReplacedViews(stopping: AbortSignal): Promise<void> {
+    const { viewVersions, clock } = this.#options;
+    while (viewVersions.outgoing.length > 0) {
+      await sleep(clock, SHARED_MS, stopping);
+      if (stopping.aborted) return;
+      const begun = viewVersions.outgoing.filter(([, successor]) => viewVersions.hasLevel(successor));
+      const reports = begun.length === 0 ? [] : await this.#reports();
+      for (const [view, successor] of begun)
+        if (isBuiltEverywhere(reports, successor)) viewVersions.retire(view);
+    }
   }
 
-  async #ask(): Promise<ClusterBuilds> {
+  /** The reports of this node, and of all other leaders that answer. */
+  async #reports(): Promise<NodeBuilds[]> {
     const { engine, clock } = this.#options;
     const { ownership, peers } = engine;
-    const owners = new Set(this.#hasLevel ? ownership.map.inOrder.map((one) => ownership.ownerOf(one)) : []);
+    const owners = new Set(ownership.map.inOrder.map((one) => ownership.ownerOf(one)));
     const options = { principal: '', deadlineMs: clock.monotonicMs() + ANSWER_MS_MAX };
     const others = [...owners].filter((nodeId) => nodeId !== undefined && nodeId !== engine.nodeId);
     const answers = await Promise.allSettled(
@@ -114,13 +126,11 @@ export class BuildSurvey {
         nodeBuildsCoding.decode(await peers.call(nodeId!, METHOD, NO_BYTES, options)),
       ),
     );
-    return clusterBuildsOf([
-      this.here(),
-      ...answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : [])),
-    ]);
+    return [this.here(), ...answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))];
   }
 
-  #sum({ kind, name, version }: Derived, parts: readonly Part[]): NodeBuild {
+  #sum(view: Derived, parts: readonly Part[]): NodeBuild {
+    const { kind, name, version } = view;
     const sum = (some: readonly Part[], of: (part: Part) => number) =>
       some.reduce((all, part) => all + of(part), 0);
     const building = parts.filter(({ state }) => state === 'building');
@@ -130,7 +140,8 @@ export class BuildSurvey {
       kind,
       name,
       version,
-      isNeeded: kind === 'index' && this.#neededNames.has(name),
+      isNeeded:
+        kind === 'index' && this.#neededNames.has(name) && !this.#options.viewVersions.isInWaiting(view),
       countedHashes: Math.floor(sum(parts, ({ share, hashes }) => share * hashes)),
       isBuilding: building.length > 0,
       isCatchingUp: sum(parts, ({ appendsBehind }) => appendsBehind) > APPENDS_BEHIND_MAX,

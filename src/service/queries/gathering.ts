@@ -243,9 +243,9 @@ function failureOf(
   return damagedCopyError(thrown, () => partitions.every((number) => ownership.hasOtherCopies(number)));
 }
 
-/** Whether another owner or a short wait may end the failure. A build and a restore take long. */
+/** Whether another owner or a short wait may end the failure. A build and a restore take long, and a replaced view stays so. */
 function isOutage({ retryable, details }: RingfoldError): boolean {
-  return retryable && details.isBeingBuilt === undefined && details.isBeingRestored === undefined;
+  return retryable && (details.isBeingBuilt ?? details.isBeingRestored ?? details.isReplaced) === undefined;
 }
 
 /** Returns a check of whether the partition answers searches again. It keeps no key, because keys are personal data. */

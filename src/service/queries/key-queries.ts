@@ -18,11 +18,10 @@ import type {
 } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyPage, KeyPlace, KeyRow } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
-import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import {
   decodeKey,
   isListKey,
@@ -35,8 +34,8 @@ import type { PartitionMap } from '../../core/partition-map.js';
 import { isReserved } from '../../core/reserved-names.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
 import { similarName } from '../../lib/text/similar-name.js';
-import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import type { ViewVersions } from '../../partition/views/view-versions.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
 import type { BuildSurvey } from './build-survey.js';
 import { DownPartitions } from './down-partitions.js';
@@ -46,6 +45,7 @@ import { ViewOwners, type ViewOwnersOptions } from './view-owners.js';
 
 export interface KeyQueriesOptions extends ViewOwnersOptions {
   builds: Pick<BuildSurvey, 'refusal'>;
+  viewVersions: ViewVersions;
   stopping: AbortSignal;
 }
 
@@ -104,7 +104,7 @@ export class KeyQueries implements CustomerQueries {
       request,
       coverage,
       context,
-    ).catch(this.refuse);
+    );
     const { shownKey = (stored: Key) => stored } = definition as Index;
     const customers = rows.map(({ key, who }) => ({
       customerId: customerOf(who),
@@ -115,9 +115,7 @@ export class KeyQueries implements CustomerQueries {
 
   async readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage> {
     const versions = this.versionsOf('projection', request.projection);
-    const { rows, nextPageToken } = await this.page(versions, request, 'complete', context).catch(
-      this.refuse,
-    );
+    const { rows, nextPageToken } = await this.page(versions, request, 'complete', context);
     return { entries: rows.map(({ key, value }) => ({ key: decodeKey(key).key, value })), nextPageToken };
   }
 
@@ -146,11 +144,6 @@ export class KeyQueries implements CustomerQueries {
     this.checkJoined();
     return this.options.engine.ownership.map;
   }
-
-  /** This node's feature level may lag, so a refusal for it is checked with the cluster. */
-  private readonly refuse = async (error: unknown): Promise<never> => {
-    throw await this.options.engine.catalog.confirmRefusal(error);
-  };
 
   private checkJoined(): void {
     if (!this.options.engine.ownership.map.isEmpty) return;
@@ -191,21 +184,18 @@ export class KeyQueries implements CustomerQueries {
     missing: RingfoldError | undefined;
   }> {
     this.checkJoined();
-    checkFeatureLevel(
-      this.options.engine.catalog.featureLevel,
-      FEATURE_LEVELS.views,
-      'keep indexes and projections',
-    );
+    const { viewVersions } = this.options;
     const { keys, limit, isDescending, pageToken } = request;
     const token = pageToken === '' ? undefined : decodePageToken(versions.map(idOf), pageToken);
     // Later pages come from the same version as the first.
-    const asked = token === undefined ? versions : versions.filter((version) => idOf(version) === token.of);
+    const asked = versions.filter((version) =>
+      token === undefined ? !viewVersions.isInWaiting(version) : idOf(version) === token.of,
+    );
     let beingBuilt: Derived | undefined;
     for (const [at, definition] of asked.entries()) {
       const earlier = asked[at + 1];
-      // An author's earlier version answers until every leader has built the newest one. An earlier built-in one would miss
-      // customers, so it answers only while a leader of an earlier release has nothing else.
-      const hasStandIn = earlier !== undefined && earlier.retiredAtLevel === undefined;
+      // An author's earlier version answers until every leader has built the newest one.
+      const hasStandIn = earlier !== undefined;
       const leftMs = Math.max(0, context.deadlineMs - this.options.clock.monotonicMs());
       const patienceMs = hasStandIn
         ? 0
@@ -233,6 +223,13 @@ export class KeyQueries implements CustomerQueries {
         return { rows, nextPageToken, definition, missing: searched?.missing };
       } catch (error) {
         if (!(error instanceof RingfoldError)) throw error;
+        if (error.details.isReplaced !== undefined && viewVersions.retire(definition))
+          return await this.page(
+            this.versionsOf(definition.kind, definition.name),
+            request,
+            coverage,
+            context,
+          );
         const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
         // A leader that has finished a rollout no longer has the stand-in, so the caller waits for the build after all.
         if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
@@ -263,10 +260,10 @@ export class KeyQueries implements CustomerQueries {
 
   /** @throws INVALID_ARGUMENT naming the views that the model has */
   private versionsOf(kind: 'index' | 'projection', name: string): Derived[] {
-    const { model, engine } = this.options;
+    const { model, viewVersions } = this.options;
     const all: readonly Derived[] = kind === 'index' ? model.indexes : model.projections;
     const versions = all
-      .filter((one) => one.name === name && isInUse(one, engine.catalog.featureLevel))
+      .filter((one) => one.name === name && viewVersions.isKept(one))
       .sort((a, b) => b.version - a.version);
     if (versions.length > 0) return versions;
     const names = [...new Set(all.map((one) => one.name))].filter((one) => !isReserved(one));

@@ -10,7 +10,6 @@ import {
 } from '../../codec/key-query.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type KeyPage, type KeyRow, mergePages, type RunMatches } from '../../core/key-pages.js';
 import type { Model } from '../../core/model/model.js';
 import type { Index } from '../../core/model/view-types.js';
@@ -30,7 +29,7 @@ import { SearchRuns, type Target } from './search-runs.js';
 export interface ViewOwnersOptions {
   model: Model;
   clock: Clock;
-  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers' | 'health' | 'callGate'>;
+  engine: Pick<Engine, 'nodeId' | 'ownership' | 'peers' | 'health' | 'callGate'>;
   partitions: Pick<LocalPartitions, 'partition'>;
   ownerWatch: Pick<OwnerWatch, 'answer'>;
 }
@@ -85,8 +84,7 @@ export class ViewOwners {
     const { ranges } = engine.ownership.map;
     const target = { nodeId, partitions, rangeEnds: partitions.map((number) => ranges[number]!.end) };
     const { definition: index, equals: key } = query;
-    const usesRuns =
-      nodeId === engine.nodeId ? comesWithOthers : engine.catalog.featureLevel >= FEATURE_LEVELS.searchRuns;
+    const usesRuns = nodeId !== engine.nodeId || comesWithOthers;
     if (index?.kind !== 'index' || key === undefined || query.after !== undefined || !usesRuns)
       return this.#askAlone(target, query, context);
     return new Promise((resolve, reject) => {

@@ -18,11 +18,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { summaryOf } from '../../core/model/model-summary.js';
+import { viewsOf } from '../../core/model/rollout.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { encodedViewsOf } from '../../partition/backup/checkpoints-restore-plan.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
 import { checkTruncationVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
+import type { ViewVersions } from '../../partition/views/view-versions.js';
 import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
@@ -33,6 +35,7 @@ import type { RestoreRouting } from './restore-routing.js';
 
 export interface NodeRestoresOptions {
   model: Model;
+  viewVersions: Pick<ViewVersions, 'isKept'>;
   clock: Clock;
   logger: Logger;
   routing: RestoreRouting;
@@ -115,7 +118,8 @@ export class NodeRestores implements BackupRestores {
     const partitions = await this.reserving(restoreId, context, () =>
       this.atAll('inspect', restoreId, context),
     );
-    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(model) };
+    const views = viewsOf(model).filter((view) => this.options.viewVersions.isKept(view));
+    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(views) };
   }
 
   /** No partition takes rows before all are closed and known to be empty. */

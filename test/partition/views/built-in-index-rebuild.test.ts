@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { defineBuiltInIndex } from '../../../src/core/model/define-index.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
@@ -11,9 +11,7 @@ import { anAppend, anEvent } from '../../support/store-requests.js';
 /** Has the first version of `tag`, which tells spellings apart. No version of that index is eager. */
 const earlierModel = createModel(
   [customer],
-  builtInModel.indexes.flatMap(({ retiredAtLevel, ...index }) =>
-    retiredAtLevel === FEATURE_LEVELS.normalKeys ? [index] : [],
-  ),
+  [defineBuiltInIndex({ name: 'tag', version: 1, of: customer, keys: ({ tags }) => tags })],
 );
 
 const addTag = (node: RingfoldNode, customerId: string, tag: string) =>

@@ -6,6 +6,7 @@ import { customer, customerModel, defineIndex, defineProjection } from '../../..
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../../src/partition/views/derive-step.js';
 import { ViewProblems } from '../../../src/partition/views/view-problems.js';
+import { ViewVersions } from '../../../src/partition/views/view-versions.js';
 import { WritePacer } from '../../../src/partition/views/write-pacer.js';
 import { openTestNode, silentLogger } from '../../support/open-node.js';
 
@@ -33,7 +34,7 @@ it('an event that fails at once for an index and later for a projection leaves n
   };
   const environment = {
     model: customerModel,
-    featureLevel: () => FEATURE_LEVEL,
+    viewVersions: new ViewVersions(customerModel, () => FEATURE_LEVEL),
     deriveIntervalMs: 100,
     scanSteps: new Semaphore(1),
     viewProblems: new ViewProblems(silentLogger),

@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import { decodeKeyQuery, encodeKeyPage } from '../../../src/codec/key-query.js';
+import { encodeKeyPage } from '../../../src/codec/key-query.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { beingBuilt } from '../../../src/partition/views/view-progress.js';
-import type { Catalog, Engine, Ownership, Peers } from '../../../src/ports/engine.js';
+import { ViewVersions } from '../../../src/partition/views/view-versions.js';
+import type { Engine, Ownership, Peers } from '../../../src/ports/engine.js';
 import { KeyQueries } from '../../../src/service/queries/key-queries.js';
 import { anyCall } from '../../support/open-node.js';
 
@@ -16,11 +17,7 @@ const question = { index: 'email', keys: {}, limit: 10, pageToken: '', isDescend
 type Ask = Peers['call'];
 
 /** A query to a node that leads nothing itself. */
-function find(options: { partitions: number; others: boolean; featureLevel?: number; ask: Ask }) {
-  const catalog: Partial<Catalog> = {
-    featureLevel: options.featureLevel ?? FEATURE_LEVEL,
-    confirmRefusal: async (error) => error,
-  };
+function find(options: { partitions: number; others: boolean; ask: Ask }) {
   const ownership: Partial<Ownership> = {
     map: new PartitionMap(options.partitions === 0 ? [] : equalKeyRanges(options.partitions)),
     ownerOf: () => 'n2',
@@ -31,8 +28,9 @@ function find(options: { partitions: number; others: boolean; featureLevel?: num
     model: builtInModel,
     clock: systemClock,
     builds: { refusal: async (view) => beingBuilt(view) },
+    viewVersions: new ViewVersions(builtInModel, () => FEATURE_LEVEL),
     stopping: new AbortController().signal,
-    engine: { nodeId: 'n1', catalog, ownership, peers, health: { isSick: false } } as Engine,
+    engine: { nodeId: 'n1', ownership, peers, health: { isSick: false } } as Engine,
     partitions: { partition: () => expect.unreachable('no partition is here') },
     ownerWatch: { answer: (_nodeId, _hash, context, ask) => ask(context) },
   });
@@ -62,34 +60,5 @@ describe('a question that concerns all customers', () => {
   it('fails when the only copy is damaged', async () => {
     const asked = find({ partitions: 4, others: false, ask: damagedOnce() });
     await expect(asked).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
-  });
-});
-
-describe('a built-in index before the upgrade', () => {
-  /** A leader that answers for version 1, and fails like this for version 2. */
-  const findWith = (errorOf: (definition: string) => RingfoldError) =>
-    find({
-      partitions: 4,
-      others: true,
-      featureLevel: FEATURE_LEVELS.normalKeys - 1,
-      ask: async (_nodeId, _method, query) => {
-        const { definition } = decodeKeyQuery(query);
-        if (definition !== 'index/email/1000000001') throw errorOf(definition);
-        return encodeKeyPage({ rows: [], hasMore: false });
-      },
-    });
-
-  it('is read in its earlier version while a leader has no other', async () => {
-    const found = await findWith(
-      (definition) => new RingfoldError('MODEL_OUTDATED', 'no such index', { details: { definition } }),
-    );
-    expect(found.customers).toEqual([]);
-  });
-
-  it('says that it is being built rather than miss customers', async () => {
-    const found = findWith(
-      () => new RingfoldError('UNAVAILABLE', 'later', { details: { isBeingBuilt: true } }),
-    );
-    await expect(found).rejects.toMatchObject({ details: { isBeingBuilt: true } });
   });
 });

@@ -2,13 +2,11 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { askMembers } from '../../../src/cli/status/cluster-status.js';
 import { findingsOf } from '../../../src/cli/status/findings.js';
 import type { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { isReady } from '../../../src/core/view-builds.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 
 const PARTITIONS = 3;
@@ -123,15 +121,4 @@ it('a store is not ready while a leader does not answer', async () => {
     return undefined;
   };
   expect(isReady((await builds())!)).toBe(false);
-});
-
-it('below its feature level, nodes do not ask each other, and a refusal gives no share', async () => {
-  const { cluster, builds, refusal, slowDown } = await shop();
-  stayAtFeatureLevel(FEATURE_LEVELS.buildSurveys - 1, ...cluster.nodes.map(({ node }) => node));
-  const methods = new Set<string>();
-  cluster.network.intercept = (_, call) => void ('method' in call && methods.add(call.method));
-  slowDown(600);
-  expect(await refusal('tag')).toBe("index 'tag' is still being built; try again");
-  expect(await builds()).toBeUndefined();
-  expect(methods).not.toContain('ViewBuilds');
 });

@@ -1,12 +1,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { FindPage } from '../../../src/core/customer-queries.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { anyCall } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { anAppend, anOrder } from '../../support/store-requests.js';
 
 const PARTITIONS = 6;
@@ -137,8 +135,8 @@ describe('a search of the reachable partitions', () => {
 });
 
 describe('searches for single keys', () => {
-  it('share a call by owner and principal, from the feature level on', async () => {
-    const { asker, calls, buyers, sent } = await shop();
+  it('share a call by owner and principal', async () => {
+    const { calls, buyers, sent } = await shop();
     const findAll = async (principal: string, keys = buyers) => {
       const pages = await Promise.all(keys.map((id) => calls.find(query(id), { ...anyCall, principal })));
       expect(pages.flatMap(idsOf)).toEqual(keys);
@@ -147,9 +145,6 @@ describe('searches for single keys', () => {
     expect(sent.splice(0).sort()).toEqual(['KeyRun a', 'KeyRun a', 'KeyRun b', 'KeyRun b']);
     await findAll('a', Array(258).fill(buyers[0]));
     expect(sent.splice(0)).toEqual(Array(4).fill('KeyRun a'));
-    stayAtFeatureLevel(FEATURE_LEVELS.searchRuns - 1, asker.node);
-    await findAll('a');
-    expect(sent).toEqual(Array(2 * PARTITIONS).fill('KeyQuery a'));
   });
 
   it('see every acknowledged write, and give the same pages together as alone', async () => {

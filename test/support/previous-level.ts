@@ -1,0 +1,22 @@
+import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
+import { encodeFounding } from '../../src/codec/rows.js';
+import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
+import { MemoryCluster } from './memory-cluster.js';
+
+type Options = Parameters<typeof MemoryCluster.start>[0];
+
+/** Starts a cluster that waits for `ringfold upgrade`. A store that has partitions already founds such a cluster. */
+export async function clusterAtPreviousLevel(
+  partitionCount: number,
+  options: Options,
+): Promise<MemoryCluster> {
+  const first = new MemoryStore();
+  const { storage } = await CheckedStorage.open(first, { unmergedSizeBytesMax: 1024 });
+  const batch = storage.batch();
+  batch.put(FOUNDING_KEY, encodeFounding({ clusterId: 'c', nodeId: 'n', partitionCount, foundedAtMs: 1 }));
+  await storage.commit(batch);
+  await storage.close();
+  const stores = [first];
+  return await MemoryCluster.start({ ...options, makeStore: () => stores.pop() ?? new MemoryStore() });
+}
