@@ -146,6 +146,7 @@ export const FURTHER_GUARDS: Files = {
     'server/call-monitor',
     'server/grpc/retries',
     'service/queries/build-progress',
+    'service/queries/replaced-indexes',
     'service/queries/searches',
   ],
   'No caller sees or changes more than its account allows': [
