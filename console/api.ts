@@ -19,8 +19,6 @@ export class ApiError extends Error {
   /** 0: there was no answer. */
   readonly status: number;
   readonly retryable: boolean;
-  /** The cluster can do this only after `ringfold upgrade`. */
-  readonly needsUpgrade: boolean;
   readonly isBeingBuilt: boolean;
   /** How far that build is, such as `42 %`. */
   readonly progress: string | undefined;
@@ -39,7 +37,6 @@ export class ApiError extends Error {
     super(detail);
     this.status = status;
     this.retryable = retryable;
-    this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
     this.httpPort = details?.httpPort?.toString();
     const { path, reason } = details ?? {};

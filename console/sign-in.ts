@@ -61,8 +61,8 @@ export async function signOut(): Promise<void> {
   dropAllDrafts();
   sessionStorage.removeItem(TOKEN_ITEM);
   await ask('session', { method: 'DELETE' }).catch((error) => {
-    // A node of an earlier release has no sessions, and a page that may not write cannot have started one.
-    if (!(error instanceof ApiError && [403, 404].includes(error.status))) throw error;
+    // A page that may not write cannot have started a session.
+    if (!(error instanceof ApiError && error.status === 403)) throw error;
   });
   otherTabs.postMessage(SIGNED_OUT);
   location.reload();

@@ -1,5 +1,4 @@
 import {
-  ApiError,
   ask,
   customerPath,
   type Person,
@@ -94,11 +93,11 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
 
 /** Somebody who answers an erasure request must not take one customer for the whole person. */
 function StayingCustomers({ stream: { customerId, aggregate } }: { stream: Stream }) {
-  const { value, error } = useResource(withQuery(personPath(customerId), { aggregate }), {
+  const { value } = useResource(withQuery(personPath(customerId), { aggregate }), {
     load: async (path) => (await ask<Person>(path).catch(unlessMissing))?.customers ?? [],
   });
   const others = value?.filter((one) => one.customerId !== customerId);
-  if (others?.length === 0 || (error instanceof ApiError && error.needsUpgrade)) return null;
+  if (others?.length === 0) return null;
   return (
     <>
       <p class="notice warning">

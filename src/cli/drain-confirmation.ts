@@ -26,8 +26,7 @@ export async function drainConfirmation(
   const views = await askMembers(others, ({ nodeId }) =>
     admin.describeNode({ nodeId, signal, deadlineMs: DESCRIBE_MS_MAX }),
   );
-  // An older version ignores `nodeId` and describes itself.
-  const sick = views.filter((view) => isSick(view) && view.node?.nodeId === view.member.nodeId);
+  const sick = views.filter(isSick);
   const sickIds = sick.map(({ member }) => member.nodeId);
   return {
     warning: toleranceWarning(others.length - sick.length, sickIds, cluster),

@@ -1,7 +1,6 @@
 import type { Person } from '../client/people-types.js';
 import type { Client } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
 import {
   addressRivalry,
@@ -76,11 +75,8 @@ async function checkAddressOwner(
   });
   if (rivalry === undefined || rivalry.otherAddresses.length === 0) return;
   const holder = `${JSON.stringify(person.id)} holds it beside ${rivalry.otherAddresses.join(', ')}`;
-  // The node checks the address of a removal, unless it is of an earlier release.
-  const isCheckedByNode =
-    action === 'remove' &&
-    (await client.featureLevel(session.callOptions)) >= FEATURE_LEVELS.addressHandovers;
-  if (isCheckedByNode || rivalry.ownerIds.length === 0)
+  // The node checks the address of a removal.
+  if (action === 'remove' || rivalry.ownerIds.length === 0)
     return await session.notes.prose(printable(`The address may be a former one, or a friend's: ${holder}.`));
   const owners = rivalry.ownerIds.map((id) => JSON.stringify(id)).join(' and ');
   const message =

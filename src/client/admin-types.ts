@@ -87,7 +87,7 @@ export interface AdminClient {
   listMembers(options?: CallOptions): Promise<MemberList>;
   /** Lists every partition with its range, leader and replicas. */
   listPartitions(options?: CallOptions): Promise<PartitionList>;
-  /** Describes the connected node, or the node with `nodeId`. A node of an earlier version always describes itself. */
+  /** Describes the connected node, or the node with `nodeId`. */
   describeNode(options?: DescribeNodeOptions): Promise<NodeView>;
   /**
    * Yields the whole table first, then the changes. After a broken connection it starts again with a complete update.
@@ -141,7 +141,7 @@ export interface AdminClient {
   snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece>;
   /**
    * Records a backup as the cluster's last good one, which `listMembers` then reports. `ringfold backup` calls it.
-   * @throws INVALID_ARGUMENT: another cluster, or one that needs `ringfold upgrade`
+   * @throws INVALID_ARGUMENT: another cluster
    */
   recordBackup(options: RecordBackupOptions): Promise<void>;
   /** Closes the connection. Calls in flight fail with CLOSED. Idempotent. */

@@ -68,36 +68,23 @@ export interface AggregateClient<Defined extends Aggregate> {
    * compiler accepts any event there, because the node's model may accept more than this definition. To have one
    * checked, write `{ type, data } satisfies TypedEvent<typeof wallet>`.
    */
-  consume<State = unknown, Result extends TypedResult<Defined> = never>(
+  consume<State = unknown>(
     name: string,
-    handler: TypedHandler<Defined, TypedRecordedEvent<Defined>, State, Result>,
+    handler: TypedHandler<Defined, TypedRecordedEvent<Defined>, State>,
   ): Consumer;
-  consume<
-    Type extends EventTypeOf<Defined> = EventTypeOf<Defined>,
-    State = unknown,
-    TimerData = unknown,
-    Result extends TypedResult<Defined> = never,
-    TimerResult extends TypedResult<Defined> = never,
-    RefusalResult extends TypedResult<Defined> = never,
-  >(
+  consume<Type extends EventTypeOf<Defined> = EventTypeOf<Defined>, State = unknown, TimerData = unknown>(
     name: string,
     options: Omit<TypedConsumeOptions<Type, State, TimerData>, 'onTimer' | 'onRefused'> & {
       onRefused?:
         | TypedHandler<
             Defined,
             WriteRefusal<TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, NoInfer<TimerData>>,
-            State,
-            RefusalResult
+            State
           >
         | undefined;
-      onTimer?: TypedHandler<Defined, TimerCall<TimerData>, State, TimerResult> | undefined;
+      onTimer?: TypedHandler<Defined, TimerCall<TimerData>, State> | undefined;
     },
-    handler: TypedHandler<
-      Defined,
-      TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> },
-      State,
-      Result
-    >,
+    handler: TypedHandler<Defined, TypedRecordedEvent<Defined> & { readonly type: NoInfer<Type> }, State>,
   ): Consumer;
 }
 
@@ -128,11 +115,10 @@ type EventFor<Defined extends Aggregate, Target> = Target extends Aggregate
 
 type OneOrMany<Item> = Item | readonly Item[];
 
-/** `Result` adds nothing to `TypedResult`. It stays because released programs can pass it to `consume`. */
-type TypedHandler<Defined extends Aggregate, Subject, State, Result> = (
+type TypedHandler<Defined extends Aggregate, Subject, State> = (
   subject: Subject,
   attempt: Attempt<State>,
-) => Result | TypedResult<Defined> | Promise<Result | TypedResult<Defined>>;
+) => TypedResult<Defined> | Promise<TypedResult<Defined>>;
 
 type UntypedResult = Awaited<ReturnType<EventHandler>>;
 

@@ -326,7 +326,7 @@ export interface StreamRemoval {
 export type RemovalItem = {
   kind: 'removed';
   removal: StreamRemoval;
-  /** The next item is another stream that the same call has removed from this customer. Older nodes never set it. */
+  /** The next item is another stream that the same call has removed from this customer. */
   readonly continues?: true;
   /** Resumes after this removal. */
   readonly checkpoint: string;

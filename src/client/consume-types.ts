@@ -188,11 +188,8 @@ export interface ChangeConsumerOptions extends CallOptions {
 export interface ConsumerInventory {
   /** Some events have not been delivered yet. */
   isBehind: boolean;
-  /**
-   * `writes` were returned by handlers but are not applied yet. `failures` are waiting or parked. Undefined if a node
-   * is too old to count them.
-   */
-  kept: { states: number; timers: number; writes: number; failures: number } | undefined;
+  /** `writes` were returned by handlers but are not applied yet. `failures` are waiting or parked. */
+  kept: { states: number; timers: number; writes: number; failures: number };
 }
 
 export interface ConsumerStatus {

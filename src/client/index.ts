@@ -3,7 +3,6 @@
 export { type ErrorCode, type ErrorDetails, RingfoldError } from '../core/errors.js';
 export {
   type CustomerState,
-  createModel,
   customer,
   customerModel,
   defineAggregate,

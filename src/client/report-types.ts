@@ -132,7 +132,7 @@ export interface ReportCalls {
    * in any order. A node queues a burst of reports, and stores as many as their deadlines allow, oldest first. The
    * others fail with RESOURCE_EXHAUSTED or DEADLINE_EXCEEDED, and can be sent again.
    * @throws INVALID_ARGUMENT for a wrong field, or if retention has dropped events of the person
-   * @throws UNKNOWN_EVENT if the model or the feature level lacks an event that the report needs
+   * @throws UNKNOWN_EVENT if the model lacks an event that the report needs
    */
   report(report: Report, options?: CallOptions): Promise<ReportResult>;
   /**

@@ -37,6 +37,8 @@ partitions  count  leader    voters                      learners  lag
 0, 3            2  11111111  11111111 22222222 33333333  -           0
 1, 4            2  22222222  11111111 22222222 33333333  -           0
 2, 5            2  33333333  11111111 22222222 33333333  -           0
+
+last backup: none
 `,
     });
   });
@@ -258,7 +260,7 @@ describe('a cluster that is degraded', () => {
     ]);
   });
 
-  it('has definitions that are being built, changed or failing', async () => {
+  it('has definitions that are changed or failing', async () => {
     const members = new FakeMembers();
     const whole = { kind: 'index' as const, partitions: 2, countedPercent: 100, lastFailure: '' };
     const say = (number: number, ...derived: DerivedStatus[]) =>
@@ -273,17 +275,14 @@ describe('a cluster that is degraded', () => {
       clashes: 0,
       clashingKey: '',
     };
-    // These nodes are too old to report their builds. The third has finished, and so lists nothing.
-    say(1, { ...email, countedPercent: 10 }, { ...email, name: 'city', version: 2, isChanged: true });
+    say(1, { ...email, name: 'city', version: 2, isChanged: true });
     say(
       2,
-      { ...email, countedPercent: 50 },
       { ...email, name: 'sku', version: 1, failures: 7, lastFailure: 'why' },
       { ...email, name: 'login', version: 1, clashes: 2, clashingKey: '"ana"' },
     );
     const { stdout } = await run(['status'], { adminAt: members.at });
     expect(stdout.split('\n').filter((line) => line.startsWith('warning: '))).toEqual([
-      "warning: index 'email' is being built: 53 %",
       "warning: index 'city' version 2 was changed, but its version was not. Raise it, so that everything is counted again",
       "warning: index 'sku' version 1 left out 7 events or customers. The last failure: why",
       `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana"`,
@@ -469,10 +468,9 @@ function expectDeadline({ clients: [first, ...others] }: FakeMembers, deadlineMs
 }
 
 describe('a zone whose loss would stop a partition', () => {
-  const inZones = (zones: readonly string[], featureLevel = 8, replicationFactor = 3) =>
+  const inZones = (zones: readonly string[], replicationFactor = 3) =>
     new FakeMembers({ memberCount: zones.length, partitionCount: 4, replicationFactor }).change(
       ({ members }) => ({
-        featureLevel,
         members: members.map((member, at) => ({ ...member, zone: zones[at]! })),
       }),
     );
@@ -483,19 +481,15 @@ describe('a zone whose loss would stop a partition', () => {
   };
 
   it.each([
-    ['aaa', 8, 3, '4 partitions (0-3). Run nodes in at least three zones'],
-    ['aab', 7, 3, '4 partitions (0-3). Run nodes in at least three zones'],
-    ['aaabc', 8, 5, '4 partitions (0-3). Add nodes to the other zones'],
-    ['aabc', 7, 3, '2 partitions (0, 3). Run `ringfold upgrade` to spread the replicas'],
-    ['aabc', 8, 3, '2 partitions (0, 3). Replicas were moved there by hand: move them to other zones'],
-  ])(
-    'is named with a remedy: zones %s at level %i with %i replicas',
-    async (zones, level, replicas, rest) => {
-      expect(await warningsOf(inZones([...zones], level, replicas))).toEqual([
-        `warning: losing zone 'a' would stop ${rest}`,
-      ]);
-    },
-  );
+    ['aaa', 3, '4 partitions (0-3). Run nodes in at least three zones'],
+    ['aab', 3, '4 partitions (0-3). Run nodes in at least three zones'],
+    ['aaabc', 5, '4 partitions (0-3). Add nodes to the other zones'],
+    ['aabc', 3, '2 partitions (0, 3). Replicas were moved there by hand: move them to other zones'],
+  ])('is named with a remedy: zones %s with %i replicas', async (zones, replicas, rest) => {
+    expect(await warningsOf(inZones([...zones], replicas))).toEqual([
+      `warning: losing zone 'a' would stop ${rest}`,
+    ]);
+  });
 
   it('is named until the replicas have moved', async () => {
     const members = inZones([...'aabc']);
@@ -508,7 +502,7 @@ describe('a zone whose loss would stop a partition', () => {
 
   it('is named on PostgreSQL only if it has all nodes', async () => {
     const onDatabase = (zones: string) => {
-      const members = inZones([...zones], 8, 1);
+      const members = inZones([...zones], 1);
       members.says.set(nodeIdOf(1), (node) => ({
         ...node,
         database: { location: 'shop', problem: '', warnings: [] },

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RingfoldError } from '../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
@@ -44,6 +43,19 @@ describe('ringfold upgrade', () => {
     expect(members.cluster.featureLevel).toBe(FEATURE_LEVEL);
   });
 
+  it.each([
+    [PREVIOUS_LEVEL - 1, /make a backup .* stop all nodes/],
+    [PREVIOUS_LEVEL, /install this version on every node/],
+  ])('says how nodes that know only level %i reach the next', async (featureLevelMax, advice) => {
+    const members = new FakeMembers().change(({ members }) => ({
+      featureLevel: featureLevelMax,
+      members: members.map((member) => ({ ...member, featureLevelMax })),
+    }));
+    members.admin.featureLevelMax = featureLevelMax;
+    const { stderr } = await run(['upgrade'], { adminAt: members.at });
+    expect(stderr.replace(/\s+/g, ' ')).toMatch(advice);
+  });
+
   it('with --check changes nothing', async () => {
     const members = upgradable();
     const result = await run(['upgrade', '--check'], { adminAt: members.at });
@@ -76,17 +88,6 @@ again.
       });
     },
   );
-
-  it('of a node with older software says what to do', async () => {
-    const members = upgradable();
-    members.refuse = () =>
-      new RingfoldError('INVALID_CONFIGURATION', 'does not offer this call', {
-        details: { grpcStatus: 'UNIMPLEMENTED', address: '10.0.0.9:7401' },
-      });
-    const result = await run(['upgrade', '--check'], { adminAt: members.at });
-    expect(result).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
-    expect(result.stderr).toContain('the node at 10.0.0.9:7401 runs a version of Ringfold without `upgrade`');
-  });
 });
 
 describe('ringfold status', () => {
@@ -95,12 +96,11 @@ describe('ringfold status', () => {
     return JSON.parse(stdout).findings as { kind: string; severity: string; message: string }[];
   };
 
-  it('says when an upgrade waits, and not while a node runs older software, or cannot be asked', async () => {
+  it('says when an upgrade waits, and not while a node runs older software', async () => {
     const [waiting] = await told(upgradable());
     expect(waiting).toMatchObject({ kind: 'upgrade_waits', severity: 'warning' });
     expect(await told(halfWay())).toEqual([]);
     expect(await told(new FakeMembers())).toEqual([]);
-    expect(await told(new FakeMembers().change(() => ({ featureLevel: 0 })))).toEqual([]);
   });
 
   it('says of a dead member whether its software is too old for the cluster', async () => {

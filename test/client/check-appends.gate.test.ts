@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LIMITS } from '../../src/core/limits.js';
 import { customer, enrich, filter } from '../../src/core/model/index.js';
-import { probeAppends } from '../../src/tools/import/probe-appends.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } }) as const;
@@ -72,5 +71,4 @@ it('knows the id of an append that a filter has dropped, and so does a probe', a
   await shop.root.appendMany(items);
   const expected = [{ status: 'stored', outcome: { ok: true, filteredEvents: 1 } }];
   expect(await shop.root.checkAppends(items)).toMatchObject(expected);
-  expect(await probeAppends(shop.root, items)).toMatchObject(expected);
 });

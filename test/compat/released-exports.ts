@@ -34,7 +34,6 @@ export type {
   CustomerValue,
   connect,
   connectAdmin,
-  createModel,
   customer,
   customerDigest,
   customerModel,

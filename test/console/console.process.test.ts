@@ -6,7 +6,6 @@ import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import {
   button,
@@ -179,18 +178,6 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
       await page.getByText(text).waitFor();
     }
     await guarded.access.revoke('support');
-    await page.getByLabel('Token').waitFor();
-  });
-
-  it('keeps a token in its tab before the upgrade that brings sessions', async () => {
-    stayAtFeatureLevel(7);
-    const guarded = await startGuardedNode();
-    onTestFinished(() => guarded.stop());
-    const page = await open('live', { url: guarded.node.httpUrl, expectedError: /status of 40[01]/ });
-    await page.keyboard.type(`${guarded.rootToken}\n`);
-    await page.getByText('Listening').waitFor();
-    expect(await page.context().cookies()).toEqual([]);
-    await button(page, 'Sign out').click();
     await page.getByLabel('Token').waitFor();
   });
 

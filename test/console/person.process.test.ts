@@ -9,7 +9,6 @@ import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { collect } from '../support/collect.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { day, orderReport, paymentReport } from '../support/reports.js';
 import { ordered } from '../support/shop-events.js';
@@ -410,19 +409,6 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await titlesOf(page).toEqual(['Closed']);
     await textsOf(card(page, 'Summary').locator('dt, dd')).toEqual(['Plan', 'gold']);
     expect(await button(page, 'Add note').count()).toBe(0);
-  });
-
-  it('shows one customer before the upgrade that brings links', async () => {
-    stayAtFeatureLevel(6);
-    const { url, append } = await startOther({});
-    await append({ type: 'registered', data: { name: 'Ana' } });
-    const page = await open('ana', { url, expectedError: /status of 4(00|10)/ });
-    await submit(page, 'Add note', { Note: 'Called' });
-    await titlesOf(page).toEqual(['Note', 'Registered']);
-    await card(page, 'Linked customers').getByText('ringfold upgrade').waitFor();
-    expect(await page.getByRole('alert').count()).toBe(0);
-    await submit(page, 'Erase', { confirm: 'ana' });
-    await page.getByText('Erased 1 customer.').waitFor();
   });
 
   it('leaves repeated values out of the timeline, but not a withdrawal that only a repeat has', async () => {

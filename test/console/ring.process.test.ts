@@ -41,16 +41,6 @@ it.runIf(BROWSER_PATH)(
     await page.route('**/v1/cluster', () => {});
     await page.getByText('The page is waiting for the node').waitFor();
     await textsOf(page.locator('.verdict')).toEqual(['Out of date']);
-
-    // During an upgrade, a load balancer can pass the page's request to an older node.
-    await page.route('**/v1/cluster', async (route) => {
-      const text = await (await route.fetch()).text();
-      const json = JSON.parse(text, (name, value) => (/^(start|end|state)$/.test(name) ? undefined : value));
-      await route.fulfill({ json });
-    });
-    await page.getByRole('button', { name: 'Try again' }).click();
-    await page.getByText('runs an earlier version').waitFor();
-    await textsOf(ring.locator('.lane.problem')).toEqual([`✕ ${name}`]);
     await page.unrouteAll({ behavior: 'ignoreErrors' });
   },
 );

@@ -6,7 +6,6 @@ import { customer } from '../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { button, card, expectToFit, NARROW, openConsole, press, tabTo, textsOf } from './console-page.js';
@@ -282,16 +281,6 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await guarded.access.grant('support', { segments: true });
     await page.reload();
     await button(page, 'Save segment').waitFor();
-  });
-
-  it('asks for the upgrade that brings segments', async () => {
-    stayAtFeatureLevel(6);
-    const { url } = await start();
-    const page = await openConsole(browser, 'segments?new', { url, expectedError: /status of 400/ });
-    await page.getByLabel('Name').fill('early');
-    await page.getByLabel('Amount').fill('1');
-    await button(page, 'Save segment').click();
-    await page.getByRole('alert').getByText('ringfold upgrade').waitFor();
   });
 
   it('shows and exports the phone number that a consent is for', async () => {

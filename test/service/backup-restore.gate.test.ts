@@ -16,7 +16,6 @@ import { collect } from '../support/collect.js';
 import * as jobs from '../support/job-rounds.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
 import { seededRandom } from '../support/seeds.js';
@@ -163,17 +162,6 @@ describe('a cluster that is being restored', () => {
     expect(member.node.record!.accounts).toEqual([]);
     await restore.all(rows);
     await expect(other.begin()).rejects.toThrow('the cluster has data already');
-  });
-
-  it('takes accounts with narrow rights only after the upgrade', async () => {
-    const { member, restore } = await start(1);
-    const upgrade = stayAtFeatureLevel(7, member.node);
-    const accounts = [{ ...OPERATOR, rights: { ...NO_RIGHTS, operate: true, links: true } }];
-    await restore.begin();
-    await expect(restore.finish(accounts)).rejects.toThrow('ringfold upgrade');
-    upgrade();
-    await restore.finish(accounts);
-    expect(member.node.record!.accounts).toEqual(accounts);
   });
 
   it('opens by itself when the command has died after the finish was agreed on', async () => {

@@ -32,7 +32,7 @@ import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { groupBy } from '../../src/lib/collections/group-by.js';
 import { uuidBytes, uuidText } from '../../src/lib/uuid/uuid.js';
-import { probeAppends } from '../../src/tools/import/probe-appends.js';
+import { probeAppends } from './fake-append-checks.js';
 
 /** One append as it was asked for. */
 export interface FakeAppend {

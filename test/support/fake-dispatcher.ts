@@ -1,6 +1,7 @@
 import { CALLS } from '../../src/api/calls.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import type { RouteUpdate } from '../../src/core/routes.js';
 import { Dispatcher, type Handlers, type Steps } from '../../src/service/dispatch.js';
 
@@ -27,6 +28,13 @@ export function dispatcherOf(service: object, steps: Partial<Steps> = {}): Dispa
 }
 
 async function* nothingElsewhere({ signal }: CallContext): AsyncIterable<RouteUpdate> {
-  yield { clusterId: '', version: 0, isComplete: true, nodes: [], partitions: [] };
+  yield {
+    clusterId: '',
+    version: 0,
+    isComplete: true,
+    featureLevel: FEATURE_LEVEL,
+    nodes: [],
+    partitions: [],
+  };
   await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));
 }

@@ -16,8 +16,6 @@ export interface BackupHooks {
   onMoment?: (parts: readonly OpenPart[]) => unknown;
   /** Runs before the command gets an item of a part. */
   onItem?: (item: BackupItem, partition: number) => unknown;
-  /** Runs before the command asks for a part of format 1. */
-  onSnapshot?: (partition: number) => unknown;
 }
 
 /** The calls of a backup without a network. `node` is asked at each call, so another one can take its place. */
@@ -27,7 +25,6 @@ export function backupAdminOf(node: () => RingfoldNode, hooks: BackupHooks = {})
     listMembers: () => node().admin.describeCluster(),
     listPartitions: () => node().admin.describeCluster(),
     async *snapshot(request) {
-      await hooks.onSnapshot?.(request.partition);
       yield* node().admin.snapshot(request, anyCall);
     },
     backups: {

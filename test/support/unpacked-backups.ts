@@ -1,5 +1,4 @@
 import { inflateSync } from 'node:zlib';
-import type { AdminClient } from '../../src/client/admin-types.js';
 import { join, list, openFile } from '../../src/tools/backup/files/files.js';
 import { isPartFile } from '../../src/tools/backup/format/manifest.js';
 import { CHUNK_HEADER_BYTES, HEADER_BYTES, RECORD_KINDS } from '../../src/tools/backup/format/records.js';
@@ -34,18 +33,4 @@ function unpacked(part: Buffer): Buffer {
     else payloads.push(kind === RECORD_KINDS.keepers ? inflateSync(payload) : payload);
   }
   return Buffer.concat(payloads);
-}
-
-/** A cluster that has not been upgraded gives backups of format 1. */
-export function beforeUpgrade(admin: AdminClient): AdminClient {
-  const listMembers: AdminClient['listMembers'] = async (options) => ({
-    ...(await admin.listMembers(options)),
-    featureLevel: 6,
-  });
-  return new Proxy(admin, {
-    get(target, name: keyof AdminClient) {
-      const member = name === 'listMembers' ? listMembers : target[name];
-      return typeof member === 'function' ? member.bind(target) : member;
-    },
-  });
 }

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { shortId } from '../../../src/core/short-id.js';
 import { groupBy } from '../../../src/lib/collections/group-by.js';
 import { ageText } from '../../../src/lib/time/duration.js';
-import { ask, type Cluster, type Member } from '../../api.js';
+import type { Cluster, Member } from '../../api.js';
 import { counted, printable, sentence, sizeText } from '../../format.js';
 import { ForOperators } from '../../parts/for-operators.js';
 import { LoadCharts } from '../../parts/load-charts.js';
@@ -61,16 +61,9 @@ function summaryOf({ clusterId, partitions, database, lastBackup }: Cluster, { n
   ].join(' · ');
 }
 
-/** Behind a load balancer, the answer can come from an older node than the page did. It lacks ranges and states. */
-async function loadCluster(path: string): Promise<Cluster> {
-  const cluster = await ask<Cluster>(path);
-  if (cluster.members.every(({ state }) => state !== undefined)) return cluster;
-  throw new Error(`node ${shortId(cluster.nodeId)} answered, but runs an earlier version. Reload the page`);
-}
-
 /** A request to a frozen node takes long to fail, so an old answer counts as a failure too. */
 function useCluster(): Resource<Cluster> {
-  const status = useResource('cluster', { load: loadCluster, refreshMs: REFRESH_MS });
+  const status = useResource<Cluster>('cluster', { refreshMs: REFRESH_MS });
   const { value, error } = status;
   const [expired, setExpired] = useState<Cluster>();
   useEffect(() => {

@@ -9,7 +9,7 @@ import type { PersonProps } from './forms.js';
 export function SaveAccessReport({ person, onDone }: PersonProps) {
   const session = useSession();
   const [isLoading, setLoading] = useState(false);
-  if (!may(session, 'read', '*') || session.rights?.masked || person.problem?.needsUpgrade) return null;
+  if (!may(session, 'read', '*') || session.rights?.masked) return null;
   const save = async () => {
     setLoading(true);
     try {

@@ -54,7 +54,7 @@ function explainChangedPerson(error: unknown): never {
   );
 }
 
-export function Erase({ person: { customerId, linked, problem }, onDone }: PersonProps) {
+export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
   const session = useSession();
   const id = printable(customerId);
   const customerIds = linked?.customers.map((customer) => customer.customerId) ?? [customerId];
@@ -99,7 +99,7 @@ export function Erase({ person: { customerId, linked, problem }, onDone }: Perso
         {ids.length > NAMED_CUSTOMERS_MAX && ` and ${ids.length - NAMED_CUSTOMERS_MAX} more`}.{' '}
         {linked && 'Imports and tracking will not bring their old data back. '}You cannot undo it.
       </p>
-      {!linked && !problem?.needsUpgrade && (
+      {!linked && (
         <p class="notice warning">
           Its linked customers cannot be listed, and keep their data. To erase them too, use{' '}
           <code>ringfold remove --person</code>.

@@ -15,20 +15,12 @@ const MATCHES_MAX = 6;
 const KINDS = { account: 'Account', guest: 'Guest', anonymous: 'Device' };
 
 export function LinkedCustomers(props: PersonProps) {
-  const { linked, problem } = props.person;
+  const { linked } = props.person;
   const [showsAll, setShowsAll] = useState(false);
   if (linked === undefined)
     return (
       <Card title="Linked customers">
-        <p class="none">
-          {problem?.needsUpgrade ? (
-            <>
-              Links need <code>ringfold upgrade</code>.
-            </>
-          ) : (
-            'They cannot be listed.'
-          )}
-        </p>
+        <p class="none">They cannot be listed.</p>
       </Card>
     );
   const { customers } = linked;

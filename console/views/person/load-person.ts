@@ -17,7 +17,7 @@ const SHOWN_CUSTOMERS_MAX = 25;
 export interface LoadedPerson {
   /** The customer whose page is open. */
   readonly customerId: string;
-  /** Undefined before the cluster's upgrade, and if the person is too large to read. */
+  /** Undefined if the person is too large to read. */
   readonly linked?: Person;
   /** The customers whose events and values are shown. */
   readonly shownIds: readonly string[];
@@ -87,9 +87,8 @@ async function loadLinked(id: string, session: Session): Promise<Pick<LoadedPers
       const linked = await ask<Person>(withQuery(personPath(id), { aggregate })).catch(unlessMissing);
       return { linked, problem };
     } catch (error) {
-      if (!(error instanceof ApiError && (error.needsUpgrade || error.status === 413))) throw error;
+      if (!(error instanceof ApiError && error.status === 413)) throw error;
       problem ??= error;
-      if (error.needsUpgrade) break;
     }
   }
   return { problem };

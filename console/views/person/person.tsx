@@ -132,9 +132,7 @@ function Overview({
               <Tags {...props} />
             </>
           )}
-          {may(session, 'read', 'customer') && !person.problem?.needsUpgrade && (
-            <Membership person={person} />
-          )}
+          {may(session, 'read', 'customer') && <Membership person={person} />}
           <LinkedCustomers {...props} />
           <Values person={person} />
           <FirstEntries {...props} hasSummary={hasSummary} />
@@ -148,7 +146,7 @@ function Overview({
 function warningsOf({ linked, problem, shownIds, customerId }: LoadedPerson): string[] {
   const count = linked?.customers.length ?? 1;
   const warnings = linked?.conflicts.map(sentence) ?? [];
-  if (problem?.needsUpgrade === false)
+  if (problem !== undefined)
     warnings.push(`The summary covers only ${printable(customerId)}. ${sentence(problem.message)}`);
   if (count > shownIds.length)
     warnings.push(

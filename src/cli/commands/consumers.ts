@@ -114,7 +114,6 @@ async function forgetConsumers(
 
 /** Describes what would be dropped. Empty if the consumer has only a position. */
 function workText({ kept, isBehind }: ConsumerInventory): string {
-  if (kept === undefined) return 'any states, timers and failed events (a node is too old to count them)';
   const counts = {
     state: kept.states,
     timer: kept.timers,

@@ -199,10 +199,7 @@ function leftOutLines({ leftOut, searchFailure }: DoubtfulCustomers): string[] {
   ].map(printable);
 }
 
-/**
- * Adds advice on repeating a failed removal. It names the person's id, because below feature level 8 only that id is
- * sure to find what a failure has left.
- */
+/** Adds advice on repeating a failed removal. */
 function withNextStep(error: RingfoldError, personId: string): RingfoldError {
   if (!error.retryable) return error;
   const reason = (error.cause instanceof RingfoldError ? error.cause : error).message;

@@ -2,22 +2,15 @@ import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
 import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
 import type { ClusterRestoreOptions } from '../../tools/backup/restore/restore-cluster.js';
-import { restoreTarget } from '../../tools/backup/restore/restore-target.js';
 import { parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import {
-  SUPPRESSION_STAYS,
-  undoneRemovalNotes,
-  WITHDRAWALS_KEPT,
-  WITHDRAWALS_UNKNOWN,
-} from '../output/undone-removal.js';
+import { undoneRemovalNotes, WITHDRAWALS_KEPT, WITHDRAWALS_UNKNOWN } from '../output/undone-removal.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
@@ -102,7 +95,7 @@ async function restoreOne(
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
-  const { backedUpAtMs, restoreCustomer } = await import('../../tools/backup/restore/restore-customer.js');
+  const { restoreCustomer } = await import('../../tools/backup/restore/restore-customer.js');
   const { checkReaches } = await import('../../tools/backup/restore/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
@@ -111,16 +104,15 @@ async function restoreOne(
   const redactions = isStreamed ? [] : await laterRedactions(chain, customerId, session.stopped);
   const totals = await session.withClient(async (client) => {
     const restored = await restoreCustomer({
-      client: restoreTarget(client, session),
+      client,
       chain,
       customerId,
       redactions,
       untilMs: until?.getTime(),
       callOptions,
     });
-    if (restored === undefined || restored.undoneRemoval !== undefined) return restored;
-    await reclaimIdentifiers(session, client, customerId);
-    await warnIfSuppressed(session, client, customerId, backedUpAtMs(chain, customerId));
+    if (restored !== undefined && restored.undoneRemoval === undefined)
+      await reclaimIdentifiers(session, client, customerId);
     return restored;
   });
   const name = printable(customerId);
@@ -172,26 +164,6 @@ async function reclaimIdentifiers(
     const { message } = RingfoldError.from(thrown);
     const command = `ringfold identify customerId=${customerId}`;
     await notes.prose(printable(`Its identifiers do not find it yet: ${message}. Run \`${command}\`.`));
-  }
-}
-
-/** A cluster that cannot store a lifting leaves the suppression in force. */
-async function warnIfSuppressed(
-  { callOptions, notes }: Session,
-  client: Client,
-  customerId: string,
-  sinceMs: number,
-): Promise<void> {
-  const level = await client.featureLevel(callOptions);
-  if (level < FEATURE_LEVELS.reservedAggregates || level >= FEATURE_LEVELS.liftings) return;
-  try {
-    const { removedAt } = await client.identify({ customerId }, { ...callOptions, dryRun: true });
-    if (removedAt !== undefined && removedAt.getTime() >= sinceMs) await notes.prose(SUPPRESSION_STAYS);
-  } catch (thrown) {
-    const { message } = RingfoldError.from(thrown);
-    await notes.prose(
-      printable(`Could not check whether a removal still suppresses the customer: ${message}.`),
-    );
   }
 }
 

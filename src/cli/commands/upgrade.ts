@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
-import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admin-types.js';
-import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import type { AdminClient, UpgradeView } from '../../client/admin-types.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { shortId } from '../../core/short-id.js';
 import { viewsText } from '../../core/view-builds.js';
 import { counted, printable } from '../../lib/text/printable.js';
@@ -48,14 +47,16 @@ async function upgrade(
   { check = false }: UpgradeCommandOptions,
   admin: AdminClient,
 ): Promise<ExitCode> {
-  const view = await ask(admin, { ...session.callOptions, checkOnly: check });
+  const view = await admin.upgrade({ ...session.callOptions, checkOnly: check });
   await session.out.line(session.settings.json ? upgradeJson(view) : upgradeText(session, view, check));
   if (view.inTheWay.length > 0) return EXIT.degraded;
   // A node compares the others with its own version, so an outdated one finds nothing to do.
   if (view.featureLevelMax < FEATURE_LEVEL && !session.settings.json)
     await session.notes.prose(
       `The node at --control does not know feature level ${FEATURE_LEVEL}. ` +
-        'To reach that level, install this version on every node and run the command again.',
+        (view.featureLevel < PREVIOUS_LEVEL
+          ? "To upgrade, make a backup with the cluster's version of this command, stop all nodes, and start them with this version."
+          : 'To reach that level, install this version on every node and run the command again.'),
     );
   if (!check && !session.settings.json) await noteBuilds(session, parts, admin);
   return EXIT.ok;
@@ -68,19 +69,6 @@ async function noteBuilds(session: Session, parts: ProgramParts, admin: AdminCli
   if (running.length === 0) return;
   const names = printable(viewsText(running).text);
   await session.out.prose(`The cluster now builds ${names}. \`ringfold status\` shows how far it is.`);
-}
-
-async function ask(admin: AdminClient, options: UpgradeOptions): Promise<UpgradeView> {
-  try {
-    return await admin.upgrade(options);
-  } catch (thrown) {
-    const error = RingfoldError.from(thrown);
-    if (error.details.grpcStatus !== 'UNIMPLEMENTED') throw error;
-    const message =
-      `the node at ${error.details.address} runs a version of Ringfold without \`upgrade\`; ` +
-      'install the new version there first';
-    throw new RingfoldError(error.code, message, { details: error.details, cause: error });
-  }
 }
 
 function upgradeJson({ featureLevel, featureLevelMax, inTheWay }: UpgradeView): string {

@@ -1,10 +1,6 @@
 import type { UndoneRemoval } from '../../core/customer-store.js';
 import { counted, printable } from '../../lib/text/printable.js';
 
-export const SUPPRESSION_STAYS =
-  "Warning: the person's removal still suppresses this customer's webhooks, reports and imports. To lift that, run " +
-  '`ringfold upgrade` when all nodes run this version, and repeat this command.';
-
 export const WITHDRAWALS_UNKNOWN =
   'If a consent was withdrawn between the backup and the removal, report that again: the removal has not kept it.';
 

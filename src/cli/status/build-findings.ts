@@ -1,13 +1,5 @@
 import { isReserved } from '../../core/reserved-names.js';
-import {
-  byProgress,
-  clusterBuildsOf,
-  keyOfView,
-  type NodeBuilds,
-  type ViewBuild,
-  type ViewName,
-  viewsText,
-} from '../../core/view-builds.js';
+import { byProgress, clusterBuildsOf, type ViewBuild, viewsText } from '../../core/view-builds.js';
 import type { ClusterStatus } from './cluster-status.js';
 import type { Finding } from './finding.js';
 
@@ -28,34 +20,6 @@ export function buildFindings(status: ClusterStatus): Finding[] {
   });
 }
 
-export function buildsOf(status: ClusterStatus): readonly ViewBuild[] {
-  const nodes = status.members.flatMap(({ node }) => node ?? []);
-  const reported = nodes.flatMap((node): readonly ViewName[] => node.builds?.views ?? node.derived);
-  const views = [...new Map(reported.map((view) => [keyOfView(view), view])).values()];
-  return clusterBuildsOf(nodes.map((node) => node.builds ?? olderReport(node, views, status))).builds;
-}
-
-/** An older node lists only unfinished views, so the others count as built there. */
-function olderReport(
-  { nodeId, derived }: NonNullable<ClusterStatus['members'][number]['node']>,
-  views: readonly ViewName[],
-  { partitions }: ClusterStatus,
-): NodeBuilds {
-  const ranges = partitions
-    .filter(({ leaderNodeId }) => leaderNodeId === nodeId)
-    .map(({ start, end }) => ({ start, end }));
-  const hashes = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
-  const unknown = { isNeeded: false, isCatchingUp: false, hasStopped: false, leftMs: 0 };
-  return {
-    ranges,
-    views: views.map((view) => {
-      const { countedPercent = 100 } = derived.find((one) => keyOfView(one) === keyOfView(view)) ?? {};
-      return {
-        ...view,
-        ...unknown,
-        countedHashes: (hashes * countedPercent) / 100,
-        isBuilding: countedPercent < 100,
-      };
-    }),
-  };
+export function buildsOf({ members }: ClusterStatus): readonly ViewBuild[] {
+  return clusterBuildsOf(members.flatMap(({ node }) => node?.builds ?? [])).builds;
 }

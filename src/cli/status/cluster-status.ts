@@ -31,10 +31,7 @@ interface AskedMember {
 
 /** A member and its own description. */
 export interface MemberStatusView extends AskedMember {
-  /**
-   * What its model lacks, compared with those of other members. Undefined if it did not answer, or is too old to report
-   * its model.
-   */
+  /** What its model lacks, compared with those of other members. Undefined if it did not answer. */
   readonly modelLacks: readonly ModelGap[] | undefined;
   /** What its model lacks, compared with members in the first step of a rollout. They do not write such data yet. */
   readonly modelAwaits?: readonly ModelGap[] | undefined;
@@ -45,7 +42,7 @@ export interface ClusterStatus {
   /** The node that listed the members and partitions. */
   readonly nodeId: string;
   readonly replicationFactor: number;
-  /** The level that all members may use. 0 if the node that was asked is too old to report it. */
+  /** The level that all members may use. */
   readonly featureLevel: number;
   readonly members: readonly MemberStatusView[];
   readonly partitions: readonly PartitionView[];
@@ -131,7 +128,7 @@ async function askThroughFirstNode(
       const { nodeId } = member;
       const passedOn = { ...callOptions, nodeId, deadlineMs: deadlineMs - directMs };
       const node = await admin.describeNode(passedOn).catch(() => undefined);
-      // An older version ignores `nodeId` and describes itself.
+      // `ringfold status` also serves old clusters, whose nodes may ignore `nodeId` and describe themselves.
       if (node?.nodeId === nodeId) return node;
       throw thrown;
     }

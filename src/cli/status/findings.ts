@@ -342,7 +342,7 @@ function ports({ members }: ClusterStatus): Finding[] {
 function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
   const present = members.filter(({ member }) => member.status === 'active' || member.status === 'draining');
   const known = Math.min(...present.map(({ member }) => member.featureLevelMax));
-  if (featureLevel === 0 || present.length === 0 || known <= featureLevel) return [];
+  if (present.length === 0 || known <= featureLevel) return [];
   const message =
     `all nodes are ready for feature level ${known}, and the cluster uses ${featureLevel}. ` +
     'See `ringfold upgrade --check`';

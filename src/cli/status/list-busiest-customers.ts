@@ -1,4 +1,5 @@
 import type { AdminClient } from '../../client/admin-types.js';
+import { refuseOldCluster } from '../../client/old-cluster.js';
 import type { CallOptions } from '../../client/types.js';
 import { busiestOf } from '../../core/busiest-customers.js';
 import { shortId } from '../../core/short-id.js';
@@ -21,17 +22,15 @@ export async function listBusiestCustomers(
   options: CallOptions,
 ): Promise<ExitCode> {
   const { settings, out, colours } = session;
-  const { members } = await admin.listMembers(options);
+  const { members, featureLevel } = await admin.listMembers(options);
+  refuseOldCluster(featureLevel);
   const asked = await askMembers(members, ({ nodeId }) =>
     admin.describeNode({ ...options, nodeId, withBusiest: true }),
   );
-  const missing = asked.filter(
-    ({ member, node }) => member.status !== 'removed' && node?.busiest === undefined,
-  );
+  const missing = asked.filter(({ error }) => error !== undefined);
   for (const { member, error } of missing) {
-    const cause = error?.message ?? 'it or the asked node runs an earlier version; upgrade them';
     await session.notes.prose(
-      printable(`warning: the customers of node ${shortId(member.nodeId)} are missing: ${cause}`),
+      printable(`warning: the customers of node ${shortId(member.nodeId)} are missing: ${error!.message}`),
     );
   }
   const customers = busiestOf(asked.flatMap(({ node }) => node?.busiest?.customers ?? []));

@@ -1,5 +1,4 @@
 import type { Colors } from 'picocolors/types.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { shortId } from '../../core/short-id.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { wrapWords } from '../../lib/text/wrap-words.js';
@@ -35,9 +34,7 @@ export function statusText(
   sections.push(memberTable(status, colours), partitionTable(status, colours));
   const database = databaseOf(status);
   if (database !== undefined) sections.push(`data: PostgreSQL at ${printable(database)}`);
-  sections.push(...erasureText(status));
-  // An older cluster does not know of its backups.
-  if (status.featureLevel >= FEATURE_LEVELS.rowBackups) sections.push(backupText(status));
+  sections.push(...erasureText(status), backupText(status));
   return sections.join('\n\n');
 }
 

@@ -1,6 +1,5 @@
 import type { PartitionView } from '../../client/admin-types.js';
 import { votersOf } from '../../core/cluster/placement.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import type { ClusterStatus } from './cluster-status.js';
@@ -36,7 +35,7 @@ function currentVoters({ replicas }: PartitionView): string[] {
   return replicas.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId);
 }
 
-function remedy({ members, partitions, featureLevel }: ClusterStatus): string {
+function remedy({ members, partitions }: ClusterStatus): string {
   const active = members.map(({ member }) => member).filter(({ status }) => status === 'active');
   const zones = [...groupBy(active, ({ nodeId, zone }) => zone || nodeId).values()];
   if (zones.length < 3) return 'Run nodes in at least three zones';
@@ -44,7 +43,5 @@ function remedy({ members, partitions, featureLevel }: ClusterStatus): string {
   const minority = Math.floor(voterCount / 2);
   const room = zones.reduce((sum, nodes) => sum + Math.min(nodes.length, minority), 0);
   if (room < voterCount) return 'Add nodes to the other zones';
-  if (featureLevel < FEATURE_LEVELS.zonesBeforeBalance)
-    return 'Run `ringfold upgrade` to spread the replicas';
   return 'Replicas were moved there by hand: move them to other zones';
 }

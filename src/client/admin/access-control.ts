@@ -11,7 +11,7 @@ import {
   SWITCHED_RIGHTS,
   type SwitchedRight,
 } from '../../core/access/account.js';
-import { findEntry, normalEntry } from '../../core/access/sign-in-lists.js';
+import { normalEntry } from '../../core/access/sign-in-lists.js';
 import { TOKEN_PREFIX } from '../../core/access/token-text.js';
 import type { AccessControl } from '../access-types.js';
 import { CALL_OPTIONS } from '../calls/check-request.js';
@@ -65,11 +65,6 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         token,
       );
       const account = named(accounts, name);
-      // A node of an earlier release ignores `people`, so check that the account lists them.
-      if (checkedPeople(options.people).some((entry) => findEntry(account.people, entry) === undefined))
-        throw invalid(
-          `account '${name}' has the rights, but does not list the people; upgrade all nodes, and grant again`,
-        );
       return {
         account,
         token: account.tokens.some(({ hash }) => hash === hashOf(token)) ? token : undefined,
@@ -94,8 +89,7 @@ export function accessControl({ list, change }: AccessCalls): AccessControl {
         return {
           kind: 'revoke',
           name,
-          // When only people are revoked, send empty rights. Without `rights`, a node of an earlier release would
-          // delete the account.
+          // When only people are revoked, send empty rights. A request without `rights` means the whole account.
           rights:
             rights === undefined && options.people === undefined
               ? undefined

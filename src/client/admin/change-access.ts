@@ -1,10 +1,8 @@
 import type { AccessChange } from '../../core/access/access-admin.js';
 import { type Account, ALL, LISTED_RIGHTS, SWITCHED_RIGHTS } from '../../core/access/account.js';
-import { hasNarrowRights, includesName, widerAppendRight } from '../../core/access/fine-grained-rights.js';
+import { includesName, widerAppendRight } from '../../core/access/fine-grained-rights.js';
 import { findEntry } from '../../core/access/sign-in-lists.js';
-import type { ClusterView } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 
 type Accounts = readonly Account[];
 type Revocation = Extract<AccessChange, { kind: 'revoke' }>;
@@ -14,7 +12,6 @@ export interface ChangeCalls {
   send(): Promise<Accounts>;
   /** @param token replaces the caller's own */
   list(token?: string): Promise<Accounts>;
-  members(): Promise<Pick<ClusterView, 'members' | 'featureLevel'>>;
 }
 
 /**
@@ -27,7 +24,6 @@ export async function changeAccess(
   token: string | undefined,
   calls: ChangeCalls,
 ): Promise<Accounts> {
-  if ('rights' in change && change.rights && hasNarrowRights(change.rights)) await checkNodes(calls);
   if (change.kind === 'revoke') return await revoke(change, calls);
   try {
     return await calls.send();
@@ -40,20 +36,6 @@ export async function changeAccess(
       return accounts;
     throw thrown;
   }
-}
-
-/**
- * Throws if a node is too old for the requested rights. Such a node would ignore rights that it does not know, and
- * report success.
- */
-async function checkNodes(calls: ChangeCalls): Promise<void> {
-  const { members, featureLevel } = await calls.members();
-  const needed = FEATURE_LEVELS.narrowRights;
-  if (featureLevel >= needed || members.every(({ featureLevelMax }) => featureLevelMax >= needed)) return;
-  throw new RingfoldError(
-    'INVALID_ARGUMENT',
-    'a node of this cluster is too old for these rights: update all nodes, then run `ringfold upgrade`',
-  );
 }
 
 async function revoke(change: Revocation, { send, list }: ChangeCalls): Promise<Accounts> {

@@ -33,6 +33,7 @@ import type {
 } from '../admin-types.js';
 import { CALL_OPTIONS, checkRequest } from '../calls/check-request.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
+import { refuseOldCluster } from '../old-cluster.js';
 import { traced, tracedStream } from '../tracing/call-trace.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { CalledMethod, Connection } from '../transport/connection.js';
@@ -46,6 +47,11 @@ import { changeAccess } from './change-access.js';
 import { writeKeyControl } from './write-key-control.js';
 
 const NOTHING = {};
+/** An old cluster would carry out a part of these calls. The others stay open, so that an operator can upgrade it. */
+const CHECKED_CALLS: ReadonlySet<unknown> = new Set([
+  CONTROL_CALLS.changeAccess,
+  CONTROL_CALLS.createWriteKey,
+]);
 const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId', 'withBusiest'];
 const UPGRADE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'checkOnly'];
 const SPLIT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'atHash'];
@@ -262,7 +268,15 @@ export class GrpcAdminClient implements AdminClient {
     const { request: encoded, bounds } = checkRequest(options, known, deadlineMs, () =>
       method.requestSerialize(request()),
     );
-    return { bounds, attempt: () => connection.unary(method, encoded, bounds) };
+    const attempt = async () => {
+      if (CHECKED_CALLS.has(method)) {
+        const { listMembers } = CONTROL_CALLS;
+        const list = await connection.unary(listMembers, listMembers.requestSerialize(NOTHING), bounds);
+        refuseOldCluster(list.featureLevel);
+      }
+      return await connection.unary(method, encoded, bounds);
+    };
+    return { bounds, attempt };
   }
 
   private changeAccounts(
@@ -272,15 +286,10 @@ export class GrpcAdminClient implements AdminClient {
     newToken?: string,
   ): Promise<readonly Account[]> {
     const { bounds, attempt } = this.prepare(CONTROL_CALLS.changeAccess, options, change, known);
-    const { listMembers } = CONTROL_CALLS;
     return traced(CONTROL_CALLS.changeAccess, bounds, () =>
       changeAccess(change(), newToken, {
         send: () => withRetries(this.connection, bounds, attempt),
         list: (token) => this.listAccounts(bounds, token),
-        members: () =>
-          withRetries(this.connection, bounds, () =>
-            this.connection.unary(listMembers, listMembers.requestSerialize(NOTHING), bounds),
-          ),
       }),
     );
   }

@@ -34,8 +34,6 @@ export function writeKeyControl(call: Call): WriteKeyControl {
         checkOneOf(isHistory, [true, false], 'isHistory');
         if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
           throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
-        // A webhook's `key` stays empty. An older node, which ignores `webhook`, then refuses the request instead of
-        // creating a key for tracking.
         if (webhook === undefined) key = newWriteKey(isBrowser, randomBytes);
         else checkWebhook(webhook);
         return {
@@ -48,15 +46,8 @@ export function writeKeyControl(call: Call): WriteKeyControl {
           isHistory,
         };
       };
-      try {
-        const created = await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS);
-        if (options.dropsCrawlers && !created.dropsCrawlers) throw ignoredSetting(name, 'drop crawlers');
-        if (options.isHistory && !created.isHistory) throw ignoredSetting(name, 'mark history');
-        return { ...created, key };
-      } catch (thrown) {
-        if (key !== '' || !String(Object(thrown).message).startsWith('the key must be')) throw thrown;
-        throw invalid('this node is too old for webhooks: update all nodes, and run `ringfold upgrade`');
-      }
+      const created = await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS);
+      return { ...created, key };
     },
     list: async (options = {}) => call(CONTROL_CALLS.listWriteKeys, options, () => ({})),
     revoke: async (name, options = {}) =>
@@ -82,13 +73,6 @@ export function writeKeyControl(call: Call): WriteKeyControl {
       });
     },
   };
-}
-
-/** An older node ignores a setting that it does not know, and creates the key without it. */
-function ignoredSetting(name: string, action: string): Error {
-  return invalid(
-    `this node is too old to ${action}, and has created '${name}' without that setting: revoke the key, update all nodes, and run \`ringfold upgrade\``,
-  );
 }
 
 function checkWebhook(webhook: unknown): void {

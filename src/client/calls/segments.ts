@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-service.js';
 import type * as api from '../../api/segment-calls.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type * as domain from '../../core/shop/segments.js';
 import { checkedId, checkText, invalid } from '../check-arguments.js';
 import type {
@@ -18,7 +17,6 @@ import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions } from '../types.js';
 import { CALL_OPTIONS, checkRequest } from './check-request.js';
-import { askFeatureLevel } from './cluster-facts.js';
 import { type UnaryCall, unaryCall } from './unary-call.js';
 
 /** A member is checked when its page is fetched, so pages are small. */
@@ -30,7 +28,6 @@ export class SegmentClient implements SegmentControl {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
   readonly #call: UnaryCall;
-  #hasMemberLookups = false;
 
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
@@ -83,12 +80,6 @@ export class SegmentClient implements SegmentControl {
         pageToken: '',
       }),
     );
-    this.#hasMemberLookups ||=
-      (await askFeatureLevel(this.nodes, checked.bounds)) >= FEATURE_LEVELS.memberLookups;
-    if (!this.#hasMemberLookups)
-      throw invalid(
-        'this cluster cannot look up one member of a segment yet: run `ringfold upgrade` once all its nodes have the new software',
-      );
     const { members } = await callShared(this.nodes, 'listSegmentMembers', checked, customerId);
     return members.map(publicMember)[0];
   }

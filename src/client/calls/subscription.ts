@@ -113,7 +113,6 @@ export class GrpcSubscription implements Subscription<Item> {
       try {
         const { address } = this.connection;
         for await (const step of unlessSilent(this.responses, address, () => this.silenceMsMax)) {
-          this.checkRemovals(step, address);
           this.hasBegun = true;
           this.breaks.progressed();
           yield step;
@@ -143,15 +142,6 @@ export class GrpcSubscription implements Subscription<Item> {
       yield item as Item;
       if (this.closing.signal.aborted) return;
     }
-  }
-
-  /**
-   * A node of an earlier version ignores `removals`. Retry, because another node, or this one later, may support it.
-   */
-  private checkRemovals({ tellsRemovals }: SubscriptionStep, address: string): void {
-    if (!this.request.removals || tellsRemovals) return;
-    const message = `the node at ${address} runs an earlier version, which does not tell of removals; upgrade it, or subscribe without them`;
-    throw new RingfoldError('UNAVAILABLE', message, { details: { address } });
   }
 
   /** Silence before the start suggests a wrong address. After the start, the subscription waits for ever. */

@@ -67,7 +67,7 @@ export class ConsumerControl implements Consumers {
       limit: 1,
       withInventory: true,
     }));
-    return view && answer({ isBehind: view.behindMs > 0, kept: view.inventory });
+    return view && answer({ isBehind: view.behindMs > 0, kept: view.inventory! });
   }
 
   async forget(name: string, options: CallOptions = {}): Promise<void> {

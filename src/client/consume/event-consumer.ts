@@ -14,12 +14,10 @@ import {
   UNTIL_RETRIED_MS,
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { isThenable } from '../../lib/async/is-thenable.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import { printable } from '../../lib/text/printable.js';
-import { askFeatureLevel } from '../calls/cluster-facts.js';
 import { parsedJson } from '../calls/json-bytes.js';
 import {
   checkArray,
@@ -34,7 +32,6 @@ import {
 } from '../check-arguments.js';
 import type { Attempt, ConsumeOptions, Consumer, EventHandler } from '../consume-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { isTransient } from '../transport/retry.js';
 import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { eventOrTimerOf, parkedWriteError, refusalOf } from './handler-arguments.js';
@@ -126,10 +123,6 @@ export class EventConsumer implements Consumer {
   private async run(): Promise<void> {
     const { signal } = this.closing;
     const takers = new Set<Promise<void>>();
-    if (this.consumer.skipsImported)
-      await this.checkLevel(FEATURE_LEVELS.importedEvents, 'leave out imported events').catch(this.fail);
-    if (this.consumer.refusalMode === 'handle')
-      await this.checkLevel(FEATURE_LEVELS.refusedWrites, 'call onRefused').catch(this.fail);
     while (!signal.aborted) {
       try {
         for (const nodeId of this.nodes.followNodes()) {
@@ -158,28 +151,6 @@ export class EventConsumer implements Consumer {
     if (this.pool.isBusy) await this.stayUntilIdle(sources);
     await Promise.all(sources.map((source) => source.leave()));
     if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
-  }
-
-  /**
-   * Checks that the cluster knows an option, which an older node would ignore.
-   * @throws INVALID_ARGUMENT
-   */
-  private async checkLevel(level: number, what: string): Promise<void> {
-    const { signal } = this.closing;
-    while (!signal.aborted) {
-      try {
-        const bounds = { deadlineAtMs: performance.now() + SILENCE_WARNED_MS, signal };
-        if ((await askFeatureLevel(this.nodes, bounds)) >= level) return;
-        throw invalid(
-          `this cluster cannot ${what} yet: run \`ringfold upgrade\` once all its nodes have the new software`,
-        );
-      } catch (thrown) {
-        const error = RingfoldError.from(thrown);
-        if (signal.aborted) return;
-        if (!isTransient(error) && error.code !== 'DEADLINE_EXCEEDED') throw error;
-        this.warnOfSilence();
-      }
-    }
   }
 
   /** Keeps calling the nodes while the last handlers run, or they would give those events to other processes. */

@@ -1,5 +1,4 @@
 import type { ErrorCode } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { customer } from '../../core/shop/customer.js';
 import { isThenable } from '../../lib/async/is-thenable.js';
@@ -88,7 +87,6 @@ export class ResultRouter {
 
   /** Without a clear answer, the default stands, and the node is asked again next time. */
   async #customerTakes(customerId: string, type: string): Promise<boolean> {
-    if ((await this.#client.featureLevel()) < FEATURE_LEVELS.appendChecks) return true;
     const [check] = await this.#client.checkAppends([{ customerId, events: { type, data: {} } }]);
     const code = check?.status === 'refused' ? check.error.code : undefined;
     const takes = code === undefined || code === 'INVALID_EVENT';

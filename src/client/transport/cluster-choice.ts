@@ -2,13 +2,16 @@
  * Keeps a client with one cluster. Every call names the cluster in a header, and nodes of other clusters refuse it
  * unread. So nothing reaches a wrong cluster, however late the client notices that an address has changed hands.
  *
- * With several addresses, the first calls wait for a survey of all of them. With one, they go out at once, and the
- * routes reveal the cluster. A refusal causes a new survey, by which the client follows a restored cluster.
+ * With several addresses, the first calls wait for a survey of all of them. With one, they wait for the routes.
+ * Either shows the cluster and its feature level, so no call reaches a cluster that is too old. A refusal causes a new
+ * survey, by which the client follows a restored cluster.
  */
-import { CallCredentials, Metadata } from '@grpc/grpc-js';
+import { CallCredentials, Metadata, status } from '@grpc/grpc-js';
 import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { RouteUpdate } from '../../core/routes.js';
 import { formatHostPort, parseHostPort } from '../../lib/network/host-port.js';
+import { oldClusterError } from '../old-cluster.js';
 import { type Survey, surveyClusters } from './cluster-survey.js';
 import { type ClusterGuard, Connection } from './connection.js';
 import type { RouteTable } from './route-table.js';
@@ -46,8 +49,14 @@ export class ClusterChoice implements ClusterGuard {
   #asked: Connection[] = [];
   #isDoubtful = false;
   #isClosed = false;
+  #endWait = () => {};
+  /** Resolves when the only address has answered the first request for its routes. Undefined afterwards. */
+  #firstRoutes: Promise<void> | undefined = new Promise((resolve) => {
+    this.#endWait = resolve;
+  });
   /** The headers of every call. */
   readonly headers: Metadata;
+  tooOld: RingfoldError | undefined;
 
   constructor(target: Nodes, table: RouteTable, onChoice: (choice: Choice) => void) {
     this.#target = target;
@@ -61,19 +70,36 @@ export class ClusterChoice implements ClusterGuard {
     return this.#clusterId !== undefined;
   }
 
-  /** Takes the cluster from a route update, unless one is chosen. */
-  learn(clusterId: string): void {
+  /**
+   * Takes the cluster from a complete route update, unless one is chosen.
+   * @throws INVALID_CONFIGURATION for an old cluster, so that the routes are asked for again until it is upgraded
+   */
+  learn({ clusterId, featureLevel = 0 }: RouteUpdate): void {
+    this.tooOld = oldClusterError(featureLevel);
+    this.stopWaiting();
+    if (this.tooOld !== undefined) throw this.tooOld;
     if (!this.#clusterId) this.#choose(clusterId);
   }
 
-  hold(): CallCredentials | undefined {
-    if (this.isMade || this.#seeds.size === 1) return undefined;
-    const surveyed = this.#survey();
+  /** Lets the first calls go, also if the node has refused its routes. The calls then get answers of their own. */
+  stopWaiting(): void {
+    this.#endWait();
+    this.#firstRoutes = undefined;
+  }
+
+  hold(isForRoutes: boolean): CallCredentials | undefined {
+    const isAlone = this.#seeds.size === 1;
+    if (this.isMade || (isAlone && isForRoutes)) return undefined;
+    const known = isAlone ? this.#firstRoutes : this.#survey();
+    if (known === undefined) return undefined;
     // gRPC sends nothing of a call before its credentials are ready, and still applies its deadline and cancellation.
     return CallCredentials.createFromMetadataGenerator((_, proceed) => {
-      void surveyed.then(() => {
+      void known.then(() => {
+        // The retry of the call then fails with the reason.
+        if (this.tooOld !== undefined && !isForRoutes)
+          return proceed(Object.assign(new Error(this.tooOld.message), { code: status.UNAVAILABLE }));
         const named = new Metadata();
-        if (this.#clusterId !== '') named.set(CLUSTER_HEADER, this.#clusterId ?? NO_CLUSTER);
+        if (!isAlone && this.#clusterId !== '') named.set(CLUSTER_HEADER, this.#clusterId ?? NO_CLUSTER);
         proceed(null, named);
       });
     });
@@ -143,6 +169,7 @@ export class ClusterChoice implements ClusterGuard {
     const isOwn = (address: string) => [outcome, ''].includes(answers.get(address)!.clusterId);
     const own = [...answers.keys()].filter(isOwn);
     const foreign = [...answers.keys()].filter((address) => !isOwn(address));
+    this.tooOld = oldClusterError(Math.max(...own.map((address) => answers.get(address)!.featureLevel ?? 0)));
     this.#isDoubtful = 2 * own.length <= this.#seeds.size;
     this.#onChoice({ own, foreign, isChange });
   }

@@ -90,7 +90,10 @@ export class ClusterConnections implements Pauses {
       next: (failed) => this.likely(failed),
       pauses: this.underWay,
       onUpdate: (update, connection) => this.applyRoutes(update, connection),
-      onFailure: (connection, error) => this.recordFailure(connection, error),
+      onFailure: (connection, error) => {
+        if (error.details.neverSent !== true) choice.stopWaiting();
+        this.recordFailure(connection, error);
+      },
       onSilence: (connection, error) => this.leaveSilent(connection, error),
     });
   }
@@ -128,7 +131,7 @@ export class ClusterConnections implements Pauses {
 
   /**
    * Returns the ids of the cluster's nodes, also for a client that asks only its seeds. Empty while they are not known.
-   * @throws UNAUTHENTICATED
+   * @throws UNAUTHENTICATED, or INVALID_CONFIGURATION if the cluster is too old
    */
   followNodes(): readonly string[] {
     this.needsRoutes = true;
@@ -191,7 +194,7 @@ export class ClusterConnections implements Pauses {
   }
 
   private applyRoutes(update: RouteUpdate, connection: Connection): void {
-    if (update.isComplete) this.choice.learn(update.clusterId);
+    if (update.isComplete) this.choice.learn(update);
     if (!this.needsRoutes) {
       if (this.choice.isMade) this.watch.stop();
       return;
@@ -234,6 +237,7 @@ export class ClusterConnections implements Pauses {
 
   /** Moves a silent node's calls to other nodes. If it is the only node, it may still come back in time. */
   private leaveSilent(connection: Connection, error: RingfoldError): void {
+    this.choice.stopWaiting();
     this.recordFailure(connection, error);
     if (this.othersInTurn().length > 0 && this.pool.has(connection)) this.pool.remove(connection, 'hangs');
   }

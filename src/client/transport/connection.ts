@@ -12,7 +12,7 @@ import {
   type StatusObject,
   status,
 } from '@grpc/grpc-js';
-import { CLUSTER_HEADER, OTHER_CLUSTER } from '../../api/customer-store-service.js';
+import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../../api/customer-store-service.js';
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
 import { type CallOrigin, RingfoldError, withOrigin } from '../../core/errors.js';
@@ -56,8 +56,10 @@ export interface StateCache {
 
 /** Keeps calls away from other clusters than the client's. */
 export interface ClusterGuard {
+  /** Set while the cluster is too old. No call is sent then, except for the routes, which show when that ends. */
+  readonly tooOld: RingfoldError | undefined;
   /** Returns credentials that hold a call back until the cluster is chosen. Undefined if it need not wait. */
-  hold(): CallCredentials | undefined;
+  hold(isForRoutes: boolean): CallCredentials | undefined;
   /** Records that a node of another cluster has refused a call. Returns the error for the caller. */
   recordRefusal(address: string, refusal: RingfoldError): RingfoldError;
 }
@@ -218,9 +220,9 @@ export class Connection implements Pauses {
     bounds: CallBounds,
     reply: Reply<ExchangeResults[Kind]>,
   ): void {
-    const { closedBy } = this.underWay;
-    if (closedBy !== undefined) {
-      reply.reject(withOrigin(closedBy, { call: callName(request.kind), node: this.address }));
+    const end = this.underWay.closedBy ?? this.guard?.tooOld;
+    if (end !== undefined) {
+      reply.reject(withOrigin(end, { call: callName(request.kind), node: this.address }));
       return;
     }
     this.exchanges ??= this.newExchanges();
@@ -239,7 +241,7 @@ export class Connection implements Pauses {
   ): ResponseStream<Response> {
     const origin = this.#newRequest(method, bounds);
     const headers = withRequestId(this.headers(), origin.requestId);
-    const options = { ...grpcDeadline(bounds), ...this.holdOptions() };
+    const options = { ...grpcDeadline(bounds), ...this.holdOptions(method) };
     const { path, responseDeserialize } = method;
     const client = this.clientForCall();
     const call = withoutSpans(() =>
@@ -260,10 +262,11 @@ export class Connection implements Pauses {
     });
   }
 
-  /** Names a request outside the multiplexed stream. @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED */
+  /** Names a request outside the multiplexed stream. @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED, and `tooOld` */
   #newRequest(method: CalledMethod<unknown>, bounds: CallBounds): Required<CallOrigin> {
     const unsent = { call: callName(method), node: this.address };
-    const end = this.underWay.closedBy ?? endOf(bounds);
+    const tooOld = method === CUSTOMER_STORE_SERVICE.watchRoutes ? undefined : this.guard?.tooOld;
+    const end = this.underWay.closedBy ?? tooOld ?? endOf(bounds);
     if (end !== undefined) throw withOrigin(end, unsent);
     return { ...unsent, requestId: randomUUID() };
   }
@@ -349,8 +352,8 @@ export class Connection implements Pauses {
     });
   }
 
-  private holdOptions(): CallOptions {
-    const credentials = this.guard?.hold();
+  private holdOptions(method?: CalledMethod<unknown>): CallOptions {
+    const credentials = this.guard?.hold(method === CUSTOMER_STORE_SERVICE.watchRoutes);
     return credentials === undefined ? {} : { credentials };
   }
 

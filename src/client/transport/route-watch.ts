@@ -11,6 +11,7 @@ export interface RouteWatchOptions {
   /** Returns the node to ask. After a failure it is another one, if there is one. */
   next: (failed: Connection | undefined) => Connection;
   pauses: Pauses;
+  /** If it throws, the call counts as failed. */
   onUpdate: (update: RouteUpdate, connection: Connection) => void;
   onFailure: (connection: Connection, error: RingfoldError) => void;
   /** Called in place of `onFailure` if the node accepts calls but sends nothing. */
@@ -29,7 +30,7 @@ export class RouteWatch {
   private connection: Connection | undefined;
   /** Whether a `WatchRoutes` call is open. */
   isWatching = false;
-  /** The last node that was asked did not accept the client's credentials. */
+  /** The last node that was asked did not accept the client's credentials, or its cluster is too old. */
   refusal: RingfoldError | undefined;
 
   constructor(options: RouteWatchOptions) {
@@ -71,14 +72,15 @@ export class RouteWatch {
         this.isWatching = true;
         const updates = connection.serverStream(watchRoutes, request, bounds);
         for await (const update of unlessSilent(updates, connection.address, () => SILENCE_MS_MAX)) {
-          failures = 0;
           pauses.throwIfEnded(bounds);
           onUpdate(update, connection);
+          failures = 0;
         }
       } catch (thrown) {
         pauses.throwIfEnded(bounds);
         const error = RingfoldError.from(thrown);
-        this.refusal = error.code === 'UNAUTHENTICATED' ? error : undefined;
+        this.refusal =
+          error.code === 'UNAUTHENTICATED' || error.details.neededFeatureLevel ? error : undefined;
         if (error instanceof SilentNode) onSilence(connection, error);
         else onFailure(connection, error);
       } finally {

@@ -158,7 +158,7 @@ export class FileImport {
     return {
       totals: this.totals,
       reconciliation,
-      warnings: [...warnings, ...audience.warnings, ...(dryRun?.warnings ?? [])],
+      warnings: [...warnings, ...(dryRun?.warnings ?? [])],
       badLines: this.#badLines,
       consumers: audience.consumers,
       preview: this.#preview,

@@ -1,9 +1,7 @@
 import type { ImportedProfileReport, ReportResult } from '../../client/report-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../terminal/session.js';
-import { probeAppends } from './probe-appends.js';
 
 /** The default deadline of an import's calls. The client retries until then, so a node has time to restart. */
 export const BATCH_DEADLINE_MS = 120_000;
@@ -20,24 +18,17 @@ export type ImportStore = Pick<
   | 'restore'
   | 'person'
   | 'readableModel'
-  | 'featureLevel'
 > & { report(report: ImportedProfileReport, options?: CallOptions): Promise<ReportResult> };
 
 /** The part of a session that an import uses. It cannot print. */
 export type Connection = Pick<Session, 'withClient' | 'callOptions' | 'stopped'>;
 
 /**
- * Returns a cluster as an import uses it. `checkAppends` works at every feature level and ignores an item's other fields.
+ * Returns a cluster as an import uses it. `checkAppends` ignores an item's other fields.
  * It throws a retryable error instead of returning it, because such an error says nothing about the item.
  */
 export function importStoreOf(client: Client): ImportStore {
-  let level: Promise<number> | undefined;
-  const featureLevel = (options?: CallOptions) => {
-    level ??= client.featureLevel(options);
-    return level;
-  };
   return {
-    featureLevel,
     appendMany: (...given) => client.appendMany(...given),
     getMany: (...given) => client.getMany(...given),
     read: (...given) => client.read(...given),
@@ -55,10 +46,7 @@ export function importStoreOf(client: Client): ImportStore {
         appendId,
         events,
       }));
-      const hasCall = (await featureLevel(options)) >= FEATURE_LEVELS.appendChecks;
-      const checks = await (hasCall
-        ? client.checkAppends(items, options)
-        : probeAppends(client, items, options));
+      const checks = await client.checkAppends(items, options);
       for (const check of checks) if (check.status === 'refused' && check.error.retryable) throw check.error;
       return checks;
     },

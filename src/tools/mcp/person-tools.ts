@@ -53,7 +53,7 @@ export const person = tool({
     const lookUp = (further = {}) => client.person(customerId, { ...options, aggregate, ...further });
     const include = { segments: true, orders: LATEST_ORDERS };
     let lacks: string | undefined;
-    // Ask again without segments and orders, because a mask, a limit or an older node may refuse only those.
+    // Ask again without segments and orders, because a mask or a limit may refuse only those.
     const withoutParts = (thrown: unknown) => {
       const { code, retryable } = RingfoldError.from(thrown);
       if (retryable) throw thrown;

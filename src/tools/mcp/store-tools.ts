@@ -10,19 +10,14 @@ export const model = tool({
   input: z.strictObject({ aggregate: z.string().optional() }),
   async run(client, { aggregate }, options) {
     const { names, aggregates, masked } = await client.readableModel({ ...options, withNames: true });
-    if (names === undefined)
-      throw new RingfoldError(
-        'INVALID_CONFIGURATION',
-        'the node is too old to describe its model; update it',
-      );
     const readable = aggregates.map(({ type }) => type);
     if (aggregate === undefined)
       return {
         masked,
         aggregates: readable,
-        indexes: names.indexes.filter((index) => readable.includes(index.aggregate)),
+        indexes: names!.indexes.filter((index) => readable.includes(index.aggregate)),
       };
-    const found = names.aggregates.find(({ name }) => name === aggregate);
+    const found = names!.aggregates.find(({ name }) => name === aggregate);
     if (found === undefined)
       throw new RingfoldError(
         'INVALID_ARGUMENT',

@@ -17,7 +17,7 @@ export type Deployment = 'one-step' | 'two-steps' | 'second-step' | 'incompatibl
 /** The result of comparing the new model with the one that the node runs. */
 export interface ModelComparison {
   readonly next: ModelOutline;
-  /** Undefined if the node does not describe its model. */
+  /** Undefined if the account may not read the node's model. */
   readonly running?: RunningModel;
   readonly changes: readonly ModelChange[];
   readonly deployment: Deployment;
@@ -26,30 +26,24 @@ export interface ModelComparison {
 
 const NEEDS_OUTLINE =
   'masks, indexes, projections, versions, the fields that segments use, and whether two steps are needed';
-const OLDER_NODE =
-  'the node runs an older version of Ringfold, which does not describe its model. Upgrade it first';
 
 export async function compareWithNode(
   client: Client,
   callOptions: CallOptions,
   model: Model,
 ): Promise<ModelComparison> {
-  const unchecked = [{ what: NEEDS_OUTLINE, reason: OLDER_NODE }];
   try {
     const { outline } = await client.readableModel({ ...callOptions, withOutline: true });
-    if (outline !== undefined) return compareModels(outline, model);
+    return compareModels(outline!, model);
   } catch (thrown) {
     const { code, message: reason } = RingfoldError.from(thrown);
-    if (code === 'PERMISSION_DENIED') {
-      unchecked[0] = { what: NEEDS_OUTLINE, reason };
-      unchecked.push({ what: 'segments and fields of states that are hidden from the account', reason });
-    } else if (!isUnknownCall(thrown)) throw thrown;
+    if (code !== 'PERMISSION_DENIED') throw thrown;
+    const unchecked = [
+      { what: NEEDS_OUTLINE, reason },
+      { what: 'segments and fields of states that are hidden from the account', reason },
+    ];
+    return { next: outlineWithSchemas(model, builtInModel), changes: [], deployment: 'unknown', unchecked };
   }
-  return { next: outlineWithSchemas(model, builtInModel), changes: [], deployment: 'unknown', unchecked };
-}
-
-export function isUnknownCall(thrown: unknown): boolean {
-  return RingfoldError.from(thrown).code === 'INVALID_CONFIGURATION';
 }
 
 /**

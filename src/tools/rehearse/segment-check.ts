@@ -1,7 +1,7 @@
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { foldingFingerprint, type ModelOutline } from '../../core/model/model-outline.js';
-import { isUnknownCall, type ModelComparison, type Unchecked } from './model-comparison.js';
+import type { ModelComparison, Unchecked } from './model-comparison.js';
 
 export interface FailingSegment {
   readonly segment: string;
@@ -24,8 +24,7 @@ export async function checkSegments(
   const segments = await client.segments.list(callOptions).catch((thrown: unknown) => {
     const { code, message } = RingfoldError.from(thrown);
     if (code === 'CANCELLED') throw thrown;
-    // Report nothing if the node does not know the call, because such an old release has no segments.
-    if (!isUnknownCall(thrown)) unchecked.push({ what: 'segments', reason: message });
+    unchecked.push({ what: 'segments', reason: message });
     return [];
   });
   const rebuilds = running !== undefined && foldingFingerprint(running.current) !== foldingFingerprint(next);

@@ -6,11 +6,12 @@ import { startNode } from '../../../src/embedded.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { startGuardedNode } from '../../support/guarded-node.js';
 import { NOTES_VIEWS, notes, SECRET } from '../../support/notes-model.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { beforeUpgrade, filesWith } from '../../support/unpacked-backups.js';
+import { filesWith } from '../../support/unpacked-backups.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const NOTES = { aggregate: 'notes' };
@@ -29,16 +30,14 @@ async function aCluster(partitions = 2) {
     await client.close();
     await node.stop();
   });
-  const command =
-    (wrap = (admin: ReturnType<typeof connectAdmin>) => admin) =>
-    async (...words: string[]) => {
-      const result = await runAt(node, words, { adminAt: () => wrap(connectAdmin(node.controlAddress)) });
-      expect(result.exitCode, result.stderr).toBe(EXIT.ok);
-      return result.stdout;
-    };
+  const must = async (...words: string[]) => {
+    const result = await runAt(node, words, { adminAt: () => connectAdmin(node.controlAddress) });
+    expect(result.exitCode, result.stderr).toBe(EXIT.ok);
+    return result.stdout;
+  };
   const texts = async () =>
     (await collect(client.read('ana', NOTES))).map(({ data }) => (data as { text: string }).text);
-  return { node, client, texts, must: command(), mustBeforeUpgrade: command(beforeUpgrade) };
+  return { node, client, texts, must };
 }
 
 async function restoredFrom(backup: string, ...words: string[]) {
@@ -138,9 +137,9 @@ describe('ringfold redact', () => {
 
 describe('backups from before a redaction', () => {
   it('are restored without the value, and a scrub takes it out of them', async () => {
-    const { client, must, mustBeforeUpgrade } = await aCluster();
+    const { node, client, must } = await aCluster();
     await client.append('ana', [noted(`${SECRET} 0`), noted('b')], NOTES);
-    await mustBeforeUpgrade('backup', at('0-old-format'));
+    await backUpInFormat1(connectAdmin(node.controlAddress), at('0-old-format'));
     await must('backup', at('1-full'));
     await client.append('ana', noted(`${SECRET} 2`), NOTES);
     await must('backup', at('2-before'), '--since', at('1-full'));

@@ -7,12 +7,12 @@ import type { Client } from '../../../src/client/types.js';
 import type { RunningNode } from '../../../src/embedded.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { collect } from '../../support/collect.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { canMount, smallDisk } from '../../support/small-disk.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
-import { connectFormat1Admin } from '../format-1-admin.js';
 
 const nodes: RunningNode[] = [];
 const clients: Client[] = [];
@@ -35,8 +35,6 @@ async function aNode(partitions: number): Promise<{ node: RunningNode; client: C
 
 const runOn = (node: RunningNode, words: readonly string[], options: Parameters<typeof runAt>[2] = {}) =>
   runAt(node, words, { adminAt: () => connectAdmin(node.controlAddress), ...options });
-const backUpInFormat1 = (node: RunningNode, directory: string) =>
-  runOn(node, ['backup', directory], { adminAt: () => connectFormat1Admin(node.controlAddress) });
 const at = (name: string) => join(directory, name);
 const exported = async (node: RunningNode) => (await runOn(node, ['export'])).stdout;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -179,7 +177,7 @@ describe('a backup', () => {
     const { node, client } = await aNode(2);
     for (let number = 0; number < 20; number++) await client.append(`c${number}`, tagged('a'));
     const appended = new Date().toISOString();
-    await backUpInFormat1(node, at('one'));
+    await backUpInFormat1(connectAdmin(node.controlAddress), at('one'));
     const used = await runOn(node, ['restore', at('one')]);
     expect(used).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
     expect(used.stderr).toContain('the cluster has data already');
@@ -354,7 +352,7 @@ describe('what was removed since a backup', () => {
     const { node, client } = await aNode(1);
     await client.append('ana', tagged('a'));
     await client.append('ben', tagged('a'));
-    await backUpInFormat1(node, at('one'));
+    await backUpInFormat1(connectAdmin(node.controlAddress), at('one'));
     await client.remove('ana');
     const removals = at('removals.jsonl');
     const { stdout } = await runOn(node, ['removals']);

@@ -2,27 +2,23 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import type { AdminClient } from '../../../src/client/admin-types.js';
 import type { Client } from '../../../src/client/types.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
-import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
 import { mergedHistories } from '../../../src/tools/backup/merge/merged-histories.js';
-import { openBackup, openChain, sinceOf } from '../../../src/tools/backup/repository/repository.js';
+import { openChain } from '../../../src/tools/backup/repository/repository.js';
 import { restoreCustomer } from '../../../src/tools/backup/restore/restore-customer.js';
-import { DirectoryTarget } from '../../../src/tools/backup/take/backup-target.js';
-import { takeBackup } from '../../../src/tools/backup/take/take-backup.js';
 import { verifyBackup } from '../../../src/tools/backup/verify/verify-backup.js';
 import { linesOf } from '../../../src/tools/histories/history-lines.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import * as jobs from '../../support/job-rounds.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { backupAdminOf } from '../../support/node-backups.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite, stateOf } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { waitUntil } from '../../support/wait-until.js';
 
 const nodes: RingfoldNode[] = [];
 afterEach(async () => {
@@ -103,34 +99,12 @@ async function contentsOf(node: RingfoldNode): Promise<string[]> {
 }
 
 /** @param base the one that it continues */
-async function backUp(
-  node: RingfoldNode,
-  directory: string,
-  base: string | undefined,
-  onPiece: () => unknown = () => undefined,
-): Promise<string> {
-  const admin = {
-    // A cluster that has not been upgraded gives format 1.
-    listMembers: async () => ({ ...(await node.admin.describeCluster()), featureLevel: 6 }),
-    listPartitions: () => node.admin.describeCluster(),
-    async *snapshot(request) {
-      for await (const piece of node.admin.snapshot(request, anyCall)) {
-        yield piece;
-        await onPiece();
-      }
-    },
-  } as Partial<AdminClient> as AdminClient;
-  const since = base === undefined ? undefined : await openBackup(base);
-  const target = await DirectoryTarget.create(directory);
-  await takeBackup({
-    admin,
-    target,
-    rate: new ByteRate(Number.POSITIVE_INFINITY),
-    callOptions: {},
-    onProgress() {},
-    onNote: async () => undefined,
-    since: since && { base: since, reference: sinceOf(since, directory) },
-  });
+async function backUp(node: RingfoldNode, directory: string, base: string | undefined): Promise<string> {
+  await backUpInFormat1(
+    backupAdminOf(() => node),
+    directory,
+    base,
+  );
   return directory;
 }
 
@@ -141,7 +115,6 @@ const clientOf = ({ store }: RingfoldNode) =>
         yield* customers;
     },
     restore: (histories) => Promise.all(histories.map((history) => store.restore(history, anyCall))),
-    featureLevel: async () => FEATURE_LEVEL,
   }) as Partial<Client> as Client;
 
 async function restore(node: RingfoldNode, directory: string, untilMs?: number): Promise<void> {
@@ -171,29 +144,6 @@ it('a chain of backups restores what an export had at its end', async () => {
     }),
     { numRuns: 30 },
   );
-});
-
-it('a backup takes a partition anew that is split while it is read', async () => {
-  const source = await openTestNode({ settings: { partitions: 1 }, model: builtInModel });
-  nodes.push(source);
-  await source.start({ client: 'localhost:1', control: 'localhost:2' });
-  const metadata = Buffer.from(JSON.stringify({ note: 'x'.repeat(50_000) }));
-  for (let at = 0; at < 8; at++)
-    await source.store.append(anAppend(idOf(at), [{ ...anOrder(`${at}`), metadata }]), anyCall);
-  let pieces = 0;
-  const path = await backUp(source, join(await temporaryDirectory(), 'one'), undefined, async () => {
-    // The first one has no events.
-    if (++pieces !== 3) return;
-    await source.admin.splitPartition({ partition: 0, atHash: undefined });
-    await waitUntil(() => source.record!.splits.length === 0, 'the split is done');
-  });
-  const { parts } = (await openBackup(path)).manifest;
-  expect(parts.map(({ partition }) => partition)).toEqual([0, 1]);
-  expect(parts.reduce((sum, { events }) => sum + events, 0)).toBe(8);
-  const copy = await openTestNode({ settings: { partitions: 1 }, model: builtInModel });
-  nodes.push(copy);
-  await restore(copy, path);
-  expect(await contentsOf(copy)).toEqual(await contentsOf(source));
 });
 
 describe('of streams that retain their latest events', () => {

@@ -3,10 +3,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { type AdminClient, connectAdmin, RingfoldError } from '../../../src/client/index.js';
 import type { RunningNode } from '../../../src/embedded.js';
-import type { RingfoldNode } from '../../../src/service/node.js';
 import { run } from '../../support/command-line.js';
 import { sampleOf } from '../../support/exposition.js';
-import { onNodeOpened, stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -56,9 +54,7 @@ it('a backup that fails is not recorded, and one that cannot be recorded succeed
   expect(await ageSecondsAt(node)).toBeUndefined();
 });
 
-it('a node refuses a record of another cluster, a malformed one, and any before the upgrade', async () => {
-  const opened: RingfoldNode[] = [];
-  onNodeOpened((one) => opened.push(one));
+it('a node refuses a record of another cluster, and a malformed one', async () => {
   await using node = await startRealNode({ partitions: 1 });
   await using admin = connectAdmin(node.controlAddress);
   const { clusterId } = node;
@@ -68,9 +64,6 @@ it('a node refuses a record of another cluster, a malformed one, and any before 
   await refused({ clusterId: 'other', backup }, /not the one that was backed up/);
   await refused({ clusterId, backup: { ...backup, location: 'x'.repeat(4097) } }, /location/);
   await refused({ clusterId, backup: { ...backup, takenAtMs: -1 } }, /time/);
-  const upgrade = stayAtFeatureLevel(6, ...opened);
-  await refused({ clusterId, backup, deadlineMs: 300 }, /ringfold upgrade/);
-  upgrade();
   expect((await admin.listMembers()).lastBackup).toBeUndefined();
   // A time in the future counts as now.
   await admin.recordBackup({ clusterId, backup });

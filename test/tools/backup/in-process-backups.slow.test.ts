@@ -10,12 +10,12 @@ import { openBackup } from '../../../src/tools/backup/repository/repository.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { MAIL } from '../../support/consumed-node.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { HurtStore, keysOf } from '../../support/hurt-store.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';
 import { backupAdminOf, checkedRowsOf, runBackup } from '../../support/node-backups.js';
 import { anyCall, openTestNode, type TestNodeOptions } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { raftOf } from '../../support/raft-node.js';
 import { anAppend, anOrder, aRemove } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -109,7 +109,7 @@ describe('a backup of one node', () => {
     for (const name of await readdir(path)) expect((await stat(join(path, name))).mode & 0o077).toBe(0);
   });
 
-  it.each([6, 7])('fails when another cluster takes the address, at feature level %i', async (level) => {
+  it('fails when another cluster takes the address', async () => {
     const [node, empty] = [await nodeWithOrders(), await openTestNode()];
     onTestFinished(() => empty.close());
     let asked = node;
@@ -118,30 +118,20 @@ describe('a backup of one node', () => {
     };
     const admin = backupAdminOf(() => asked, {
       onItem: (_, partition) => replace(partition),
-      // Before the last part, so that only a check at the very end notices it.
-      onSnapshot: (partition) => replace(partition - 1),
     });
-    const listMembers = async () => ({ ...(await admin.listMembers()), featureLevel: level });
     const directory = await temporaryDirectory();
-    const result = await run(['backup', join(directory, 'one')], {
-      adminAt: () => ({ ...admin, listMembers }),
-    });
+    const result = await run(['backup', join(directory, 'one')], { adminAt: () => admin });
     expect(result).toMatchObject({ exitCode: 2, stdout: '' });
     expect(result.stderr).toContain(empty.record!.clusterId);
     expect(await readdir(directory)).toEqual([]);
   });
 
-  it('is of format 1 before the upgrade, and a full one of format 2 after it', async () => {
+  it('is a full one if its base is of format 1', async () => {
     const node = await nodeWithOrders();
     const [before, after] = [await newPath(), await newPath()];
     const admin = backupAdminOf(() => node);
-    const upgrade = stayAtFeatureLevel(6, node);
-    await expect(begin(node)).rejects.toThrow('ringfold upgrade');
-    const listMembers = async () => ({ ...(await admin.listMembers()), featureLevel: 6 });
-    const old = await run(['backup', before], { adminAt: () => ({ ...admin, listMembers }) });
-    expect(old.stderr).toMatch(/lacks accounts.*ringfold\s+upgrade/s);
+    await backUpInFormat1(admin, before);
     expect((await openBackup(before)).manifest.format).toBe(1);
-    upgrade();
     expect((await runBackup(node, [after, '--since', before])).stderr).toContain('a full one');
     expect((await openBackup(after)).manifest.since).toBeUndefined();
     expect(await ordersIn(after)).toEqual(CUSTOMERS.toSorted());

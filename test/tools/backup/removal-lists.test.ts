@@ -127,8 +127,8 @@ it.each([
 
 it('a list of removals fails at once if another cluster answers meanwhile', async () => {
   const { admin } = await smallRepository();
-  const list = await admin.listPartitions();
-  vi.spyOn(admin, 'listPartitions').mockResolvedValueOnce({ ...list, clusterId: 'earlier' });
+  const list = await admin.listMembers();
+  vi.spyOn(admin, 'listMembers').mockResolvedValueOnce({ ...list, clusterId: 'earlier' });
   await expect(collect(removalLines(admin, { signal: STOPPED }))).rejects.toThrow('another cluster answers');
 });
 

@@ -11,9 +11,10 @@ import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { collect } from '../../support/collect.js';
 import { type CommandLineOptions, run } from '../../support/command-line.js';
 import { FakeMembers } from '../../support/fake-members.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { beforeUpgrade, filesWith, unpackedFiles } from '../../support/unpacked-backups.js';
+import { filesWith, unpackedFiles } from '../../support/unpacked-backups.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const diary = defineAggregate({
@@ -59,9 +60,12 @@ async function aCluster({
     await client.close();
     await node.stop();
   });
-  const adminAt = () =>
-    (format === 1 ? beforeUpgrade : <Same>(same: Same) => same)(connectAdmin(node.controlAddress));
+  const adminAt = () => connectAdmin(node.controlAddress);
   const run = async (...words: string[]) => {
+    if (format === 1 && words[0] === 'backup' && words[1]!.startsWith(directory)) {
+      await backUpInFormat1(adminAt(), words[1]!, words[3]);
+      return { exitCode: EXIT.ok, stdout: '', stderr: '' };
+    }
     const { exitCode, stdout, stderr } = await runAt(node, words, { adminAt, ...options });
     return { exitCode, stdout, stderr: stderr.replace(/\s+/g, ' ') };
   };

@@ -13,15 +13,14 @@ import { openBackup } from '../../../src/tools/backup/repository/repository.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { run } from '../../support/command-line.js';
 import type { FakeClient } from '../../support/fake-client.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import * as jobs from '../../support/job-rounds.js';
 import { runBackup } from '../../support/node-backups.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
-import { connectFormat1Admin } from '../format-1-admin.js';
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const GUESTS = Array.from({ length: 30 }, (_, at) => `guest-${at}`);
@@ -173,11 +172,8 @@ describe('a restore that is killed', () => {
   );
 });
 
-it('a restore brings back the people of accounts, but only after the upgrade', async () => {
-  const upgrade = stayAtFeatureLevel(7);
+it('a restore brings back the people of accounts', async () => {
   const { command } = await target();
-  expect((await command(['restore', backups.guarded])).stderr).toContain('accounts that list people');
-  upgrade();
   expect((await command(['restore', backups.guarded])).exitCode).toBe(0);
   expect((await command(['access', 'list'], { token: tokens.ops })).stdout).toContain('group clerks');
 });
@@ -223,8 +219,9 @@ describe('--until', () => {
       const other = await target();
       const first = await other.clientWith().append('ana', tagged('a'));
       const directory = join(await temporaryDirectory(), 'b');
-      const adminAt = () => (format === 1 ? connectFormat1Admin : connectAdmin)(other.node.controlAddress);
-      await run(['backup', directory], { adminAt });
+      const adminAt = () => connectAdmin(other.node.controlAddress);
+      if (format === 1) await backUpInFormat1(adminAt(), directory);
+      else await run(['backup', directory], { adminAt });
       const { manifest } = await openBackup(directory);
       expect(manifest.format).toBe(format);
       const reach = manifest.parts.map(({ takenAt }) => takenAt).toSorted()[0]!;
@@ -259,12 +256,6 @@ describe('a target', () => {
       expect.stringContaining('has data already'),
     ]);
     expect(await client.getMany(GUESTS)).toMatchObject(GUESTS.map(() => ({ status: 'not_found' })));
-  });
-
-  it('that is not upgraded is refused with the remedy', async () => {
-    stayAtFeatureLevel(6);
-    const { command } = await target();
-    expect((await command(['restore', backups.open])).stderr).toContain('run `ringfold upgrade`');
   });
 
   it('with another model is warned of, or refused if it could not start again', async () => {

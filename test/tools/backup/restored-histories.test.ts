@@ -1,13 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Client } from '../../../src/client/types.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { customerHash } from '../../../src/core/hash.js';
 import { NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { SingleCustomerReader } from '../../../src/tools/backup/merge/single-customer-reader.js';
 import { checkUntil } from '../../../src/tools/backup/restore/check-until.js';
 import { HistoryWriter, noTotals } from '../../../src/tools/backup/restore/history-writer.js';
-import { restoreTarget } from '../../../src/tools/backup/restore/restore-target.js';
 import { collect } from '../../support/collect.js';
 import { aHistory, aStoredEvent } from '../../support/histories.js';
 import { retain } from '../../support/job-rounds.js';
@@ -72,24 +70,6 @@ it('a restore ends at a refused history, and counts only the stored ones', async
   for (const id of ['ana', 'ben']) await writer.add(aHistory(id, { events: [aStoredEvent(id, 0, 1)] }));
   await expect(writer.flush()).rejects.toBe(refusal);
   expect(totals).toEqual(stored);
-});
-
-it.each([
-  [FEATURE_LEVELS.importedEvents - 1, 1],
-  [FEATURE_LEVELS.importedEvents, 0],
-])('imported events that are restored at feature level %i cause %i warnings', async (level, count) => {
-  const client = {
-    histories() {},
-    featureLevel: async () => level,
-    restore: async () => [],
-  } as unknown as Client;
-  const prose = vi.fn();
-  const target = restoreTarget(client, { notes: { prose } } as unknown as Parameters<
-    typeof restoreTarget
-  >[1]);
-  for (const id of ['ana', 'ben'])
-    await target.restore([aHistory(id, { events: [aStoredEvent(id, 0, 1, { isImported: true })] })]);
-  expect(prose).toHaveBeenCalledTimes(count);
 });
 
 it('a long history is restored in few requests, which never divide an append', async () => {

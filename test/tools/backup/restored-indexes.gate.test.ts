@@ -4,18 +4,17 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
 import type { Client } from '../../../src/client/types.js';
-import { FEATURE_LEVELS } from '../../../src/core/feature-levels.js';
 import { customer, defineIndex } from '../../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { type CommandLineOptions, run } from '../../support/command-line.js';
-import { onNodeOpened, stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
+import { onNodeOpened } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { aWallet, paid } from '../../support/wallet-model.js';
-import { connectFormat1Admin } from '../format-1-admin.js';
 
 const READY = /The store is ready\. $/;
 const ONE_LINE = '{"customerId":"ana","type":"closed","data":{}}';
@@ -133,7 +132,8 @@ describe('a restore', () => {
 
   it('of format 1 waits too, and continues after Ctrl-C', async () => {
     const source = await filled();
-    const backup = await backUp(source, { adminAt: () => connectFormat1Admin(source.node.controlAddress) });
+    const backup = join(await temporaryDirectory(), 'backup');
+    await backUpInFormat1(connectAdmin(source.node.controlAddress), backup);
     const { command } = await start();
     const ctrlC = new AbortController();
     const building = {
@@ -193,16 +193,16 @@ describe('a restore', () => {
     );
   });
 
-  it('into a cluster of an earlier level does not wait, and `upgrade` names the builds', async () => {
+  it('that is still building its indexes has them named by `upgrade`', async () => {
     const backup = await backUp(await filled());
     const { command, inner, holdBuilds } = await start();
-    const upgrade = stayAtFeatureLevel(FEATURE_LEVELS.buildSurveys - 1, inner);
     holdBuilds();
-    const { exitCode, stderr } = await command(['restore', backup]);
-    expect(exitCode).toBe(0);
-    expect(stderr).toMatch(/^This cluster is too old to tell/);
-    expect((await command(['import', '-'], { stdin: ONE_LINE })).said).not.toContain('ready');
-    upgrade();
+    const ctrlC = new AbortController();
+    await command(['restore', backup], {
+      interrupted: ctrlC.signal,
+      onOutput: (text) => text.includes('restored') && ctrlC.abort(),
+    });
+    await waitUntil(() => inner.admin.describeThisNode().builds!.views.some(({ isBuilding }) => isBuilding));
     expect((await command(['upgrade'])).said).toContain(
       "The cluster now builds indexes 'email', 'order', 'payment' and 'phone'. `ringfold status` shows how far it is. ",
     );

@@ -21,6 +21,7 @@ import { openChain } from '../../../src/tools/backup/repository/repository.js';
 import { scrubRepository } from '../../../src/tools/backup/scrub/scrub-repository.js';
 import { verifyBackup } from '../../../src/tools/backup/verify/verify-backup.js';
 import { run } from '../../support/command-line.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import * as jobs from '../../support/job-rounds.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { backupAdminOf, checkedRowsOf } from '../../support/node-backups.js';
@@ -28,7 +29,7 @@ import { anyCall, openTestNode } from '../../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, aWrite } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { times } from '../../support/thorough.js';
-import { beforeUpgrade, unpackedFiles } from '../../support/unpacked-backups.js';
+import { unpackedFiles } from '../../support/unpacked-backups.js';
 
 const noting = (type: string, retain?: { maxCount: number }) =>
   defineAggregate({
@@ -156,11 +157,16 @@ class World {
   async #backUp(name: string, isFull = false): Promise<void> {
     const admin = backupAdminOf(() => this.node);
     const base = isFull ? undefined : this.moments.at(-1);
-    const since = base === undefined ? [] : ['--since', join(this.repository, base.name)];
-    const result = await run(['backup', join(this.repository, name), ...since], {
-      adminAt: () => (this.#format === ROW_FORMAT ? admin : beforeUpgrade(admin)),
-    });
-    expect(result.exitCode, result.stderr).toBe(0);
+    const [directory, baseDirectory] = [
+      join(this.repository, name),
+      base && join(this.repository, base.name),
+    ];
+    if (this.#format === HISTORY_FORMAT) await backUpInFormat1(admin, directory, baseDirectory);
+    else {
+      const since = baseDirectory === undefined ? [] : ['--since', baseDirectory];
+      const result = await run(['backup', directory, ...since], { adminAt: () => admin });
+      expect(result.exitCode, result.stderr).toBe(0);
+    }
     const [histories, removals]: [CustomerHistory[], CustomerHistory[]] = [[], []];
     for (const partition of [0, 1]) {
       for await (const piece of admin.snapshot({ partition }))

@@ -18,12 +18,12 @@ import { openBackup } from '../../../src/tools/backup/repository/repository.js';
 import { scheduledBackupName } from '../../../src/tools/backup/repository/scheduled-backup-name.js';
 import { scrubRepository } from '../../../src/tools/backup/scrub/scrub-repository.js';
 import { run } from '../../support/command-line.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { backupAdminOf } from '../../support/node-backups.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { anAppend, anOrder } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { beforeUpgrade } from '../../support/unpacked-backups.js';
 
 export const RUNNING = new AbortController().signal;
 export const STOPPED = AbortSignal.abort();
@@ -45,8 +45,7 @@ export async function smallRepository(format = ROW_FORMAT, partitions = 1) {
     settings: { partitions },
   });
   onTestFinished(() => node.close());
-  const upgraded = backupAdminOf(() => node);
-  const admin = format === HISTORY_FORMAT ? beforeUpgrade(upgraded) : upgraded;
+  const admin = backupAdminOf(() => node);
   return {
     location,
     node,
@@ -59,9 +58,12 @@ export async function smallRepository(format = ROW_FORMAT, partitions = 1) {
     async backUp(base?: Backup): Promise<Backup> {
       await clock.advance(10);
       const directory = join(location, scheduledBackupName(clock.nowMs()));
-      const since = base === undefined ? [] : ['--since', base.directory];
-      const { exitCode, stderr } = await run(['backup', directory, ...since], { adminAt: () => admin });
-      expect(exitCode, stderr).toBe(0);
+      if (format === HISTORY_FORMAT) await backUpInFormat1(admin, directory, base?.directory);
+      else {
+        const since = base === undefined ? [] : ['--since', base.directory];
+        const { exitCode, stderr } = await run(['backup', directory, ...since], { adminAt: () => admin });
+        expect(exitCode, stderr).toBe(0);
+      }
       return await openBackup(directory);
     },
     scrub: () =>

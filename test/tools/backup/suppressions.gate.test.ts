@@ -1,7 +1,6 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { AdminClient } from '../../../src/client/admin-types.js';
 import { connectAdmin } from '../../../src/client/index.js';
 import { select } from '../../../src/tools/backup/removals/removal.js';
 import {
@@ -12,10 +11,10 @@ import {
 import { withSpillStore } from '../../../src/tools/backup/removals/spill-store.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { checkedRowsOf } from '../../support/node-backups.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { postTracked } from '../../support/tracked-shop.js';
-import { beforeUpgrade } from '../../support/unpacked-backups.js';
 
 const email = 'gus@example.com';
 
@@ -118,9 +117,7 @@ describe('a person who was removed after a backup stays out of imports and track
   it('if the backup and the removal log are of earlier releases', async () => {
     await importGus(source, 'gus-1');
     const directory = join(repository, 'format-1');
-    await runOn(source.node, ['backup', directory], {
-      adminAt: () => beforeUpgrade(connectAdmin(source.node.controlAddress)),
-    });
+    await backUpInFormat1(connectAdmin(source.node.controlAddress), directory);
     await removeGus();
     await withSpillStore(async (spill) => {
       const removalLog = (await readRemovalLog(repository, source.id, spill))!;
@@ -142,7 +139,8 @@ describe('a person who was removed after a backup stays out of imports and track
 });
 
 describe('a list of removals keeps a person out who was removed after the last backup', () => {
-  async function removeAndList(adminAt = () => connectAdmin(source.node.controlAddress)) {
+  async function removeAndList() {
+    const adminAt = () => connectAdmin(source.node.controlAddress);
     await source.must('remove', '--person', 'gus-1', '--yes');
     const { stdout: text, stderr } = await runOn(source.node, ['removals'], { adminAt });
     const file = join(await temporaryDirectory(), 'removals.jsonl');
@@ -166,9 +164,7 @@ describe('a list of removals keeps a person out who was removed after the last b
   it('if the backup is of format 1', async () => {
     await importGus(source, 'gus-1');
     const directory = join(repository, 'format-1');
-    await runOn(source.node, ['backup', directory], {
-      adminAt: () => beforeUpgrade(connectAdmin(source.node.controlAddress)),
-    });
+    await backUpInFormat1(connectAdmin(source.node.controlAddress), directory);
     await using target = await restored(directory, '--removals', (await removeAndList()).file);
     await expectKeptOut(target);
   });
@@ -192,16 +188,11 @@ describe('a list of removals keeps a person out who was removed after the last b
     await expectKeptOut(target);
   });
 
-  it('or both commands warn, if a node of an earlier release has answered for one partition', async () => {
+  it('or the restore warns, if an earlier release has written it without suppressions', async () => {
     await importGus(source, 'gus-1');
     const { directory } = await source.backUp(repository);
-    const { file, stderr } = await removeAndList(() => {
-      const admin = connectAdmin(source.node.controlAddress);
-      const snapshot: AdminClient['snapshot'] = (options) =>
-        admin.snapshot({ ...options, withSuppressions: options.partition > 0 });
-      return Object.assign(Object.create(admin), { snapshot });
-    });
-    expect(stderr).toContain('lacks suppressions');
+    const { file, text } = await removeAndList();
+    await writeFile(file, text.replace('"hasSuppressions":true', '"hasSuppressions":false'));
     await using target = await BackedUpNode.start();
     expect((await target.must('restore', directory, '--removals', file)).stderr).toContain(
       'lacks suppressions',

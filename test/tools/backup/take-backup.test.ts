@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { AdminClient } from '../../../src/client/admin-types.js';
 import { ByteRate } from '../../../src/tools/backup/bandwidth-limit.js';
-import { HISTORY_FORMAT, ROW_FORMAT } from '../../../src/tools/backup/format/manifest.js';
+import { ROW_FORMAT } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository } from '../../../src/tools/backup/repository/repository.js';
 import { DirectoryTarget } from '../../../src/tools/backup/take/backup-target.js';
 import { ClusterSnapshot } from '../../../src/tools/backup/take/cluster-snapshot.js';
@@ -11,23 +11,16 @@ import { run } from '../../support/command-line.js';
 import { runBackup } from '../../support/node-backups.js';
 import { changeManifest, failDisk, smallRepository } from './small-repository.js';
 
-it.each<[string, number, (admin: AdminClient) => Partial<AdminClient>]>([
-  ['a part has no summary', ROW_FORMAT, ({ backups }) => ({ backups: { ...backups, async *read() {} } })],
+it.each<[string, (admin: AdminClient) => Partial<AdminClient>]>([
+  ['a part has no summary', ({ backups }) => ({ backups: { ...backups, async *read() {} } })],
   [
     'a moment begins at another hash',
-    ROW_FORMAT,
     ({ backups }) => ({
       backups: { ...backups, begin: (request) => backups.begin({ ...request, fromHash: 2 ** 31 }) },
     }),
   ],
-  ['a snapshot is empty', HISTORY_FORMAT, () => ({ async *snapshot() {} })],
-  [
-    'a snapshot begins at another hash',
-    HISTORY_FORMAT,
-    (admin) => ({ snapshot: () => admin.snapshot({ partition: 1 }) }),
-  ],
-])('a backup keeps nothing and waits for another attempt if %s', async (_, format, faultsOf) => {
-  const { location, admin } = await smallRepository(format, 2);
+])('a backup keeps nothing and waits for another attempt if %s', async (_, faultsOf) => {
+  const { location, admin } = await smallRepository(ROW_FORMAT, 2);
   const target = await DirectoryTarget.create(location);
   onTestFinished(() => target.discard());
   const stop = new AbortController();

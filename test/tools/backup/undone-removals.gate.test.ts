@@ -12,7 +12,6 @@ import {
 } from '../../features/webhooks/connected-shop.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';
 import { runOn } from '../../support/backup-repository.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const email = 'una@example.com';
@@ -200,17 +199,6 @@ describe('restore --customer after remove --person', () => {
     expect(await shop.send(account, order(1))).toEqual(['suppressed', 'suppressed']);
     await backUp();
     expect(await statusAfterRestore(afterwards)).toBe('suppressed');
-  });
-
-  it('warns before the upgrade, and lifts when it is repeated afterwards', async () => {
-    const upgrade = stayAtFeatureLevel(9);
-    const { id, backup } = await start();
-    await shop.erase(email);
-    expect(await undo(backup, id)).toContain('still suppresses');
-    expect(await shop.send(renamed)).toEqual(['suppressed']);
-    upgrade();
-    expect(await undo(backup, id)).toContain('is lifted');
-    expect(await shop.send(order(1), renamed)).toEqual(['unchanged', 'stored']);
   });
 });
 

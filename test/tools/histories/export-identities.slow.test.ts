@@ -4,7 +4,6 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { run } from '../../support/command-line.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -108,19 +107,6 @@ describe('an export', () => {
       join(await temporaryDirectory(), 'all.jsonl'),
     ]);
     expect(stdout).toMatch(/^2 events written to .*, with \d+ events of identifiers, links and segments$/m);
-  });
-});
-
-describe('a cluster before `ringfold upgrade`', () => {
-  it('refuses identifiers in an export and --identify, and takes other files', async () => {
-    const lines = await (await source()).exported();
-    stayAtFeatureLevel(6);
-    const { files, exported } = await cluster();
-    const refusals = [await files.import(lines), await files.import([line(ANA)], '--identify')];
-    for (const { exitCode, printed } of refusals)
-      expect([exitCode, printed]).toEqual([2, expect.stringMatching(/identif.*ringfold upgrade/)]);
-    expect((await exported()).join()).not.toContain('"$');
-    expect(await files.import([line('bo')])).toMatchObject({ exitCode: 0, events: 1 });
   });
 });
 

@@ -5,7 +5,6 @@ import { connect } from '../../../src/client/index.js';
 import type { Client } from '../../../src/client/types.js';
 import { defineAggregate, enrich, filter, z } from '../../../src/core/model/index.js';
 import type { RunningNode } from '../../../src/embedded.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
@@ -108,19 +107,6 @@ describe('export and import', () => {
     const node = await start(1);
     await node.client.append('plain', tagged('new'));
     expect(JSON.parse(await exportOf(node))).toMatchObject({ type: 'tagged' });
-  });
-
-  it('below feature level 7 write only the older lines, and keep the ids of values from newer ones', async () => {
-    const source = await start(1);
-    const first = { appendId: randomUUID() };
-    await source.client.values.put('ida', 'cart', 'tea', first);
-    await source.client.values.put('ida', 'cart', 'soap');
-    const lines = await exportOf(source);
-    stayAtFeatureLevel(6);
-    const copy = await start(1);
-    await importInto(copy, lines);
-    expect(await copy.client.values.put('ida', 'cart', 'tea', first)).toMatchObject({ repeated: true });
-    expect(JSON.parse(await exportOf(copy))).toMatchObject({ value: { json: 'soap' } });
   });
 
   it('name the line with a version that is too high', async () => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -18,16 +18,7 @@ async function start(partitions = 1) {
     await client.close();
     await node.stop();
   });
-  // `stayAtFeatureLevel` does not reach the list of members.
-  const adminAt = () => {
-    const admin = connectAdmin(node.controlAddress);
-    const listMembers = admin.listMembers.bind(admin);
-    admin.listMembers = async (options) => ({
-      ...(await listMembers(options)),
-      featureLevel: await client.featureLevel(),
-    });
-    return admin;
-  };
+  const adminAt = () => connectAdmin(node.controlAddress);
   /** Returns what the command has printed, on one line. */
   const ringfold = async (words: string[], exitCode: number = EXIT.ok) => {
     const result = await runAt(node, words, { adminAt });
@@ -90,14 +81,13 @@ describe('ringfold restore --customer', () => {
     expect((await copy.client.values.put('ida', 'cart', 'salt')).version).toBeGreaterThan(before.version!);
   });
 
-  it('leaves out later events and their ids with --until, also below feature level 7', async () => {
+  it('leaves out later events and their ids with --until', async () => {
     const { client, ringfold, at, put } = await startWithIda();
     const untilMs = Date.now();
     await waitUntil(() => Date.now() > untilMs);
     const late = { appendId: randomUUID() };
     await client.append('ida', tagged('late'), late);
     await ringfold(['backup', at('one')]);
-    stayAtFeatureLevel(6);
     const copy = await start();
     const restore = ['restore', at('one'), '--customer', 'ida', '--until', new Date(untilMs).toISOString()];
     expect(await copy.ringfold(restore)).toContain('1 event restored');
@@ -106,12 +96,11 @@ describe('ringfold restore --customer', () => {
     expect(await copy.client.append('ida', tagged('late'), late)).toMatchObject({ repeated: false });
   });
 
-  it('brings back a removed customer who had only a value, also below feature level 7', async () => {
-    stayAtFeatureLevel(6);
-    const { client, ringfold, cart } = await start();
+  it('brings back a removed customer who had only a value, from a backup of format 1', async () => {
+    const { node, client, ringfold, cart } = await start();
     const backup = join(await temporaryDirectory(), 'one');
     await client.values.put('ida', 'cart', 'tea');
-    await ringfold(['backup', backup]);
+    await backUpInFormat1(connectAdmin(node.controlAddress), backup);
     await client.remove('ida');
     expect(await ringfold(['restore', backup, '--customer', 'ida'])).toContain('1 value restored');
     expect(await cart()).toMatchObject({ value: 'tea' });
@@ -148,15 +137,14 @@ it('a chain has an append id once that an import has completed between its backu
   expect((await runAt(copy.node, ['export'])).stdout).toBe(lines);
 });
 
-describe.each([6, 7])('a whole backup of feature level %d', (level) => {
+describe.each([1, 2])('a whole backup of format %d', (format) => {
   it('keeps versions in a new cluster, and refuses an old append id with other events', async () => {
-    const upgrade = stayAtFeatureLevel(level);
-    const { client, ringfold, at, append, before } = await startWithIda();
+    const { node, client, ringfold, at, append, before } = await startWithIda();
     const deleted = { appendId: randomUUID() };
     await client.values.put('eva', 'cart', 'tea', deleted);
     await client.values.delete('eva', 'cart');
-    await ringfold(['backup', at('one')]);
-    upgrade();
+    if (format === 1) await backUpInFormat1(connectAdmin(node.controlAddress), at('one'));
+    else await ringfold(['backup', at('one')]);
     const copy = await start(2);
     await copy.ringfold(['restore', at('one')]);
     expect(await copy.cart()).toEqual(before);

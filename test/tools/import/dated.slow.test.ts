@@ -1,7 +1,6 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import { run } from '../../support/command-line.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
 import { storeUnmarked } from './earlier-version.js';
@@ -61,14 +60,6 @@ describe('a dated export', () => {
       events: 0,
     });
     expect(await shop.sums(email)).toMatchObject({ orders: 1, paid: 90, refunded: 5 });
-  });
-
-  it('is stored as undated before the upgrade, and says so', async () => {
-    stayAtFeatureLevel(7);
-    const old = new ImportedShop(await startRealNode({ partitions: 1 }));
-    onTestFinished(() => old.close());
-    expect((await old.import(exported(90), ...asOf(1))).output).toContain('date-not-kept');
-    expect(JSON.stringify((await old.events(email)).map(({ metadata }) => metadata))).not.toContain('asOfMs');
   });
 });
 

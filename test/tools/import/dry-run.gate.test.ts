@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { probeAppends } from '../../../src/tools/import/probe-appends.js';
 import { DryRunStore } from '../../../src/tools/import/write/dry-run-store.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
@@ -137,7 +136,7 @@ describe('import --dry-run', () => {
     expect(await collect(store.read('bea'))).toMatchObject([tagged('stored'), tagged('planned')]);
   });
 
-  it('gets the same checks from the call and from the probes for older clusters', async () => {
+  it('learns from the node which appends are stored, removed, new or refused', async () => {
     const { client } = files;
     const item = (customerId: string, appendId: string, tag: unknown = 'a') => ({
       customerId,
@@ -157,7 +156,6 @@ describe('import --dry-run', () => {
     expect(checks.map(({ status }) => status).join(' ')).toBe(
       'stored stored new refused removed removed new refused removed removed stored refused new new new refused',
     );
-    expect(await probeAppends(client, items)).toMatchObject(checks);
   });
 
   it('lists the first bad lines in the order of the file', async () => {

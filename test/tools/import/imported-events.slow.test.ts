@@ -1,10 +1,8 @@
 import { join } from 'node:path';
-import { expect, it, type MockInstance, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
-import { onNodeOpened, stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
-import { connectFormat1Admin } from '../format-1-admin.js';
 
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
 const FILE = ['ana', 'bob'].map((customerId) => `${JSON.stringify({ customerId, ...TAGGED })}\n`).join('');
@@ -64,41 +62,6 @@ it('the mark survives export and import, backup and restore, and a split', async
   for (const partition of ['0', '1']) await original.command(['partitions', 'split', partition]);
   for (const { marksOf } of [original, copy, restored])
     expect(await marksOf('ana')).toEqual([true, undefined]);
-});
-
-it('before the upgrade a restore says that it drops the marks', async () => {
-  const original = await start();
-  await original.command(['import', '-'], FILE);
-  await original.client.append('cem', TAGGED);
-  const directory = join(await temporaryDirectory(), 'backups');
-  await runAt(original.node, ['backup', directory], {
-    adminAt: () => connectFormat1Admin(original.node.controlAddress),
-  });
-  stayAtFeatureLevel(6);
-  const [whole, single] = [await start(), await start()];
-  expect((await whole.command(['restore', directory])).notes.match(/lose their marks/g)).toHaveLength(1);
-  expect((await single.command(['restore', directory, '--customer', 'cem'])).notes).toBe('');
-  expect((await single.command(['restore', directory, '--customer', 'ana'])).notes).toContain(
-    'lose their marks',
-  );
-});
-
-it('before the upgrade an import is unmarked and says so, and afterwards it is still a repeat', async () => {
-  const upgrade = stayAtFeatureLevel(6);
-  let taking: MockInstance | undefined;
-  onNodeOpened(({ consumers }) => {
-    taking = vi.spyOn(consumers, 'takeEvents');
-  });
-  const { client, command, marksOf } = await start();
-  expect((await command(['import', '-'], FILE)).notes).toContain('The events are not marked as imported');
-  // An older node would not refuse the consumer.
-  await expect(client.consume('live', { imported: false }, () => undefined).closed).rejects.toThrow(
-    'run `ringfold upgrade`',
-  );
-  expect(taking).not.toHaveBeenCalled();
-  upgrade();
-  await command(['import', '-'], FILE);
-  expect(await marksOf('ana')).toEqual([undefined]);
 });
 
 it('an import warns that `imported: false` does not leave out the unmarked events of an export', async () => {

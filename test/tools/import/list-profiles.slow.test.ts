@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { RingfoldError } from '../../../src/core/errors.js';
 import { run } from '../../support/command-line.js';
 import { startGuardedNode } from '../../support/guarded-node.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { ImportedFiles } from '../imported-files.js';
@@ -351,18 +350,6 @@ describe('--as-of', () => {
       await files.import(list(email), `--as-of=${new Date().toISOString()}`, '--identify'),
     ).toMatchObject({ exitCode: 1, events: 0 });
   });
-});
-
-it('stores neither dates nor traits before the upgrade, and adds them afterwards', async () => {
-  const upgrade = stayAtFeatureLevel(7);
-  const old = new ImportedFiles(await startRealNode({ partitions: 1 }));
-  onTestFinished(() => old.close());
-  const file = list(newEmail(), { yes: 'yes', plan: 'pro' });
-  const summary = await old.import(file, ALL, asOf(1));
-  expect(summary).toMatchObject({ exitCode: 0, events: 2, skippedEvents: 1 });
-  expect(summary.printed).toMatch(/traits-not-stored.*list-date-not-kept/s);
-  upgrade();
-  expect(await old.import(file, ALL, asOf(1))).toMatchObject({ exitCode: 0, events: 1 });
 });
 
 it("refuses a masked account's date, and does not let it change traits", async () => {

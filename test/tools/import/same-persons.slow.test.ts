@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedFiles } from '../imported-files.js';
 
@@ -290,20 +289,6 @@ describe('--identify', () => {
 it('warns if a placeholder becomes a customer id', async () => {
   const lines = [ORDERS, order(1, 'X', '', '').replace('X~@', 'none@')].map(newTrial());
   expect((await imported(lines)).printed).toContain('placeholder-address');
-});
-
-it('counts the identifiers that feature level 7 does not store', async () => {
-  stayAtFeatureLevel(7);
-  const old = new ImportedFiles(await startRealNode({ partitions: 1 }));
-  onTestFinished(() => old.close());
-  const trial = newTrial();
-  const moved = [LIST, row('1~', 'Ria Sato', 'old'), row('1~', 'Ria Sato', 'new')].map(trial);
-  expect((await old.import(moved)).printed).toContain('address-not-claimed');
-  expect(await old.import([CHARGES, charge(1, 'cus_a', 'pia')].map(trial), '--identify')).toMatchObject({
-    events: 1,
-    printed: expect.stringContaining('payer-not-stored'),
-  });
-  expect(await old.client.person({ stripe: 'cus_a' })).toBeUndefined();
 });
 
 it('reports relatives whom an earlier version has joined, with a remedy that works', async () => {

@@ -1,6 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { defineAggregate, z } from '../../../src/core/model/index.js';
-import { stayAtFeatureLevel } from '../../support/opened-nodes.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, stripePayment, table } from '../../support/shop-exports.js';
 
@@ -56,19 +55,4 @@ describe('an import into a model without corrections', () => {
       output: expect.stringContaining('UNKNOWN_EVENT'),
     });
   });
-});
-
-it('stores an order without its items before the upgrade, and adds them afterwards', async () => {
-  const upgrade = stayAtFeatureLevel(6);
-  const shop = new ImportedShop(await startRealNode({ partitions: 1 }));
-  onTestFinished(() => shop.close());
-  const file = table([shopifyOrder('ana@example.com', 1, 55)]);
-  expect(await shop.import(file)).toMatchObject({
-    exitCode: 0,
-    output: expect.stringContaining('items-need-upgrade'),
-  });
-  expect(await shop.items('ana@example.com')).toBeUndefined();
-  upgrade();
-  await shop.import(file);
-  expect(await shop.items('ana@example.com')).toEqual(['1 Basket']);
 });

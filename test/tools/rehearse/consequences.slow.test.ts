@@ -206,15 +206,6 @@ describe('`rehearse` says that it could not check', () => {
     });
   });
 
-  it('the model of a node that ignores the request for it', async () => {
-    const client = connect({ address: (await sharedNode()).address });
-    const answer = await client.readableModel();
-    const older = Object.assign(client, { readableModel: async () => answer });
-    const { stdout } = await run(['rehearse', await fileOf(STRICTER), '--json'], { connect: () => older });
-    expect(totalsIn(stdout)).toMatchObject({ deployment: 'unknown', refusedAppends: [{ count: 2 }] });
-    expect(totalsIn(stdout).unchecked[0].reason).toContain('older version of Ringfold');
-  });
-
   it('the model, for lack of a right', async () => {
     const node = await gameNode(RUNNING);
     onTestFinished(() => node.stop());

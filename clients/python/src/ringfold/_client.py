@@ -220,10 +220,14 @@ class Client:
         `customer_id` and `email` are as for `identify`.
         With `history=True` the events count as imported, so they cause only backfills.
         """
-        # An older node refuses the field, even if it is null.
-        declared = {} if history is None else {"history": history}
         request = reports.report_request(
-            record, source=source, shop=shop, as_of=as_of, customer_id=customer_id, email=email, **declared
+            record,
+            source=source,
+            shop=shop,
+            as_of=as_of,
+            customer_id=customer_id,
+            email=email,
+            history=history,
         )
         answer = await self._calls.exchange(customer_id or None, pb.ExchangeCall(report=request), timeout)
         return reports.report_result(answer.report)
@@ -445,8 +449,6 @@ class Client:
         async with aclosing(self._calls.stream("Subscribe", request, None, timeout, math.inf)) as responses:
             async for response in responses:
                 step = pb.SubscribeResponse.FromString(response)
-                if removals and not step.tells_removals:
-                    raise RingfoldError("UNAVAILABLE", "the node is too old to report removals; upgrade it")
                 request.checkpoint = step.checkpoint
                 yield results.batch(step, step.caught_up and not was_caught_up)
                 was_caught_up |= step.caught_up

@@ -11,6 +11,13 @@ from ._routes import Routes
 
 SILENCE_SECONDS_MAX = 3.0
 CONNECT_SECONDS_MAX = 10.0
+# Nodes below this level would ignore the fields that they do not know, and report success.
+FEATURE_LEVEL_MIN = 11
+_TOO_OLD = (
+    f"the cluster is below feature level {FEATURE_LEVEL_MIN}, which this version of Ringfold needs. "
+    "Use the client of the cluster's version. To upgrade, make a backup with that version's command, "
+    "stop all nodes, and start them with this version"
+)
 _TICK_SECONDS = 0.25
 
 
@@ -49,7 +56,10 @@ class Connection:
         request = pb.WatchRoutesRequest(sends_cluster_id=True).SerializeToString()
         async for update in self.channel.stream(Origin("WatchRoutes"), request):
             self._patience_seconds = SILENCE_SECONDS_MAX
-            self.routes.apply(pb.WatchRoutesResponse.FromString(update))
+            routes = pb.WatchRoutesResponse.FromString(update)
+            if routes.is_complete and routes.feature_level < FEATURE_LEVEL_MIN:
+                raise RingfoldError("INVALID_CONFIGURATION", _TOO_OLD)
+            self.routes.apply(routes)
             # gRPC reconnects by itself, and another cluster may have the address by then.
             self.channel.cluster_id = self.routes.cluster_id
             on_routes(self)

@@ -102,7 +102,7 @@ def from_status(failure: grpc.aio.AioRpcError, address: str) -> RingfoldError:
             "INVALID_CONFIGURATION",
             f"{address} is not the client port of a node, or the node runs an older version",
         )
-    # A proxy or an older node refuses a large message with a status that is otherwise retried.
+    # A proxy refuses a large message with a status that is otherwise retried.
     if status == "RESOURCE_EXHAUSTED" and "larger than" in (failure.details() or ""):
         return RingfoldError("REQUEST_TOO_LARGE", f"{address}: {failure.details()}")
     if status in _STATUSES_KEPT:

@@ -8,6 +8,7 @@ import { createReadStream } from 'node:fs';
 import { z } from 'zod';
 import type { AdminClient } from '../../../client/admin-types.js';
 import { decodeHistories } from '../../../client/calls/encoded-histories.js';
+import { refuseOldCluster } from '../../../client/old-cluster.js';
 import type { CallOptions } from '../../../client/types.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
@@ -34,20 +35,13 @@ const LINE = z.strictObject({
 type Line = z.infer<typeof LINE>;
 
 /** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
-export async function* removalLines(
-  admin: AdminClient,
-  callOptions: CallOptions,
-  onWarning?: (message: string) => Promise<void>,
-): AsyncGenerator<string> {
-  const { clusterId } = await admin.listPartitions(callOptions);
+export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
+  const { clusterId, featureLevel } = await admin.listMembers(callOptions);
+  refuseOldCluster(featureLevel);
   const checksum = createHash('sha256');
   let count = 0;
   let line: Line = { begin: { clusterId } };
-  let hasSuppressions = true;
-  const onEarlierNode = () => {
-    hasSuppressions = false;
-  };
-  for await (const text of unmarkedLines(admin, clusterId, callOptions, onEarlierNode)) {
+  for await (const text of unmarkedLines(admin, clusterId, callOptions)) {
     if (count++ > 0) {
       yield JSON.stringify(line);
       line = {};
@@ -55,12 +49,7 @@ export async function* removalLines(
     line = { ...JSON.parse(text), ...line };
     checksum.update(JSON.stringify(line.removed));
   }
-  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), hasSuppressions } });
-  if (!hasSuppressions)
-    await onWarning?.(
-      'Warning: this list lacks suppressions, because a node runs an earlier release. After a restore with it, imports, ' +
-        'webhooks and tracking can bring removed persons back. Write it again when all nodes run this version.',
-    );
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), hasSuppressions: true } });
 }
 
 /** Yields the list's lines without `begin` and `end`. After an interrupted answer, some lines may be repeated. */
@@ -68,7 +57,6 @@ async function* unmarkedLines(
   admin: AdminClient,
   clusterId: string,
   callOptions: CallOptions,
-  onEarlierNode: () => void,
 ): AsyncGenerator<string> {
   let reached = 0;
   for (let [start, attempt] = [0, 1]; ; ) {
@@ -82,7 +70,7 @@ async function* unmarkedLines(
       if (start === HASH_SPACE_SIZE) return;
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
-      for await (const { moment, hasSuppressions, histories } of admin.snapshot({
+      for await (const { moment, histories } of admin.snapshot({
         ...callOptions,
         partition,
         removalsOnly: true,
@@ -90,7 +78,6 @@ async function* unmarkedLines(
       })) {
         // Take the end of the range from the snapshot, because the partition may have been split since it was listed.
         if (moment !== undefined) end = moment.end;
-        if (moment !== undefined && !hasSuppressions) onEarlierNode();
         for (const history of decodeHistories(histories)) {
           if (history.customerHash < reached) continue;
           reached = history.customerHash;

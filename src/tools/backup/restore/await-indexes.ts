@@ -14,13 +14,13 @@ const BROKE_OFF_NOTE =
 
 /**
  * The last step of a restore: waits until the indexes that writes need answer in every partition, or have stopped.
- * Returns the last answer, which is undefined if the cluster cannot tell.
+ * Returns the last answer.
  * @throws CANCELLED; UNAVAILABLE if a partition stays silent
  */
 export async function awaitIndexes(
   session: Session,
-  ask: () => Promise<ClusterBuilds | undefined>,
-): Promise<ClusterBuilds | undefined> {
+  ask: () => Promise<ClusterBuilds>,
+): Promise<ClusterBuilds> {
   const { stopped, notes } = session;
   const silenceMsMax = session.settings.deadlineMs ?? SILENCE_MS_MAX;
   let completeAtMs = performance.now();
@@ -28,7 +28,6 @@ export async function awaitIndexes(
   try {
     for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
       const known = await ask();
-      if (known === undefined) return undefined;
       const awaited = known.builds.filter(({ isNeeded, state }) => isNeeded && state !== 'stopped');
       if (known.isComplete && awaited.length === 0) return known;
       if (known.isComplete) {

@@ -1,9 +1,11 @@
-import type { CallOptions } from '../../../client/types.js';
+import type { CallOptions, Client } from '../../../client/types.js';
 import type { CustomerHistory, UndoneRemoval } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { compareBytes } from '../../../lib/binary/bytes.js';
 import { beforeNextAttempt } from '../pause.js';
-import type { RestoreTarget } from './restore-target.js';
+
+/** The calls that a restore makes. */
+export type RestoreTarget = Pick<Client, 'histories' | 'restore'>;
 
 /** Writers that run concurrently. */
 export const WRITER_COUNT = 8;

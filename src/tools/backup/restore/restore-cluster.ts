@@ -8,7 +8,6 @@
 
 import type { Client } from '../../../client/types.js';
 import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { ClusterBuilds } from '../../../core/view-builds.js';
 import { counted, printable } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
@@ -28,7 +27,6 @@ import { takeStep } from './load-rows.js';
 import { type RestoreOptions, restoreHistories } from './restore-histories.js';
 import { RestoreProgress } from './restore-progress.js';
 import { restoreRows } from './restore-rows.js';
-import { restoreTarget } from './restore-target.js';
 
 export interface ClusterRestoreOptions {
   until?: Date;
@@ -57,10 +55,6 @@ const FORMAT_1_NOTE =
   '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
   'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
   'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';
-
-const UNCHECKED_NOTE =
-  'This cluster is too old to tell whether its indexes are built. Orders may fail until they are. Install this ' +
-  'version on every node, and run `ringfold upgrade`.';
 
 /** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
 export async function restoreCluster(
@@ -146,7 +140,7 @@ async function restoreWithProgress(
     const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
     await restoreHistories({
       ...options,
-      client: restoreTarget(client, session),
+      client,
       progress: new RestoreProgress(directory, await client.clusterId(callOptions), selection),
       onResume: () => onNote('continuing the restore that broke off'),
       onNoProgressFile: ({ message }) => onNote(`If this restore breaks off, it cannot continue: ${message}`),
@@ -157,19 +151,17 @@ async function restoreWithProgress(
   }
 }
 
-/** Undefined if the cluster cannot tell. */
 async function buildsAfter(
   { finished }: Restored,
   client: Client,
   { callOptions }: Session,
-): Promise<ClusterBuilds | undefined> {
+): Promise<ClusterBuilds> {
   if (finished !== undefined) {
     // The backup's accounts may be in force now. Only the steps of this restore need no token.
     const step = { kind: 'check', restoreId: finished.restoreId, cutVersions: [] } as const;
-    return (await takeStep({ client, callOptions }, step)).builds;
+    return (await takeStep({ client, callOptions }, step)).builds!;
   }
-  if ((await client.featureLevel(callOptions)) < FEATURE_LEVELS.buildSurveys) return undefined;
-  return (await client.readableModel({ ...callOptions, withBuilds: true })).builds;
+  return (await client.readableModel({ ...callOptions, withBuilds: true })).builds!;
 }
 
 /** Reports the restored data before the wait, so that an interruption loses no note. */
@@ -178,7 +170,7 @@ async function report(
   { directory, manifest }: Backup,
   { totals, finished }: Restored,
   startMs: number,
-  awaitBuilds: () => Promise<ClusterBuilds | undefined>,
+  awaitBuilds: () => Promise<ClusterBuilds>,
 ): Promise<void> {
   const durationMs = performance.now() - startMs;
   const accountCount = manifest.accounts?.length ?? 0;
@@ -206,8 +198,7 @@ async function report(
         'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
     );
   const builds = await awaitBuilds();
-  if (!settings.json)
-    return await (builds === undefined ? notes.prose(UNCHECKED_NOTE) : out.prose(readinessText(builds)));
+  if (!settings.json) return await out.prose(readinessText(builds));
   const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
   await out.line(
     JSON.stringify({

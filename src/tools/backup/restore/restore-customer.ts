@@ -2,7 +2,6 @@ import type { CallOptions } from '../../../client/types.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
 import type { CustomerHistory, RecordedEvent, RestoreResult } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
 import { isRedactedAppend, type Redaction, redactedEvent } from '../../../core/redaction.js';
 import { latin1Text, NO_BYTES } from '../../../lib/binary/bytes.js';
@@ -12,8 +11,7 @@ import { followingId } from '../../import/append-ids.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
 import { mergedHistories, partOf } from '../merge/merged-histories.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
-import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
-import type { RestoreTarget } from './restore-target.js';
+import { HistoryWriter, noTotals, type RestoredTotals, type RestoreTarget } from './history-writer.js';
 
 export interface RestoreCustomerOptions {
   /** The redactions since the backup. Unlike a removal, a redaction is never undone. */
@@ -83,15 +81,10 @@ export async function restoreCustomer(
     if (events.length > 0) await writer.add({ ...history, events });
   }
   await writer.flush();
-  const keepsVersions = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.keptVersions;
-  // Below that feature level, values get a new, high version. An older node restores a removed value only if it seems
-  // newer than the removal.
-  const version = Date.now();
   for await (const { values = [], ...history } of historiesOf(options)) {
     if (values.length === 0) continue;
     known.repeatedValues += values.filter(({ name }) => present.valueNames.has(name)).length;
-    const revived = keepsVersions ? values : values.map((value) => ({ ...value, version }));
-    await writer.add({ ...history, values: revived, revivesValues: true });
+    await writer.add({ ...history, values, revivesValues: true });
   }
   await writer.flush();
   for await (const history of rowsOf(options)?.appendIds() ?? [])
@@ -111,7 +104,7 @@ export async function restoreCustomer(
   };
 }
 
-export function backedUpAtMs(chain: readonly Backup[], customerId: string): number {
+function backedUpAtMs(chain: readonly Backup[], customerId: string): number {
   return Date.parse(partOf(chain.at(-1)!, customerHash('', customerId)).takenAt);
 }
 

@@ -1,6 +1,5 @@
 import type { CallOptions, CustomerHistory } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
 import { eventsOfRow } from '../../../partition/backup/commit-events.js';
@@ -9,9 +8,14 @@ import type { Backup } from '../format/manifest.js';
 import { completedRows } from '../merge/add-suppressions.js';
 import { mergedHistories } from '../merge/merged-histories.js';
 import { historyOf, type RemovedCustomers } from '../removals/removal.js';
-import { HistoryWriter, noTotals, type RestoredTotals, WRITER_COUNT } from './history-writer.js';
+import {
+  HistoryWriter,
+  noTotals,
+  type RestoredTotals,
+  type RestoreTarget,
+  WRITER_COUNT,
+} from './history-writer.js';
 import type { RestoreProgress } from './restore-progress.js';
-import type { RestoreTarget } from './restore-target.js';
 
 export interface RestoreOptions {
   client: RestoreTarget;
@@ -96,21 +100,14 @@ async function restoreRange(
   nextHashes[at] = end;
 }
 
-/**
- * Writes the hidden customers that store suppressions, which a backup of format 1 lacks. Skips a cluster whose feature
- * level is too low to check suppressions.
- */
+/** Writes the hidden customers that store suppressions, which a backup of format 1 lacks. */
 async function restoreSuppressions({
   client,
   chain,
   suppressions,
   callOptions,
 }: RestoreOptions): Promise<void> {
-  if (
-    suppressions === undefined ||
-    (await client.featureLevel(callOptions)) < FEATURE_LEVELS.reservedAggregates
-  )
-    return;
+  if (suppressions === undefined) return;
   const writer = new HistoryWriter(client, callOptions, noTotals());
   for await (const customer of suppressions) {
     const commit = completedRows(customer, [], chain.at(-1)!).find(({ kind }) => kind === 'commit');

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { decodeFoldedState } from '../../../codec/rows.js';
 import { type Account, isExpired } from '../../../core/access/account.js';
-import type { RestoreAnswer, RestoreStep, TruncationVersion } from '../../../core/backup-restore.js';
+import type { RestoreStep, TruncationVersion } from '../../../core/backup-restore.js';
 import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
 import { originsAfterRestore } from '../../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../../core/errors.js';
@@ -36,7 +36,7 @@ const BROKE_OFF_NOTE =
  * @throws INVALID_ARGUMENT when the cluster refuses the backup; then nothing was written
  */
 export async function restoreRows(options: RowRestoreOptions): Promise<RowRestore> {
-  const { chain, untilMs, removalsDigest, onNote } = options;
+  const { client, callOptions, chain, untilMs, removalsDigest, onNote } = options;
   const { manifest } = chain.at(-1)!;
   const { accounts = [], model = [] } = manifest;
   const restoreId = createHash('sha256')
@@ -44,7 +44,7 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
     .digest('hex')
     .slice(0, RESTORE_ID_LENGTH);
   const cutVersions = await truncationVersionsOf(options);
-  const target = await checkTarget(options, restoreId, cutVersions);
+  const target = await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
@@ -81,25 +81,6 @@ async function finish(options: RowRestoreOptions, step: RestoreStep): Promise<Fi
   });
   if (finished !== undefined) return finished;
   throw new RingfoldError('UNAVAILABLE', "the nodes do not agree yet on the cluster's accounts");
-}
-
-async function checkTarget(
-  options: RowRestoreOptions,
-  restoreId: string,
-  cutVersions: readonly TruncationVersion[],
-): Promise<RestoreAnswer> {
-  const { client, callOptions } = options;
-  try {
-    return await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
-  } catch (thrown) {
-    const error = RingfoldError.from(thrown);
-    if (error.details.grpcStatus !== 'UNIMPLEMENTED') throw error;
-    const remedy = 'This backup needs nodes of this version: update them, then run `ringfold upgrade`';
-    throw new RingfoldError(error.code, `${error.message}. ${remedy}`, {
-      cause: error,
-      details: error.details,
-    });
-  }
 }
 
 /** Returns the state versions of the truncated streams. Reads the whole chain, but only if it has such streams. */

@@ -8,7 +8,7 @@ import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import type { ByteRate } from '../bandwidth-limit.js';
 import { absolute } from '../files/files.js';
-import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
+import type { Backup } from '../format/manifest.js';
 import { recordRemovals } from '../removals/removal-logs.js';
 import { Lineage } from '../repository/cluster-lineage.js';
 import { repositoryOf, sinceOf } from '../repository/repository.js';
@@ -87,8 +87,6 @@ async function recordBackup(
   admin: AdminClient,
   { directory, manifest }: Backup,
 ): Promise<void> {
-  // A cluster that gives format 1 is below the feature level that records backups.
-  if (manifest.format === HISTORY_FORMAT) return;
   const backup = {
     id: manifest.id,
     location: directory === '-' ? 'stdout' : shorten(absolute(directory), LOCATION_LENGTH_MAX),

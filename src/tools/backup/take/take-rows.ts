@@ -1,13 +1,39 @@
+import type { AdminClient } from '../../../client/admin-types.js';
+import type { CallOptions } from '../../../client/types.js';
 import type { BackupMoment, OpenPart } from '../../../core/backup-admin.js';
 import { recentMarks } from '../../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import type { KeyRange } from '../../../core/key-range.js';
 import { printable } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
-import { type BackupPart, type Manifest, ROW_FORMAT } from '../format/manifest.js';
+import type { ByteRate } from '../bandwidth-limit.js';
+import { type Backup, type BackupPart, type Manifest, ROW_FORMAT } from '../format/manifest.js';
 import { PartWriter } from '../format/part-writer.js';
-import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';
+import { beforeNextAttempt } from '../pause.js';
+import type { BackupTarget } from './backup-target.js';
 import { ClusterSnapshot } from './cluster-snapshot.js';
+
+export interface BackupRun {
+  readonly id: string;
+  /** The id of the cluster that answered when the backup began. */
+  readonly clusterId: string;
+  /** Only what is new since this backup is taken. */
+  readonly base: Backup | undefined;
+  readonly admin: AdminClient;
+  readonly target: BackupTarget;
+  readonly rate: ByteRate;
+  readonly callOptions: CallOptions;
+  /** @param share the fraction of the customers that are done, from 0 to 1 */
+  readonly onProgress: (share: number, events: number) => void;
+  readonly onNote: (text: string) => Promise<void>;
+}
+
+/**
+ * @limit backup Attempts to back up a partition. The backup fails. If the cluster has consumers, each attempt repeats
+ * the whole backup.
+ */
+const ATTEMPTS_MAX = 5;
 
 type RowContents = Pick<
   Manifest,
@@ -15,7 +41,7 @@ type RowContents = Pick<
 >;
 
 /**
- * Writes the parts of format 2. When a part breaks off, the remaining parts are read from a new snapshot. With
+ * Writes the parts of a backup. When a part breaks off, the remaining parts are read from a new snapshot. With
  * consumers, the backup starts over: a consumer's write from one partition to another could otherwise be missing from
  * both parts.
  */
@@ -74,7 +100,7 @@ async function takePart(
   before: readonly BackupPart[],
 ): Promise<BackupPart> {
   const { id, target, rate, callOptions, onProgress } = run;
-  const eventsBefore = eventsIn(before);
+  const eventsBefore = before.reduce((sum, { events }) => sum + events, 0);
   const earlier = earlierPart(run, part);
   const since = earlier && { index: earlier.index, mark: earlier.mark };
   const writer = await PartWriter.begin(target, { format: ROW_FORMAT, id }, part);
@@ -97,4 +123,30 @@ async function takePart(
     marks,
     ...(firstEventAtMs !== undefined && { firstEventAt: momentText(firstEventAtMs) }),
   };
+}
+
+/** Drops the part that broke off and waits. @throws the error, unless another attempt may succeed */
+async function prepareNextAttempt(run: BackupRun, thrown: unknown, failures: number): Promise<void> {
+  const error = RingfoldError.from(thrown);
+  if (run.base !== undefined && error.details.unknownPosition !== undefined)
+    throw ofAnotherHistory(run.base, error);
+  // Do not retry STORAGE_FULL. Either the backup's own disk is full, or the client has already waited for the node.
+  if (!error.retryable || error.code === 'STORAGE_FULL' || failures >= ATTEMPTS_MAX) throw error;
+  await run.target.forget();
+  await beforeNextAttempt(run.callOptions);
+}
+
+/** Returns the part of the base that had these customers. Partitions are split, but never merged. */
+function earlierPart({ base }: BackupRun, { start, end }: KeyRange): BackupPart | undefined {
+  if (base === undefined) return undefined;
+  const part = base.manifest.parts.find((one) => one.start <= start && end <= one.end);
+  if (part === undefined) throw ofAnotherHistory(base);
+  return part;
+}
+
+function ofAnotherHistory({ directory }: Backup, cause?: RingfoldError): RingfoldError {
+  const message =
+    `${directory} cannot be continued: the data was restored from a copy since then, or recovered, so its history is ` +
+    'another one. Make a full backup, without --since';
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { cannotContinue: true }, cause });
 }

@@ -1,14 +1,10 @@
 import type { CallOptions } from '../../../client/types.js';
-import type { RingfoldError } from '../../../core/errors.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 
-/** Whether the cluster can store an event, or what prevents it: the feature level or the model. */
-export type Support = 'yes' | 'level' | 'model';
-
 const amount = { amountMinor: 1, currency: 'EUR' };
 const items = [{ sku: 'a', name: 'a', quantity: 1, price: amount }];
-/** The events that not every cluster takes. `order-placed` stands for an order with items. */
+/** The events that not every model takes. `order-placed` stands for an order with items. */
 const SAMPLES = {
   'order-placed': { orderId: 'a', itemCount: 1, total: amount, items },
   'order-itemized': { orderId: 'a', items },
@@ -24,8 +20,8 @@ const SAMPLES = {
 export class SupportedEvents {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
-  readonly #answers = new Map<string, Support>();
-  #asking: Promise<Support[]> | undefined;
+  readonly #answers = new Map<string, boolean>();
+  #asking: Promise<boolean[]> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions) {
     this.#store = store;
@@ -40,21 +36,15 @@ export class SupportedEvents {
   }
 
   /** Call `learn` first. */
-  supportOf(type: string): Support {
-    return this.#answers.get(type)!;
-  }
-
   has(type: string): boolean {
-    return this.supportOf(type) === 'yes';
+    return this.#answers.get(type) === true;
   }
 
-  async ask(appends: readonly NumberedAppend[]): Promise<Support[]> {
+  /** Returns for each append whether the model accepts its events. */
+  async ask(appends: readonly NumberedAppend[]): Promise<boolean[]> {
     const checks = await this.#store.checkAppends(appends, this.#callOptions);
-    return checks.map((check) => (check.status === 'refused' ? supportIn(check.error) : 'yes'));
+    return checks.map(
+      (check) => check.status !== 'refused' || !['INVALID_EVENT', 'UNKNOWN_EVENT'].includes(check.error.code),
+    );
   }
-}
-
-function supportIn(error: RingfoldError): Support {
-  if (error.details.neededFeatureLevel !== undefined) return 'level';
-  return error.code === 'INVALID_EVENT' || error.code === 'UNKNOWN_EVENT' ? 'model' : 'yes';
 }

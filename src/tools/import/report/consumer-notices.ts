@@ -2,7 +2,6 @@ import type { ConsumerStatus } from '../../../client/consume-types.js';
 import type { AppendItem, CallOptions, Client, NewEvent } from '../../../client/types.js';
 import { accepts, type FilteredEvent } from '../../../core/consumer-filter.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { eventTypeOf } from '../../../core/shop/profile/change.js';
 import { factsOf } from '../../../core/shop/profile/lists/dated-row.js';
 import { TAG_EVENTS } from '../../../core/shop/profile/tags.js';
@@ -12,17 +11,10 @@ import type { ImportStore } from '../import-store.js';
 /** Listing consumers waits for every node, and a hanging node must not stop the import. */
 const LIST_DEADLINE_MS = 5000;
 
-interface Cluster {
-  readonly marksImports: boolean;
-  /** The consumers that have not been announced yet. */
-  readonly unannounced: Set<ConsumerStatus>;
-}
-
 /** Marks an import's appends as imported, and announces each consumer before the first event for it is written. */
 export class ConsumerNotices {
   /** The consumers that get events of the import. */
   readonly consumers: string[] = [];
-  readonly warnings: string[] = [];
   readonly #notify: (text: string) => Promise<void>;
   #notified: Promise<unknown> = Promise.resolve();
 
@@ -35,15 +27,14 @@ export class ConsumerNotices {
    * that they have.
    */
   around(store: ImportStore, client: Client, callOptions: CallOptions): ImportStore {
-    let cluster: Promise<Cluster> | undefined;
+    let unannounced: Promise<Set<ConsumerStatus>> | undefined;
     const announce = async (events: readonly FilteredEvent[]) => {
       if (events.length === 0) return;
-      cluster ??= this.#askCluster(client, callOptions);
-      await this.#announce(events, await cluster);
+      unannounced ??= this.#listConsumers(client, callOptions);
+      await this.#announce(events, await unannounced);
     };
     return {
       checkAppends: store.checkAppends.bind(store),
-      featureLevel: store.featureLevel.bind(store),
       getMany: store.getMany.bind(store),
       read: store.read.bind(store),
       find: store.find.bind(store),
@@ -58,14 +49,14 @@ export class ConsumerNotices {
         );
       },
       report: async (report, options) => {
-        cluster ??= this.#askCluster(client, callOptions);
+        unannounced ??= this.#listConsumers(client, callOptions);
         const types = [
           ...factsOf(statementIn(report)).map(eventTypeOf),
           ...(report.import.tags ? TAG_EVENTS : []),
         ];
         const possible = types.map((type) => importedEvent(type));
         // Most rows change nothing, so a dry run of the report shows first whether the consumer gets any event.
-        if ([...(await cluster).unannounced].some((consumer) => firstFor(consumer, possible))) {
+        if ([...(await unannounced)].some((consumer) => firstFor(consumer, possible))) {
           const { events } = await store.report(
             { ...report, import: { ...report.import, isDryRun: true } },
             options,
@@ -82,32 +73,27 @@ export class ConsumerNotices {
     };
   }
 
-  async #announce(events: readonly FilteredEvent[], { marksImports, unannounced }: Cluster): Promise<void> {
-    if (!marksImports && events.some(({ isImported }) => isImported))
-      this.#warn(
-        'The events are not marked as imported, so consumers cannot leave them out. The cluster keeps such marks after `ringfold upgrade`.',
-      );
+  async #announce(events: readonly FilteredEvent[], unannounced: Set<ConsumerStatus>): Promise<void> {
     for (const consumer of unannounced) {
       const { name } = consumer;
       const event = firstFor(consumer, events);
       if (event === undefined) continue;
       unannounced.delete(consumer);
       this.consumers.push(name);
-      const text = announcementOf(name, event, marksImports);
+      const text = announcementOf(name, event);
       this.#notified = this.#notified.then(() => this.#notify(text));
     }
     // Wait for announcements that other batches have started too.
     await this.#notified;
   }
 
-  async #askCluster(client: Client, callOptions: CallOptions): Promise<Cluster> {
-    const marksImports = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.importedEvents;
+  async #listConsumers(client: Client, callOptions: CallOptions): Promise<Set<ConsumerStatus>> {
     try {
       const consumers = await client.consumers.list({
         ...callOptions,
         deadlineMs: LIST_DEADLINE_MS,
       });
-      return { marksImports, unannounced: new Set(consumers) };
+      return new Set(consumers);
     } catch (thrown) {
       const { code } = RingfoldError.from(thrown);
       if (code === 'CANCELLED') throw thrown;
@@ -116,12 +102,8 @@ export class ConsumerNotices {
           ? 'this account may not list them'
           : `they could not be listed (${code})`;
       await this.#notify(`Consumers may get the events of this import; ${reason}.`);
-      return { marksImports, unannounced: new Set() };
+      return new Set();
     }
-  }
-
-  #warn(warning: string): void {
-    if (!this.warnings.includes(warning)) this.warnings.push(warning);
   }
 }
 
@@ -137,15 +119,10 @@ function importedEvent(type: string, aggregateType = 'customer'): FilteredEvent 
   return { aggregateType, type, isImported: true };
 }
 
-function announcementOf(
-  consumer: string,
-  { type, isImported }: FilteredEvent,
-  marksImports: boolean,
-): string {
+function announcementOf(consumer: string, { type, isImported }: FilteredEvent): string {
   if (!isImported)
     return `The consumer ${consumer} can get events of this export, such as ${type}: they keep their marks, and these were not imported.`;
-  const remedy = marksImports ? ' To leave them out, run it with `imported: false`.' : '';
-  return `The consumer ${consumer} will get the new events of this import, such as ${type}.${remedy}`;
+  return `The consumer ${consumer} will get the new events of this import, such as ${type}. To leave them out, run it with \`imported: false\`.`;
 }
 
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {

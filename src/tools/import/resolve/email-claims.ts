@@ -157,9 +157,7 @@ export class AddressClaims {
     const { customerId } = resolution;
     const key = JSON.stringify([customerId, email]);
     if (this.#claimed.has(key)) return;
-    const isClaimed = (await this.#identities.hasProfiles())
-      ? await unlessDenied(this.#claim(record, resolution, email))
-      : undefined;
+    const isClaimed = await unlessDenied(this.#claim(record, resolution, email));
     if (isClaimed === undefined && (customerId !== email || evidence.addressHolder !== undefined))
       this.#remarks.add(NOT_CLAIMED, { ...record.appends[0]!, customerId });
     // Do not remember a refused claim: a later record of a removed person may be accepted.

@@ -1,7 +1,6 @@
 import type { Identified, Identifiers, PersonCustomer } from '../../../client/people-types.js';
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { Semaphore } from '../../../lib/async/semaphore.js';
 import { lruCache } from '../lru-cache.js';
 import type { RecordTime } from './person-record.js';
@@ -22,15 +21,13 @@ export class Identities {
   readonly isDryRun: boolean;
   /** Set if the import lacks the right to ask whether the cluster has identifiers. */
   isDenied = false;
-  readonly #client: Pick<Client, 'person' | 'featureLevel'>;
+  readonly #client: Pick<Client, 'person'>;
   readonly #retried: RetriedIdentify;
   readonly #callOptions: CallOptions;
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
   /** Removed persons whom a newer record has brought back in this dry run. The node does not know of them. */
   readonly #begunAnew = lruCache<true>(REMEMBERED_MAX);
   readonly #linkedIds = lruCache<true>(REMEMBERED_MAX);
-  #hasProfiles: Promise<boolean> | undefined;
-  #hasContacts: Promise<boolean> | undefined;
   #existed: Promise<boolean> | undefined;
 
   constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
@@ -111,7 +108,7 @@ export class Identities {
    * Records that a sale mentions this customer but is stored under another one. Skips a customer that does not exist.
    */
   async recordNamedSale(customerId: string, namedSale: string): Promise<void> {
-    if (this.isDryRun || !(await this.knowsContacts()) || this.isDenied) return;
+    if (this.isDryRun || this.isDenied) return;
     if (holderIdOf(await this.ask({ customerId })) !== '')
       await this.#identify({ customerId }, { namedSale, passive: true, imported: true });
   }
@@ -128,7 +125,6 @@ export class Identities {
   }
 
   async areLinked(customerIds: readonly string[]): Promise<boolean> {
-    if (!(await this.#hasLevel(FEATURE_LEVELS.reservedAggregates))) return false;
     const customers = await this.customersOf(customerIds[0]!);
     return customerIds.every((id) => customers.some(({ customerId }) => customerId === id));
   }
@@ -144,42 +140,14 @@ export class Identities {
       return await this.#calls.run(() => this.#retried.identify(ids, { ...this.#callOptions, ...options }));
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      if (error.code === 'INVALID_ARGUMENT' && error.details.neededFeatureLevel === undefined) return error;
+      if (error.code === 'INVALID_ARGUMENT') return error;
       throw error;
     }
-  }
-
-  /** Whether the cluster can guard a write against a removal. A dry run writes nothing. */
-  async hasGuards(): Promise<boolean> {
-    return !this.isDryRun && (await this.#hasLevel(FEATURE_LEVELS.removalGuards));
-  }
-
-  /**
-   * Whether the cluster's feature level treats an email address in a customer id as an identifier, and allows several
-   * Stripe ids per person.
-   */
-  hasProfiles(): Promise<boolean> {
-    this.#hasProfiles ??= this.#hasLevel(FEATURE_LEVELS.profiles);
-    return this.#hasProfiles;
-  }
-
-  /**
-   * Whether the cluster's feature level lets an account borrow a sale's contact address, and records the payers of
-   * sales.
-   */
-  knowsContacts(): Promise<boolean> {
-    this.#hasContacts ??= this.#hasLevel(FEATURE_LEVELS.provisionalLinks);
-    return this.#hasContacts;
-  }
-
-  async #hasLevel(level: number): Promise<boolean> {
-    return (await this.#client.featureLevel(this.#callOptions)) >= level;
   }
 
   /** Whether the cluster has identifiers or removed persons. Unlike `existed`, it asks the node each time. */
   async exist(): Promise<boolean> {
     try {
-      if (!(await this.#hasLevel(FEATURE_LEVELS.reservedAggregates))) return false;
       const answer = await this.ask(ANY_ID);
       // Only a block list can refuse this id, and a cluster with a block list needs the checks too.
       return answer instanceof RingfoldError || answer.hasIdentities;

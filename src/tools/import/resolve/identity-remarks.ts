@@ -20,14 +20,7 @@ export const NOT_CLAIMED: Remark = {
   code: 'address-not-claimed',
   text: (count) =>
     `Tracking and reports will not find ${counted(count, 'customer')} by the email address in the file, because that ` +
-    'needs `ringfold upgrade` and an account that is not masked. To correct that, import the file with --identify.',
-};
-
-export const PAYER_NOT_STORED: Remark = {
-  code: 'payer-not-stored',
-  text: (count) =>
-    `Stripe's customer id or the payer's email address in ${counted(count, 'record')} needs a newer feature level. ` +
-    'Run `ringfold upgrade`, and import the file again.',
+    'needs an account that is not masked. To correct that, import the file with --identify.',
 };
 
 const REASONS: Record<RefusalReason, string> = {

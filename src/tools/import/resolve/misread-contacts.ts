@@ -89,7 +89,6 @@ export class MisreadContacts {
   async #mendOne(found: Misreading, records: readonly PersonRecord[]): Promise<Remark | undefined> {
     const { client, identities, callOptions, corrects } = this.#parts;
     const { buyer, person, contact } = found;
-    if (!(await identities.knowsContacts())) return undefined;
     if (holderIdOf(await identities.ask(accountOf(person)!)) !== buyer.customerId) return undefined;
     const holderId = holderIdOf(await identities.ask({ email: contact }));
     const isHeld = holderId === buyer.customerId;

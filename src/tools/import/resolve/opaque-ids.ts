@@ -17,7 +17,7 @@ import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-ap
 import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
 import { type Answer, type Identities, isUsable, removedAtMs } from './identity-calls.js';
-import { ADDRESS_PASSED_ON, LINKED, PAYER_NOT_STORED, refusedIdentifier } from './identity-remarks.js';
+import { ADDRESS_PASSED_ON, LINKED, refusedIdentifier } from './identity-remarks.js';
 import { hasName, type KnownCustomer } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';
 import { idOf, isAfter, isGuestId, type Resolution, timeOf } from './person-record.js';
@@ -83,7 +83,6 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   readonly #guestIds = lruCache<true>(REMEMBERED_MAX);
   /** The customers whose profile has an email address, or is getting one from this import. */
   readonly #addressedIds = lruCache<true>(REMEMBERED_MAX);
-  #storesPayers = false;
   #plannedCount = 0;
 
   constructor(parts: Parts) {
@@ -99,7 +98,6 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     const { identifiers, finder, identities } = this.#parts;
     // The first answer is cached, so ask before this import creates identifiers of its own.
     await identities.existed();
-    this.#storesPayers = await identities.hasProfiles();
     const records = await identifiers.find(window, (customerId) => this.#provisionalIds.get(customerId));
     for (const record of records) if (record.isProvisional) this.#markProvisional(idOf(record));
     const evidence = (await finder.find(records)).map((found, at) => this.#narrowed(found, records[at]!));
@@ -139,12 +137,10 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   #contactsOf(record: LookedUpRecord, { customerId, isNew }: Resolution): NumberedAppend[] {
     const { finder } = this.#parts;
     const lacksEmail = omitsEmail(record) && finder.hasEmailIndex && !this.#addressedIds.has(customerId);
-    if (lacksEmail && this.#storesPayers) {
+    if (lacksEmail) {
       this.#addressedIds.set(customerId, true);
       return emailAppends(record);
     }
-    if (!this.#storesPayers && (lacksEmail || payerOf(record.person) !== undefined))
-      this.#parts.remarks.add(PAYER_NOT_STORED, record.appends[0]!);
     return isNew && finder.hasPhoneIndex ? phoneAppends(record) : [];
   }
 
@@ -198,7 +194,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     this.#phoneHolderIds.set(person.phone, holderId);
     const ids = {
       ...accountOf(person),
-      ...(this.#storesPayers && payerOf(person)),
+      ...payerOf(person),
       email: isAddressOfOther ? '' : person.email,
       phone: [customerId, ...duplicateIds].includes(holderId) ? person.phone : '',
     };

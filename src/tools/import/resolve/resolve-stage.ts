@@ -183,14 +183,11 @@ export class ResolveStage implements ImportTarget {
   }
 
   /** Whether a sale with a contact address is to be looked up by its buyer's shop account instead. */
-  async #prefersAccount(
-    append: NumberedAppend,
-    { identities, suppressions }: PeopleChecks,
-  ): Promise<boolean> {
+  async #prefersAccount(append: NumberedAppend, { suppressions }: PeopleChecks): Promise<boolean> {
     const { contact, ownEmail = '' } = append.person!;
     if (contact === undefined) return false;
-    // An account without an email address borrows the contact address, which needs feature level 9.
-    if (this.#identifies) return ownEmail !== '' || (await identities.knowsContacts());
+    // An account without an email address borrows the contact address.
+    if (this.#identifies) return true;
     // Storing a gift under the address of a removed friend would bring that friend back.
     return ownEmail !== '' && (await suppressions.isContactRemoved(append));
   }

@@ -90,7 +90,7 @@ export class Suppressions {
   }
 
   async #screen(report: Report, append: NumberedAppend): Promise<Screening> {
-    if (!(await this.#identities.existed()) || !(await this.#identities.knowsContacts())) return {};
+    if (!(await this.#identities.existed())) return {};
     return await screenSale({ ...report, asOfMs: this.#asOfMs }, async (name) => {
       const answer = await this.#search({ [REMOVED_RECORD]: name }, append);
       if (answer === undefined || answer instanceof RingfoldError) return { removedAtMs: 0 };
@@ -195,16 +195,12 @@ export class Suppressions {
     return this.#hasIdentities;
   }
 
-  /**
-   * Whether the record is a removed person's payment for a removed order, which must not bring that person back. Below
-   * feature level 9 removed orders are unknown, so this is true for every payment of a removed person.
-   */
+  /** Whether the record is a removed person's payment for a removed order, which must not bring that person back. */
   async #isLatePayment(appends: readonly NumberedAppend[]): Promise<boolean> {
     const sales = appends.filter(isSale);
     if (sales[0]?.events[0]?.type !== 'payment-received' || !(await this.#identities.existed())) return false;
     const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
-    if ((await this.#identities.knowsContacts()) && !(await this.#hasRemovedName(namesOfOrders, sales[0])))
-      return false;
+    if (!(await this.#hasRemovedName(namesOfOrders, sales[0]))) return false;
     const [answer] = await this.ask([appends]);
     return Object(answer).status === 'suppressed' && !(await this.#hasReturned(sales[0]));
   }
@@ -224,7 +220,7 @@ export class Suppressions {
    * @param namesOf called only if the cluster can have such removals
    */
   async #hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
-    if (!(await this.#identities.existed()) || !(await this.#identities.knowsContacts())) return false;
+    if (!(await this.#identities.existed())) return false;
     const timesMs = await Promise.all(
       namesOf().map((name) => this.#removalOf({ [REMOVED_RECORD]: name }, append)),
     );

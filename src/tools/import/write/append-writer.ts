@@ -8,8 +8,8 @@
  * 4. The node decides on the dated statements of list rows.
  * 5. Opt-outs go on to the other customers with their addresses.
  *
- * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back, if the
- * cluster's feature level has removal guards. All appends of a customer share a lane, which keeps their order.
+ * Each write goes through `GuardedWrites`, so a person who is removed during the import does not come back. All
+ * appends of a customer share a lane, which keeps their order.
  */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
@@ -26,7 +26,6 @@ import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
 import { DeduplicatingWriter } from './deduplicating-writer.js';
-import { ExportRestorer } from './export-restorer.js';
 import { FormerHolderLocks, type Lock } from './former-holder-locks.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
@@ -50,7 +49,7 @@ export class AppendWriter {
   readonly #sideFields: SideFieldRepairer;
   readonly #writer: DeduplicatingWriter;
   readonly #changedLines: ChangedLines;
-  readonly #restorer: ExportRestorer;
+  readonly #writes: GuardedWrites;
   readonly #lists: ListComparison;
   readonly #sales: SalesComparison;
   readonly #statements: StatementWriter;
@@ -82,7 +81,7 @@ export class AppendWriter {
       });
     this.#people = people;
     this.#changedLines = changedLines;
-    this.#restorer = new ExportRestorer(writes);
+    this.#writes = writes;
     this.#repairer = new ValueRepairer(store, callOptions);
     this.#sideFields = new SideFieldRepairer(store, callOptions, compared);
     this.#writer = new DeduplicatingWriter({ store, callOptions, policy, writes, streams, changedLines });
@@ -94,7 +93,7 @@ export class AppendWriter {
 
   async write(batch: readonly NumberedAppend[]): Promise<Fates> {
     await this.optOuts?.beforeWrite(batch);
-    const fates = await this.#restorer.restore(batch);
+    const fates = await this.#writes.restore(batch.filter(({ stored }) => stored !== undefined));
     const others = batch.filter((append) => !fates.has(append) && hasContent(append));
     const removed = [...fates].filter(([, fate]) => fate === 'removed').map(([append]) => append);
     await this.#writer.applyOnRemovedExportLines(removed, fates);

@@ -67,7 +67,6 @@ export class DryRunStore implements ImportStore {
   readonly find: ImportStore['find'];
   readonly person: ImportStore['person'];
   readonly readableModel: ImportStore['readableModel'];
-  readonly featureLevel: ImportStore['featureLevel'];
   readonly subscribe: ImportStore['subscribe'];
   readonly #node: CheckedStore;
   readonly #stored: StoredStreams;
@@ -84,7 +83,6 @@ export class DryRunStore implements ImportStore {
     this.find = node.find.bind(node);
     this.person = node.person.bind(node);
     this.readableModel = node.readableModel.bind(node);
-    this.featureLevel = node.featureLevel.bind(node);
     this.subscribe = node.subscribe.bind(node);
     this.#stored = new StoredStreams(node, callOptions);
   }

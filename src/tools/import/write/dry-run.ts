@@ -1,6 +1,5 @@
 import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { customer } from '../../../core/shop/customer.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { counted } from '../../../lib/text/printable.js';
@@ -28,7 +27,6 @@ const EMPTY_STORE: CheckedStore = {
     events: decideFromEvents([], statementIn(report)).events,
     warnings: [],
   }),
-  featureLevel: async () => FEATURE_LEVEL,
   person: async () => undefined,
   readableModel: async () => ({ account: '', aggregates: [] }),
 };

@@ -3,6 +3,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { writeGuarded } from '../../../core/shop/guarded-write.js';
 import type { ReportResult } from '../../../core/shop/reports.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
+import type { Fate, Fates } from '../append-fate.js';
 import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
 import { type NumberedAppend, recordOf } from '../imported-append.js';
@@ -29,7 +30,6 @@ export class GuardedWrites {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #people: PeopleChecks | undefined;
-  #hasGuards: Promise<boolean> | undefined;
 
   /** @param people if undefined, the writes have no guards */
   constructor(store: ImportStore, callOptions: CallOptions, people: PeopleChecks | undefined) {
@@ -48,13 +48,16 @@ export class GuardedWrites {
     );
   }
 
-  /** Restores the lines of an export. */
-  restore(lines: readonly NumberedAppend[]): Promise<RestoreOutcome[]> {
+  /** Restores the lines of an export unchanged. */
+  async restore(lines: readonly NumberedAppend[]): Promise<Fates> {
     const guarded = ({ at, notRemovedAfter }: Attempt) => {
       const history = lines[at]!.stored!;
       return history.customerId === '' ? history : { notRemovedAfter, ...history };
     };
-    return this.#send(lines, (attempts) => this.#store.restore(attempts.map(guarded), this.#callOptions));
+    const outcomes = await this.#send(lines, (attempts) =>
+      this.#store.restore(attempts.map(guarded), this.#callOptions),
+    );
+    return new Map(lines.map((line, at) => [line, fateOf(outcomes[at]!)]));
   }
 
   async report({
@@ -79,11 +82,11 @@ export class GuardedWrites {
     send: (attempts: readonly Attempt[]) => Promise<Outcome[]>,
     failureIn: (outcome: Outcome) => unknown = (outcome) => outcome,
   ): Promise<Outcome[]> {
-    this.#hasGuards ??= this.#people?.identities.hasGuards();
+    // A dry run writes nothing, so it needs no guards.
+    const hasGuards = this.#people?.identities.isDryRun === false;
     const outcomes = new Array<Outcome>(appends.length);
     let open = appends.map((_, at) => at);
     if (open.length === 0) return outcomes;
-    const hasGuards = await this.#hasGuards;
     return await writeGuarded({}, async (guards) => {
       const sent = await send(
         open.map((at) => ({
@@ -110,4 +113,10 @@ export class GuardedWrites {
     }
     return new Set(dropped);
   }
+}
+
+function fateOf(outcome: RestoreOutcome): Fate {
+  if (outcome instanceof RingfoldError) return outcome;
+  if (outcome.removedEvents + outcome.removedValues > 0) return 'removed';
+  return outcome.repeatedEvents + outcome.repeatedValues > 0 ? 'repeated' : 'written';
 }

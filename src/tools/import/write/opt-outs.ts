@@ -11,7 +11,6 @@
  */
 import type { CallOptions, RecordedEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { RESTRICTION_AGGREGATE } from '../../../core/reserved-names.js';
 import { customerEvents } from '../../../core/shop/customer-events.js';
@@ -71,8 +70,7 @@ const STAYS_LISTED: Remark = {
   code: 'address-stays-listed',
   text: (count) =>
     `${counted(count, 'opt-out')} did not reach another customer with the same address and a consent, so the address ` +
-    'stays on mailing lists. To end all its consents, import the opt-outs with the address as the customer id, after any ' +
-    'pending `ringfold upgrade`.',
+    'stays on mailing lists. To end all its consents, import the opt-outs with the address as the customer id.',
 };
 
 const NOT_SEARCHED: Remark = {
@@ -153,8 +151,6 @@ export class OptOuts {
   async #mayHaveAddresses(): Promise<boolean> {
     const { store, callOptions } = this.#parts;
     try {
-      // Below that level, the search would start a build of the index.
-      if ((await store.featureLevel(callOptions)) < FEATURE_LEVELS.addressOptOuts) return true;
       return (await store.find('email', {}, { ...callOptions, limit: 1 }).toArray()).length > 0;
     } catch {
       return true;
@@ -203,15 +199,11 @@ export class OptOuts {
   }
 
   async #addRestored(append: NumberedAppend): Promise<void> {
-    const { store, callOptions, identities, remarks } = this.#parts;
+    const { identities, remarks } = this.#parts;
     const { customerId, lineNumber, events } = append;
     if (this.#restored.has(customerId) || !events.some(({ type }) => type === GIVEN)) return;
     // A cluster without identifiers has no opt-outs but those of the export.
-    if (
-      !(await identities.existed()) ||
-      (await store.featureLevel(callOptions)) < FEATURE_LEVELS.addressOptOuts
-    )
-      return;
+    if (!(await identities.existed())) return;
     if (this.#restored.size < RESTORED_CUSTOMERS_MAX) this.#restored.set(customerId, lineNumber);
     else remarks.add(NOT_SEARCHED, append);
   }
@@ -276,7 +268,7 @@ export class OptOuts {
     return due;
   }
 
-  /** An opt-out that the node refuses is treated as one by id. An earlier release does not know the call. */
+  /** An opt-out that the node refuses is treated as one by id. */
   async #send({ atMs, metadata = {}, ...optOut }: OptOut): Promise<void> {
     const { store, callOptions, remarks } = this.#parts;
     const { customerId, purpose, address } = optOut;

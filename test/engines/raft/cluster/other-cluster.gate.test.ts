@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../../src/adapters/system-clock.js';
 import { connect } from '../../../../src/client/index.js';
 import type { CallContext } from '../../../../src/core/customer-store.js';
+import { FEATURE_LEVEL } from '../../../../src/core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../../../src/core/hash.js';
 import type { RouteUpdate } from '../../../../src/core/routes.js';
 import { type GrpcServer, startGrpcServer } from '../../../../src/server/grpc/grpc-server.js';
@@ -54,7 +55,16 @@ async function appendWithOwnerAt(address: string) {
   let isTold = false;
   const server = await serve(own, () => {
     isTold = true;
-    return [{ clusterId: founding.clusterId, version: 1, isComplete: true, nodes: [owner], partitions }];
+    return [
+      {
+        clusterId: founding.clusterId,
+        version: 1,
+        isComplete: true,
+        featureLevel: FEATURE_LEVEL,
+        nodes: [owner],
+        partitions,
+      },
+    ];
   });
 
   const client = connect({ address: server.address });

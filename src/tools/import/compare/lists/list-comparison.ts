@@ -41,7 +41,7 @@ import { rowEventsOf, storedEventOf } from './list-events.js';
 import { listRemark } from './list-remarks.js';
 import { doubtfulConsents, hasRowOfStranger, MixedCustomers } from './mixed-customers.js';
 import { rowAppends } from './row-appends.js';
-import { type RowStatement, withoutBases } from './row-statement.js';
+import type { RowStatement } from './row-statement.js';
 import { ListSupport } from './supported-list-features.js';
 
 /** Turns each row of a customer list into the events by which it differs from the store. */
@@ -71,7 +71,6 @@ export class ListComparison implements Comparison {
     if (rows.length === 0) return decisions;
     const isDated = this.#policy.asOfMs !== undefined && (await this.#support.hasStatements(rows[0]!));
     const statesTags = isDated && (await this.#support.takesTags());
-    const statesBases = isDated && (await this.#support.takesConsentBases());
     const stored = await streams.readIfAllowed(rows);
     const truncated = await streams.truncatedAmong(stored);
     const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
@@ -129,7 +128,7 @@ export class ListComparison implements Comparison {
       if (statement !== undefined)
         this.#statements.set(append, {
           append,
-          statement: statesBases ? statement : withoutBases(statement),
+          statement,
           tagChanges,
           sent,
           metadata: { ...row.metadata, [LIST_FIELD]: row.list },

@@ -47,7 +47,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them. Import the file again with an account that is not masked.`,
   'traits-not-stored': (count) =>
     `The traits of ${counted(count, 'row')} were left out, because the cluster cannot store traits-changed. ` +
-    'Run `ringfold upgrade`, or add that event to your model, and import the file again.',
+    'Add that event to your model, and import the file again.',
   'blank-consent': (count) =>
     `${counted(count, 'consent')} of this list not withdrawn: the cell is empty, which is no answer in a dated list. ` +
     'If it means no, write "no" in it, or import the file without --as-of.',
@@ -63,7 +63,7 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
     '`ringfold why ID consents` shows it.',
   'list-date-not-kept': (count) =>
     `The cluster cannot keep the date of --as-of, so it has compared ${counted(count, 'row')} as undated. ` +
-    'A dated list needs `ringfold upgrade` and the built-in customer.',
+    'A dated list needs the built-in customer.',
   undated: (count) =>
     `${counted(count, 'row')} without a date stored as of 1970-01-01, so that every dated event counts as newer.`,
   'list-history-truncated': (count) =>

@@ -42,11 +42,6 @@ export function reportOf(
   };
 }
 
-/** Prepares a statement for a cluster that would refuse the bases of its consents. */
-export function withoutBases(statement: ProfileStatement): ProfileStatement {
-  return { ...statement, consents: statement.consents.map(({ basis: _, ...consent }) => consent) };
-}
-
 /** The inverse of `reportOf`. */
 export function statementIn({
   asOf,

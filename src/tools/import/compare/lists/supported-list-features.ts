@@ -1,4 +1,3 @@
-import type { ImportedProfileReport } from '../../../../client/report-types.js';
 import type { CallOptions } from '../../../../client/types.js';
 import { RingfoldError } from '../../../../core/errors.js';
 import { TRAITS_CHANGED } from '../../../../core/shop/profile/lists/list-history.js';
@@ -18,7 +17,6 @@ export class ListSupport {
   readonly #asOfMs: number | undefined;
   #hasTraits: Promise<boolean> | undefined;
   #hasStatements: Promise<boolean> | undefined;
-  #takesBases: Promise<boolean> | undefined;
   #takesTags: Promise<boolean> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions, asOfMs: number | undefined) {
@@ -32,7 +30,7 @@ export class ListSupport {
       .ask([
         { ...row, customerId: ANY_CUSTOMER, events: [{ type: TRAITS_CHANGED, data: { traits: { a: 1 } } }] },
       ])
-      .then(([support]) => support === 'yes');
+      .then(([isAccepted]) => isAccepted!);
     return this.#hasTraits;
   }
 
@@ -44,34 +42,27 @@ export class ListSupport {
 
   /** Whether the node decides on the tags of a dated list. Call it only if `hasStatements` is true. */
   takesTags(): Promise<boolean> {
-    this.#takesTags ??= this.#accepts({ tags: { kind: 'some', names: [] } });
+    this.#takesTags ??= this.#askForTags();
     return this.#takesTags;
   }
 
-  /** Whether the node tells a dated consent from a repeated one. Call it only if `hasStatements` is true. */
-  takesConsentBases(): Promise<boolean> {
-    this.#takesBases ??= this.#accepts({ consents: {} });
-    return this.#takesBases;
-  }
-
-  async #accepts(fields: Partial<ImportedProfileReport['import']>): Promise<boolean> {
+  async #askForTags(): Promise<boolean> {
     const metadata = { [LIST_FIELD]: { name: ANY_CUSTOMER } };
     const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs!, isDated: true };
     try {
       await this.#store.report(
-        reportOf(ANY_CUSTOMER, statement, { ...fields, metadata, isDryRun: true }),
+        reportOf(ANY_CUSTOMER, statement, { tags: { kind: 'some', names: [] }, metadata, isDryRun: true }),
         this.#callOptions,
       );
       return true;
     } catch (thrown) {
-      // An earlier release does not know the field, and an account may have the right for only one of `tagged` and `untagged`.
+      // An account may have the right for only one of `tagged` and `untagged`.
       if (['INVALID_ARGUMENT', 'PERMISSION_DENIED'].includes(RingfoldError.from(thrown).code)) return false;
       throw thrown;
     }
   }
 
   async #askForStatements(row: NumberedAppend): Promise<boolean> {
-    // A cluster without traits may run an earlier release, which does not know the `report` call.
     if (!(await this.hasTraits(row))) return false;
     const statement = { profile: {}, consents: [], asOfMs: this.#asOfMs ?? Date.now(), isDated: true };
     try {

@@ -1,6 +1,5 @@
 import type { GoneOrderReport, Report, ReportResult } from '../../../../client/report-types.js';
 import type { CallOptions, Client } from '../../../../client/types.js';
-import { FEATURE_LEVELS } from '../../../../core/feature-levels.js';
 import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.js';
 import { type GoneMatch, latestOf, matchGoneOrder } from '../../../../core/shop/sales/gone-orders.js';
 import type { Ledger } from '../../../../core/shop/sales/ledger.js';
@@ -26,7 +25,6 @@ import type { Remarks } from '../../report/remarks.js';
 import { COMMON_ID, IndexLookup, isCommon } from '../../resolve/index-lookup.js';
 import type { WritePolicy } from '../comparison.js';
 import type { StoredStream, StoredStreams } from '../stored-streams.js';
-import { unlessOlderNode } from './other-holders.js';
 import { PlannedLedger } from './planned-ledger.js';
 import { BUYER_ERASED, cannotCompareDates, ORDER_CANCELLED, ORDER_STAYS } from './sales-remarks.js';
 
@@ -92,8 +90,8 @@ export class LeftOutOrders {
     this.#waiting = [];
     const { store, callOptions, policy } = this.#parts;
     if (orders.length > 0 && policy.asOfMs !== undefined) {
-      const model = await store.readableModel(callOptions).catch(unlessOlderNode);
-      if (model?.masked === true) throw cannotCompareDates();
+      const model = await store.readableModel(callOptions);
+      if (model.masked === true) throw cannotCompareDates();
     }
     const holders = await this.#holdersOf(orders);
     const unstored: ListedOrder[] = [];
@@ -176,7 +174,7 @@ export class LeftOutOrders {
     const result = await this.#report(order, {
       customerId,
       order: { ...deleted, placedAt: dateOf(placedAtMs), cancelledAt: dateOf(cancelledAtMs) },
-      ...((await this.#hasTombstones(order)) && { gone }),
+      ...(this.#hasTombstones(order) && { gone }),
     });
     for (const { code, message } of result?.warnings ?? [])
       remarks.add(
@@ -188,17 +186,16 @@ export class LeftOutOrders {
 
   async #keepTombstone(order: ListedOrder): Promise<void> {
     const { orderId: id, reference, placedAtMs } = order;
-    if (!(await this.#hasTombstones(order))) return;
+    if (!this.#hasTombstones(order)) return;
     await this.#report(order, { gone: { id, reference, placedAt: dateOf(placedAtMs) } }).catch(
       (thrown) =>
         unlessRefused(thrown) ?? this.#parts.remarks.add(NO_TOMBSTONE, { ...order, customerId: '' }),
     );
   }
 
-  async #hasTombstones({ source }: ListedOrder): Promise<boolean> {
-    const { store, reports, callOptions, policy } = this.#parts;
-    if (reports === undefined || policy.asOfMs === undefined || !hasTrash(source)) return false;
-    return (await store.featureLevel(callOptions)) >= FEATURE_LEVELS.orderTombstones;
+  #hasTombstones({ source }: ListedOrder): boolean {
+    const { reports, policy } = this.#parts;
+    return reports !== undefined && policy.asOfMs !== undefined && hasTrash(source);
   }
 
   async #report(

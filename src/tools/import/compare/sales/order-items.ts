@@ -27,14 +27,12 @@ export async function unstorableItems(
   // Leave out the items of an order that has too many, because the user of a shop's export cannot split the order.
   for (const order of orders) if (areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
   await probe.learn(orders[0]!);
-  const support = probe.supportOf('order-placed');
-  if (support === 'yes') return unstorable;
+  if (probe.has('order-placed')) return unstorable;
   // Items that do not fit the built-in schema are sent as they are: they may suit a user's own model.
   const valid = orders.filter((order) => !unstorable.has(order) && areBuiltInItems(itemsOf(order)));
   // A model that refuses the sample may still accept these items.
-  const answers = support === 'level' ? valid.map(() => support) : await probe.ask(valid);
-  for (const [at, answer] of answers.entries())
-    if (answer !== 'yes') unstorable.set(valid[at]!, ITEMS_LEFT_OUT[answer]);
+  for (const [at, isAccepted] of (await probe.ask(valid)).entries())
+    if (!isAccepted) unstorable.set(valid[at]!, ITEMS_LEFT_OUT);
   return unstorable;
 }
 

@@ -1,6 +1,5 @@
 import type { Person } from '../../../../client/people-types.js';
 import type { CallOptions } from '../../../../client/types.js';
-import { RingfoldError } from '../../../../core/errors.js';
 import { normalEmail, normalOrderId } from '../../../../core/model/normal-forms.js';
 import { isRedacted } from '../../../../core/shop/profile/facts.js';
 import { hasStandIn } from '../../../../core/shop/provisional-link-evidence.js';
@@ -144,17 +143,13 @@ export class OtherHolders {
     const { customerId, aggregateType: aggregate } = WRITE_KEYS_STREAM;
     const [lookup] = await this.#store
       .getMany([customerId], { ...this.#callOptions, aggregate })
-      .catch((thrown) => [{ status: 'failed', error: RingfoldError.from(thrown) }] as const);
-    // If the account may not read the write keys, assume that there are some. An older node without that aggregate has
-    // none.
-    return lookup?.status === 'failed'
-      ? lookup.error.code !== 'UNKNOWN_AGGREGATE'
-      : lookup?.status === 'found';
+      .catch(() => [{ status: 'failed' }] as const);
+    // If the account may not read the write keys, assume that there are some.
+    return lookup?.status === 'failed' || lookup?.status === 'found';
   }
 
   async #personsOf(customerIds: readonly string[]): Promise<Map<string, Person | undefined>> {
-    const read = async (id: string) =>
-      [id, await this.#store.person(id, this.#callOptions).catch(unlessOlderNode)] as const;
+    const read = async (id: string) => [id, await this.#store.person(id, this.#callOptions)] as const;
     return new Map(await mapInBatches([...new Set(customerIds)], PERSONS_AT_ONCE_MAX, read));
   }
 }
@@ -179,9 +174,4 @@ function buyerOf(customerId: string, stored: Person | undefined, named?: Numbere
       ? !customerId.includes('@')
       : customers.some(({ kind }) => kind === 'account'),
   };
-}
-
-/** Ignores the error of an older node that lacks the call, and throws any other. */
-export function unlessOlderNode(thrown: unknown): undefined {
-  if (RingfoldError.from(thrown).code !== 'INVALID_CONFIGURATION') throw thrown;
 }

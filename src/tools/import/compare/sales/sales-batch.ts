@@ -70,7 +70,6 @@ export interface SalesContext {
   readonly buyers: Map<string, string>;
   readonly isMasked: boolean;
   readonly hasRetention: boolean;
-  readonly keepsNamesakes: boolean;
 }
 
 /** The lines of one record that are in the current batch. */
@@ -209,9 +208,7 @@ export class SalesBatch {
       return;
     }
     const isCancelled = appends[0]!.recordTypes?.includes(STATING_EVENTS.cancellation);
-    const { report: routed, warning } = routeReport({ customerId, ledger }, record.report, {
-      isCancelled,
-    });
+    const { report: routed, warning } = routeReport({ customerId, ledger }, record.report, { isCancelled });
     if (warning !== undefined) record.remark(WARNING_REMARKS[warning], appends[0]!);
     record.replacesMisreading = policy.onChange !== 'skip' && isMisreadSale(ledger, customerId, routed);
     const isNamesake = routed.namesakeId !== undefined;
@@ -300,10 +297,8 @@ export class SalesBatch {
     if (action === 'defer' || (action === 'accept' && !isReadable(line)))
       return settle([this.#deferred(known)]);
     if (action !== 'accept' && action !== 'repeat') return settle(action);
-    if (known.summary.items === undefined && itemsOf(append) !== undefined) {
-      const support = this.#context.probe.supportOf('order-itemized');
-      if (support !== 'yes') record.remark(ITEMS_LEFT_OUT[support], append);
-    }
+    const addsItems = known.summary.items === undefined && itemsOf(append) !== undefined;
+    if (addsItems && !this.#context.probe.has('order-itemized')) record.remark(ITEMS_LEFT_OUT, append);
     return { given, append, versions, line: action === 'repeat' ? { ...line, role: 'repeat' } : line };
   }
 
@@ -419,11 +414,7 @@ export class SalesBatch {
         refusal.reason === 'too-many' ? 'REQUEST_TOO_LARGE' : 'APPEND_ID_REUSED',
         refusalText(refusal),
       );
-    const { type } = refusal.event;
-    const remedy =
-      this.#context.probe.supportOf(type) === 'level'
-        ? 'run `ringfold upgrade`, then import the file again to correct that'
-        : `the node's model has no event ${type} to correct that`;
+    const remedy = `the node's model has no event ${refusal.event.type} to correct that`;
     return new RingfoldError('APPEND_ID_REUSED', `the store has counted another amount for it; ${remedy}`);
   }
 

@@ -10,7 +10,6 @@
  */
 import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../../client/types.js';
-import { FEATURE_LEVELS } from '../../../../core/feature-levels.js';
 import { namesToRetract } from '../../../../core/shop/sales/buyer-names.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
 import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
@@ -28,7 +27,7 @@ import { SupportedEvents } from '../supported-events.js';
 import { withSaleId } from './billing-name-lines.js';
 import { ChangedSales } from './changed-sales.js';
 import { itemsLeftOut, unstorableItems } from './order-items.js';
-import { OtherHolders, unlessOlderNode } from './other-holders.js';
+import { OtherHolders } from './other-holders.js';
 import { PlannedLedger } from './planned-ledger.js';
 import { RemovedOrders } from './removed-orders.js';
 import { isSale, SaleRecord } from './sale-record.js';
@@ -63,7 +62,6 @@ export class SalesComparison implements Comparison {
   #context: Promise<SalesContext> | undefined;
   /** The customers whose billing names must be retracted, by the first record of the batch that has found them. */
   readonly #formerHolderIds = new WeakMap<SourceRecord, string[]>();
-  #marksNames = false;
   #mayRead = true;
   #hasCheckedGuests = false;
 
@@ -90,11 +88,9 @@ export class SalesComparison implements Comparison {
   ): Promise<Map<NumberedAppend, Decision>> {
     const unstorable = await unstorableItems(batch.filter(isSale), this.#probe);
     for (const [order, remark] of unstorable) this.#remarks.add(remark, order);
-    if (batch.some(({ billedOn }) => billedOn !== undefined))
-      this.#marksNames = (await this.#store.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.billingNames;
     const lines = batch
       .map((line) => (unstorable.has(line) ? itemsLeftOut(line) : line))
-      .map((line) => (this.#marksNames ? withSaleId(line) : line));
+      .map((line) => withSaleId(line));
     const sales = lines.filter(isSale);
     const stored = await this.#read(sales, streams);
     const removed = new Set(await this.#removed.among(sales, stored));
@@ -150,7 +146,7 @@ export class SalesComparison implements Comparison {
       aggregate === 'customer' ? planned.get(customerId) : undefined;
     const plan = new SalesBatch(context, planned);
     const partsByRecord = new Map(Array.from(parts, ([{ record }, part]) => [record, part]));
-    const comparesNames = this.#marksNames && !context.isMasked;
+    const comparesNames = !context.isMasked;
     // Only a stored customer's first name costs a read of its person, so new buyers and repeats need none.
     const redactedIds = await this.#holders.withRedactedName(
       lines.flatMap((line) => {
@@ -242,9 +238,9 @@ export class SalesComparison implements Comparison {
   }
 
   async #askCluster(line: NumberedAppend): Promise<SalesContext> {
-    const model = await this.#store.readableModel(this.#callOptions).catch(unlessOlderNode);
+    const model = await this.#store.readableModel(this.#callOptions);
     await this.#probe.learn(line);
-    const isMasked = model?.masked === true;
+    const isMasked = model.masked === true;
     if (isMasked) this.#cannotCompare(line);
     return {
       policy: this.#probe.has(NOTE_EVENT) ? this.#policy : { ...this.#policy, asOfMs: undefined },
@@ -252,8 +248,7 @@ export class SalesComparison implements Comparison {
       probe: this.#probe,
       buyers: new Map(),
       isMasked,
-      keepsNamesakes: (await this.#store.featureLevel(this.#callOptions)) >= FEATURE_LEVELS.namesakes,
-      hasRetention: model?.aggregates.find(({ type }) => type === 'customer')?.retain !== undefined,
+      hasRetention: model.aggregates.find(({ type }) => type === 'customer')?.retain !== undefined,
     };
   }
 

@@ -8,20 +8,11 @@ import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { MoneyEvent } from '../../report/money-sums.js';
 
-export const ITEMS_LEFT_OUT: Readonly<Record<'level' | 'model', Remark>> = {
-  level: {
-    code: 'items-need-upgrade',
-    text: (count) =>
-      `The items of ${counted(count, 'order')} were left out, because the cluster cannot keep items yet. ` +
-      'Run `ringfold upgrade`, then import the file again to add them.',
-  },
-  model: {
-    code: 'items-not-in-model',
-    text: (count) =>
-      `The items of ${counted(count, 'order')} were left out, because the node's model does not take them. ` +
-      'Update an older node and run `ringfold upgrade`, or give your own model "items" in order-placed and the ' +
-      'event order-itemized. Then import the file again to add them.',
-  },
+export const ITEMS_LEFT_OUT: Remark = {
+  code: 'items-not-in-model',
+  text: (count) =>
+    `The items of ${counted(count, 'order')} were left out, because the node's model does not take them. ` +
+    'Give your own model "items" in order-placed and the event order-itemized. Then import the file again to add them.',
 };
 
 export const TOO_MANY_ITEMS: Remark = {
@@ -202,8 +193,8 @@ const STORED_BEFORE: Remark = {
 export const DATE_NOT_KEPT: Remark = {
   code: 'date-not-kept',
   text: (count) =>
-    `The cluster cannot keep the date of --as-of, so it has stored ${counted(count, 'record')} as undated. Run ` +
-    '`ringfold upgrade`, or give your own model the event order-reported. Then import the file again.',
+    `The cluster cannot keep the date of --as-of, so it has stored ${counted(count, 'record')} as undated. ` +
+    'Give your own model the event order-reported. Then import the file again.',
 };
 
 export const DENIAL_IGNORED: Remark = {

@@ -24,7 +24,7 @@ const CONSENT_OF_BAD_ROW: Remark = {
 const PARTIAL_ADDRESS: Remark = {
   code: 'partial-address-not-stored',
   text: (count) =>
-    `The address of ${counted(count, 'record')} was left out, because it lacks a street, city or country. Run \`ringfold upgrade\`, or let your own model accept empty parts, and import the file again.`,
+    `The address of ${counted(count, 'record')} was left out, because it lacks a street, city or country. Let your own model accept empty parts, and import the file again.`,
 };
 
 /**
@@ -62,7 +62,7 @@ export class SideFieldRepairer {
       partial.map(({ append, event }) => ({ ...append, appendId: randomUUID(), events: [event] })),
     );
     for (const [at, { append, event }] of partial.entries()) {
-      if (answers[at] === 'yes') continue;
+      if (answers[at]) continue;
       this.#result.remarks.add(PARTIAL_ADDRESS, append);
       const rest =
         event.type === 'address-changed' ? undefined : { ...event, data: withoutPartialAddress(event.data) };

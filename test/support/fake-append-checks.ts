@@ -1,6 +1,6 @@
 /**
- * Stands in for `checkAppends` on a cluster that is not upgraded yet. Each item is appended with an expected revision that
- * no stream has. A node validates the events and looks up the append id before it compares revisions, so its answer
+ * `checkAppends` for a fake client. Each item is appended with an expected revision that
+ * no stream has. The fake validates the events and looks up the append id before it compares revisions, so its answer
  * reveals both, and nothing is stored. Rules do not run.
  */
 import type {
@@ -10,13 +10,13 @@ import type {
   CallOptions,
   Client,
   StreamHead,
-} from '../../client/types.js';
-import { RingfoldError } from '../../core/errors.js';
-import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
-import { mapInBatches } from '../../lib/async/batches.js';
-import { groupBy } from '../../lib/collections/group-by.js';
-import { firstRevisionOf, streamOf } from './imported-append.js';
-import { firstCountedRevision } from './truncated-events.js';
+} from '../../src/client/types.js';
+import { RingfoldError } from '../../src/core/errors.js';
+import { IMPOSSIBLE_REVISION } from '../../src/core/stream/expected-revision.js';
+import { mapInBatches } from '../../src/lib/async/batches.js';
+import { groupBy } from '../../src/lib/collections/group-by.js';
+import { firstRevisionOf, streamOf } from '../../src/tools/import/imported-append.js';
+import { firstCountedRevision } from '../../src/tools/import/truncated-events.js';
 
 const READS_AT_ONCE_MAX = 64;
 const NO_STREAM: StreamHead = { status: 'not_found', revision: undefined };
