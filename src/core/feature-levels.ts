@@ -184,3 +184,16 @@ export function olderNodeRuns(address: string, featureLevel: number): RingfoldEr
     { details: { address, featureLevel } },
   );
 }
+
+/**
+ * @param what the cluster cannot do
+ * @throws INVALID_ARGUMENT below the needed level
+ */
+export function checkFeatureLevel(level: number, needed: number, what: string): void {
+  if (level >= needed) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `this cluster cannot ${what} yet: run \`ringfold upgrade\` once all its nodes have the new software`,
+    { details: { featureLevel: level, neededFeatureLevel: needed } },
+  );
+}

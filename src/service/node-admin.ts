@@ -93,14 +93,14 @@ export class NodeAdmin implements ClusterAdmin {
 
   async describeCluster(): Promise<ClusterView> {
     const { nodeId } = this.engine;
-    const { clusterId, replicationFactor, featureLevel } = this.record();
+    const { clusterId, replicationFactor } = this.record();
     const { version, lastBackup } = this;
     return {
       clusterId,
       nodeId,
       version,
       replicationFactor,
-      featureLevel,
+      featureLevel: this.options.engine.catalog.featureLevel,
       members: this.engine.admin.members(),
       partitions: this.engine.admin.partitions(),
       ...(lastBackup && { lastBackup }),

@@ -14,7 +14,7 @@ import { Release } from '../support/releases.js';
 import { type NodeProcess, runRingfold, startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { patiently, waitUntil } from '../support/wait-until.js';
-import { modelFilesOf } from './freezing/archive.js';
+import { modelFilesOf } from './freezing/shop.js';
 import { frozenDatabase, frozenDirectory } from './frozen-stores.js';
 
 const OLD_LEVEL = 10;
@@ -57,7 +57,8 @@ describe.runIf(release)('a new node beside older ones', () => {
     };
     const startAll = (numbers: number[], build: 'released' | 'new') =>
       Promise.all(numbers.map((number) => start(number, build)));
-    const kill = (...numbers: number[]) => Promise.all(numbers.map((number) => nodes[number]!.kill('SIGKILL')));
+    const kill = (...numbers: number[]) =>
+      Promise.all(numbers.map((number) => nodes[number]!.kill('SIGKILL')));
     await start(0, 'released');
     await startAll([1, 2], 'released');
     await tagWithRelease(nodes[0]!, 'before');
@@ -84,14 +85,17 @@ describe.runIf(release)('a new node beside older ones', () => {
     expect(await formatOf(0)).toBe(PREVIOUS_LEVEL);
     await startAll([1, 2], 'released');
     await tagWithRelease(nodes[1]!, 'apart');
-    for (const node of nodes) await waitUntil(() => node.log().includes('Stop all nodes of the older'), 'advice');
+    for (const node of nodes)
+      await waitUntil(() => node.log().includes('Stop all nodes of the older'), 'advice');
 
+    // The previous release gets its links back only once the record has the raise.
     await kill(0, 1, 2);
-    await startAll([0, 1, 2], 'new');
-    await waitUntil(async () => {
-      const { stdout } = await runRingfold('status', '--json', '--control', nodes[0]!.controlAddress);
-      return JSON.parse(stdout || '{}').featureLevel === PREVIOUS_LEVEL;
-    }, 'the raise');
+    await startAll([0, 1], 'new');
+    await start(2, 'released');
+    await using released = (await release!.client()).connect({ address: nodes[2]!.address, discover: false });
+    await waitUntil(async () => (await released.featureLevel()) === PREVIOUS_LEVEL, 'the raise');
+    await kill(2);
+    await start(2, 'new');
     await expectRaised(nodes[0]!, ['before', 'undone', 'apart']);
   });
 

@@ -118,6 +118,7 @@ export const OTHER_PROMISES: Guards = {
   'A cluster serves requests during an upgrade': [
     ['compat/rolling-upgrade', 'on the embedded engine'],
     ['compat/rolling-upgrade', 'on PostgreSQL'],
+    ['compat/older-nodes', 'refuses to start or to join'],
   ],
   'The gate runs these guards': [['runner/tiers', 'the gate runs each file that is named for it']],
 };

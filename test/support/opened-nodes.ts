@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from 'vitest';
-import { checkFeatureLevel } from '../../src/partition/history/restore-history.js';
+import { checkFeatureLevel } from '../../src/core/feature-levels.js';
 import { RingfoldNode } from '../../src/service/node.js';
 
 /** Until the test ends, calls `listener` with each node that opens, also inside `startNode`, before it starts. */

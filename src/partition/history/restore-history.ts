@@ -221,16 +221,3 @@ function continues(before: RecordedEvent, event: RecordedEvent): boolean {
     Buffer.compare(event.appendId, before.appendId) === 0
   );
 }
-
-/**
- * @param what the cluster cannot do
- * @throws INVALID_ARGUMENT unless all members know what it becomes in the log
- */
-export function checkFeatureLevel(level: number, needed: number, what: string): void {
-  if (level >= needed) return;
-  throw new RingfoldError(
-    'INVALID_ARGUMENT',
-    `this cluster cannot ${what} yet: run \`ringfold upgrade\` once all its nodes have the new software`,
-    { details: { featureLevel: level, neededFeatureLevel: needed } },
-  );
-}

@@ -1,7 +1,7 @@
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { checkFeatureLevel } from '../../../partition/history/restore-history.js';
+import { checkFeatureLevel } from '../../../core/feature-levels.js';
 import { type Cancel, type Clock, sleep } from '../../../ports/clock.js';
 import type { Catalog } from '../../../ports/engine.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
