@@ -14,7 +14,7 @@ const REFUSING_FLAG = new RegExp(
 );
 const FLAG = /\bFEATURE_LEVELS \. (\w+)/g;
 
-const LEVEL = String.raw`\b(?:level|\w*[fF]eatureLevel|FEATURE_LEVEL)\b`;
+const LEVEL = String.raw`\b(?:level|\w*[fF]eatureLevel|FEATURE_LEVEL|PREVIOUS_LEVEL)\b`;
 const OPERATOR = '(?:(?<!= )[<>](?: =)?(?! =)|[=!] = =)';
 const LEFT_LEVEL = String.raw`${LEVEL}(?: \([^()]*\))?(?: \? \? \w+)?(?: \))*`;
 const RIGHT_LEVEL = String.raw`(?:(?:\(|await|#|\w+(?: \(\s\))?(?: [?!])? \.) )*${LEVEL}`;
@@ -24,9 +24,7 @@ const UNNAMED_LEVEL = new RegExp(
     String.raw`\bFEATURE_LEVELS\b(?! \.)`,
     `${LEFT_LEVEL} ${OPERATOR} (?!FEATURE_LEVELS|undefined)`,
     String.raw`(?<!FEATURE_LEVELS \. \w+ |undefined )${OPERATOR} ${RIGHT_LEVEL}`,
-    String.raw`\b(?:fromLevel|retiredAtLevel|hasLevel) [(:] \d`,
-    // Whether an index or projection exists at the cluster's level.
-    String.raw`(?<!function |\. |get |private )\bisInUse \(`,
+    String.raw`\bfromLevel : \d`,
   ].join('|'),
   'g',
 );
@@ -36,7 +34,7 @@ const UNNAMED_LEVEL = new RegExp(
  * name is the flag's, or else `fileName`.
  */
 export function levelUses(fileName: string, source: string): string[] {
-  if (!/[fF]eatureLevel|FEATURE_LEVEL|(from|At|has|require)Level/.test(source)) return [];
+  if (!/[fF]eatureLevel|(FEATURE|PREVIOUS)_LEVEL|(from|require)Level/.test(source)) return [];
   // Reading only these paragraphs keeps the test quick.
   const paragraphs = source.split('\n\n').filter((paragraph) => /level/i.test(paragraph));
   const code = tokensOf(paragraphs.join('\n'))

@@ -46,13 +46,6 @@ export function hasCustomerParts({ links, segments, writeValues }: Rights): bool
   return links || segments || writeValues.length > 0;
 }
 
-/** Whether the rights need the feature level `narrowRights`. */
-export function hasNarrowRights(rights: Rights): boolean {
-  return (
-    hasCustomerParts(rights) || rights.append.some((name) => parseAppendRight(name).eventType !== undefined)
-  );
-}
-
 /** Returns a name in `held.append` that implies one of the `narrow` rights, as `cart` implies `cart:item-added`. */
 export function widerAppendRight(held: Rights, narrow: Rights): string | undefined {
   const aggregateTypes = narrow.append
