@@ -4,7 +4,7 @@ import { deadLinks, deadMentions, reachableFrom, sourceTree, type Tree } from '.
 
 const TEXT_FILE =
   /(?:^|\/)[^./]+$|\.(?:[cm]?js|tsx?|py|pyi|proto|json|ya?ml|toml|sh|md|html|txt|tpl|service|env|conf)$/;
-/** They name pages that do not exist, on purpose. */
+/** They name pages that do not exist, on purpose, or the pages of the previous release. */
 const CHECKERS = [
   'test/docs/manual.test.ts',
   'test/docs/reference-regions.test.ts',
@@ -12,6 +12,7 @@ const CHECKERS = [
   'test/docs/run-page.ts',
   'test/docs/run-page.process.test.ts',
   'test/docs/markdown.ts',
+  'test/compat/released-pages.ts',
 ];
 
 const CHANGELOG = 'CHANGELOG.md';
