@@ -11,7 +11,7 @@ import { postTracked } from '../support/tracked-shop.js';
 import { patiently } from '../support/wait-until.js';
 import { MODES, namesOf } from '../tools/import/similar-files.js';
 import { fixture } from './freezing/archive.js';
-import { BUYER_IDS, buyer, CORRECTING, friend, OPTIONS } from './freezing/gifts.js';
+import { buyer, CORRECTING, friend, gift, OPTIONS, order } from './freezing/gifts.js';
 import { WEBHOOK_SECRET } from './freezing/released-cluster.js';
 import { awaitSegments } from './freezing/shop.js';
 import { frozenDirectory } from './frozen-stores.js';
@@ -60,8 +60,11 @@ it.for(['webhook', 'import'])('the next %s corrects orders that level 9 knew by 
 });
 
 it('an import gives back the addresses that level 8 has taken from gifts', async () => {
-  const { dataDir, record: orders } = await frozenDirectory('gifts', 8);
+  const { dataDir, record } = await frozenDirectory('gifts', 8);
   const store = await OpenedStore.open({ dataDir });
+  // Buyer 6 has really had the other address, when this version stored the order.
+  await store.import(fileOf([order(6, 4, friend(6), { id: 6, email: friend(6) })]), '--identify');
+  const orders = [...record, gift(6)];
   const { client } = store;
   const outputOf = async (...words: string[]) =>
     (await store.run(['import', '-', ...words], fileOf(orders))).output.replace(/\s+/g, ' ');
@@ -72,7 +75,7 @@ it('an import gives back the addresses that level 8 has taken from gifts', async
   expect(await outputOf(...OPTIONS)).toContain('--on-change correct corrects that');
   expect(await outputOf(...CORRECTING)).toContain('contact address of 5 orders');
 
-  for (const id of BUYER_IDS) {
+  for (const id of [1, 2, 3, 4, 5, 6]) {
     const person = (await personOf({ shopify: String(id) }))!;
     expect(person.state!.profile).toMatchObject({ email: buyer(id).email, name: 'Bea Berg' });
     expect((await personOf({ email: friend(id) }))?.id === person.id, `buyer ${id}`).toBe(id === 6);
@@ -158,7 +161,7 @@ it('a segment that only level 8 accepts fails no person', async () => {
 });
 
 it('a segment that level 7 has compared by letters is built again by meaning', async () => {
-  const { dataDir, record } = await frozenDirectory('early-persons', 7);
+  const { dataDir, record } = await frozenDirectory('literal-segment', 7);
   expect(record.segmentsOfEva).toEqual(['others']);
   const { client } = await OpenedStore.open({ dataDir });
   await awaitSegments(client, ['others']);
@@ -169,8 +172,8 @@ it('a segment that level 7 has compared by letters is built again by meaning', a
   });
 });
 
-it("a refund with only the device reaches a guest's order whose links level 7 has not marked", async () => {
-  const { dataDir, record } = await frozenDirectory('early-persons', 7);
+it("a refund with only the device reaches a guest's order whose links level 8 has not marked", async () => {
+  const { dataDir, record } = await frozenDirectory('guest-order', 8);
   const { client, node } = await OpenedStore.open({ dataDir });
   const refund = { ...record.placed, event: 'Order Refunded', messageId: 'm-2' };
   for (const message of [refund, refund, { ...refund, messageId: 'm-3', anonymousId: 'other' }]) {
@@ -191,6 +194,7 @@ it('refused writes that level 9 has parked without a cause can be retried or ski
   const friends = ['friend-of-ana', 'friend-of-ben'];
   const wallets = { aggregate: 'wallet' };
   expect(await client.consumers.list()).toMatchObject([{ name: 'credits', parked: 2 }]);
+  await using _consumer = client.consume('credits', () => {});
   for (const id of friends) await client.append(id, { type: 'opened', data: {} }, wallets);
 
   expect(await client.consumers.retry('credits', { customerId: 'ana' })).toBe(1);

@@ -57,6 +57,9 @@ describe.runIf(release)('the previous release:', () => {
           add(`${page}/line-${line}.m${language}`, moduleOf(text));
         else if (isProgram) add(`${page}/${attributes.file}`, text);
       }
+    // The reader of this guide has the tutorial's model.
+    const stampCard = readFileSync(join(release!.root, 'examples/shop/stamp-card.js'), 'utf8');
+    add('docs/guides/test-a-model.md/stamp-card.js', stampCard);
     expect(files.size).toBeGreaterThan(30);
     expect(await typeErrors('the previous release', files)).toEqual([]);
   });

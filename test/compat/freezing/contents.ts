@@ -19,7 +19,8 @@ export const CONTENTS = {
   'similar-lists': { isOfLevel: only(9), fill: fillSimilarLists },
   gifts: { isOfLevel: only(8), fill: fillGifts },
   'outdated-segment': { isOfLevel: only(8), fill: fillOutdatedSegment },
-  'early-persons': { isOfLevel: only(7), fill: fillEarlyPersons },
+  'guest-order': { isOfLevel: only(8), fill: fillGuestOrder },
+  'literal-segment': { isOfLevel: only(7), fill: fillLiteralSegment },
   'refused-writes': { isOfLevel: only(9), fill: fillRefusedWrites },
 } satisfies Record<string, Content>;
 
@@ -73,14 +74,10 @@ async function fillOutdatedSegment(cluster: ReleasedCluster) {
   return members;
 }
 
-/**
- * Level 7 marks no links, and compares addresses by their letters. A guest orders on Ana's tablet, and Eva is a member of
- * a segment that is meant to leave her out.
- */
-async function fillEarlyPersons(cluster: ReleasedCluster) {
+/** Level 8 marks no link as provisional. A guest orders on Ana's tablet. */
+async function fillGuestOrder(cluster: ReleasedCluster) {
   await cluster.start(['--partitions', '2', '--tracking-listen', '127.0.0.1:0']);
-  const { client, admin } = cluster;
-  const { key } = await admin.writeKeys.create('shop');
+  const { key } = await cluster.admin.writeKeys.create('shop');
   const anonymousId = 'tablet';
   const properties = { order_id: '1001', total: 30, currency: 'EUR' };
   const placed = { type: 'track', event: 'Order Completed', anonymousId, properties };
@@ -93,10 +90,17 @@ async function fillEarlyPersons(cluster: ReleasedCluster) {
   });
   await cluster.track(key, { type: 'page', userId: 'ana', anonymousId });
   await cluster.track(key, { ...placed, context, messageId: 'm-1', timestamp: '2024-01-02' });
+  return { key, placed };
+}
+
+/** Level 7 compares addresses by their letters, so Eva is a member of a segment that is meant to leave her out. */
+async function fillLiteralSegment(cluster: ReleasedCluster) {
+  await cluster.start(['--partitions', '2']);
+  const { client } = cluster;
   await client.append('eva', { type: 'registered', data: { email: 'Eva@Example.com' } });
   await client.segments.define('others', { not: { state: 'profile.email', in: ['eva@example.com'] } });
   await awaitSegments(client, ['others']);
-  return { key, placed, segmentsOfEva: await client.segmentsOf('eva') };
+  return { segmentsOfEva: await client.segmentsOf('eva') };
 }
 
 /** Level 9 parks a consumer's refused write without its cause. Ana and Ben each have one for the wallet of a friend. */

@@ -6,12 +6,17 @@ import { WEBHOOK_SECRETS } from './shop.js';
 
 export const OPTIONS = ['--identify', '--as-of', '2026-01-01T00:00:00Z'];
 export const CORRECTING = [...OPTIONS, '--on-change', 'correct'];
-export const BUYER_IDS = [1, 2, 3, 4, 5, 6];
 export const buyer = (id: number) => ({ id, email: `buyer${id}@example.com` });
 export const friend = (id: number) => `friend${id}@example.com`;
 const REGISTERED = '2025-01-01T10:00:00Z';
 
-function order(id: number, month: number, email: string, customer: object | null, name = 'Bea Berg'): Hook {
+export function order(
+  id: number,
+  month: number,
+  email: string,
+  customer: object | null,
+  name = 'Bea Berg',
+): Hook {
   const [number, at] = [10 * id + month, `2025-0${month}-01T10:00:00Z`];
   const paid = { financial_status: 'paid', refunds: [], created_at: at, updated_at: at };
   const parties = { email, customer, billing_address: { name } };
@@ -22,7 +27,7 @@ function order(id: number, month: number, email: string, customer: object | null
   ];
 }
 const own = (id: number) => order(id, 2, buyer(id).email, buyer(id));
-const gift = (id: number) => order(id, 4, friend(id), buyer(id));
+export const gift = (id: number) => order(id, 4, friend(id), buyer(id));
 
 export async function fillGifts(cluster: ReleasedCluster) {
   await cluster.start(['--partitions', '2', '--tracking-listen', '127.0.0.1:0'], {
@@ -40,17 +45,16 @@ export async function fillGifts(cluster: ReleasedCluster) {
     updated_at: REGISTERED,
     email_marketing_consent: { state: 'subscribed', consent_updated_at: REGISTERED },
   };
-  await cluster.send('shopify', [['shopify', 'customers/update', subscriber], gift(1)]);
+  await cluster.send('shopify', [['shopify', 'customers/update', subscriber]]);
   const friends = [
     order(4, 3, friend(4), null, 'Finn Falk'),
     order(5, 3, friend(5), { id: 55, email: friend(5) }, 'Finn Falk'),
   ];
   const earlier = [own(3), own(4), own(5), ...friends];
-  // Buyer 6 has really had the other address.
-  await importAll([...earlier, order(6, 4, friend(6), { id: 6, email: friend(6) })], ['--identify']);
+  await importAll(earlier, ['--identify']);
   // The friend of 7 has ordered as a guest after the gift, and that order has gone to the buyer.
   const mixed = [own(7), gift(7), order(7, 5, friend(7), null, 'Finn Falk')];
-  const orders = [...earlier, ...BUYER_IDS.map(gift), ...mixed];
+  const orders = [...earlier, ...[1, 2, 3, 4, 5].map(gift), ...mixed];
   await importAll(orders, CORRECTING);
   return orders;
 }

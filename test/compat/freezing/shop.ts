@@ -4,6 +4,7 @@ import { secretVariableOf } from '../../../src/core/shop/write-keys.js';
 import type { Hook } from '../../features/webhooks/connected-shop.js';
 import * as payloads from '../../features/webhooks/payloads.js';
 import { collect } from '../../support/collect.js';
+import { stripeEvent } from '../../support/vendor-deliveries.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { FILES, fixture } from './archive.js';
 import { type ReleasedCluster, WEBHOOK_SECRET } from './released-cluster.js';
@@ -45,14 +46,11 @@ const SHOPIFY_ORDERS = `Name,Email,Financial Status,Paid at,Currency,Total,Creat
 #71,ines@example.com,paid,2024-09-02 11:00:04 +0000,EUR,26.00,2024-09-02 11:00:00 +0000,2,Kettle,13.00,K-1,Ines Moor,Stripe,0.00,0.00
 #74,lev@example.com,partially_refunded,2024-09-05 11:00:03 +0000,EUR,80.00,2024-09-05 11:00:00 +0000,4,Tray,20.00,T-9,Lev Adler,Stripe,20.00,0.00
 `;
+const CHARGE = { ...payloads.STRIPE_CHARGE, customer: 'cus_Sam', receipt_email: 'sam@example.com' };
 const HOOKS: readonly Hook[] = [
   ['shopify', 'customers/update', payloads.SHOPIFY_CUSTOMER],
   ['shopify', 'orders/updated', payloads.SHOPIFY_ORDER],
-  [
-    'stripe',
-    'charge.succeeded',
-    { ...payloads.STRIPE_CHARGE, customer: 'cus_Sam', receipt_email: 'sam@example.com' },
-  ],
+  ['stripe', 'charge.succeeded', stripeEvent('charge.succeeded', CHARGE, Date.parse(payloads.CHANGED))],
   ['woocommerce', 'order.updated', { ...payloads.WOO_ORDER, billing: { email: 'wim@example.com' } }],
 ];
 
@@ -152,11 +150,8 @@ async function truncateMeter(cluster: ReleasedCluster): Promise<string> {
     await read(id);
     exported += await cluster.run(['export', '--customer', id]);
   }
-  // A node may put off a truncation until the next append.
-  await waitUntil(async () => {
-    await read('max');
-    return (await collect(client.read('max', METER)))[0]!.revision > 0n;
-  }, 'the truncation');
+  for (let count = 1; count < 32; count++) await read('max');
+  await waitUntil(async () => (await collect(client.read('max', METER))).length < 32, 'the truncation');
   return exported;
 }
 
