@@ -3,13 +3,15 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, customer, defineProjection } from '../../src/client/index.js';
+import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
 import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
+import { onNodeOpened } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -86,6 +88,15 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     expect(output).toMatch(/^Ran [1-9].*\n\nOK$/m);
     expect(output).not.toMatch(/never retrieved|never awaited|was destroyed/);
   }
+
+  it('refuses a cluster below the previous level', async () => {
+    onNodeOpened(({ engine }) => {
+      vi.spyOn(engine.catalog, 'featureLevel', 'get').mockReturnValue(PREVIOUS_LEVEL - 1);
+    });
+    const { address } = await node();
+    const program = `import asyncio, ringfold; asyncio.run(ringfold.connect('${address}').get('ana'))`;
+    await expect(run(python, ['-c', program])).rejects.toThrow(/RingfoldError: .*stop all nodes/);
+  });
 
   it('names stale segments', async () => {
     await passes('stale_segments', { NODE_ADDRESS: (await nodeWithFailedSegment()).address });
