@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
 import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
@@ -129,6 +130,7 @@ it('--until keeps the events before a time, and later removals, and forgets the 
           }
           const client = {
             restoreBackup: (one: never) => copy.restores.restoreBackup(one, anyCall),
+            featureLevel: async () => FEATURE_LEVEL,
             close: async () => undefined,
           };
           const until = new Date(startMs + untilStep * STEP_MS).toISOString();
