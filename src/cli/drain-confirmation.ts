@@ -26,7 +26,8 @@ export async function drainConfirmation(
   const views = await askMembers(others, ({ nodeId }) =>
     admin.describeNode({ nodeId, signal, deadlineMs: DESCRIBE_MS_MAX }),
   );
-  const sick = views.filter(isSick);
+  // `ringfold drain` also serves old clusters, whose nodes may ignore `nodeId` and describe themselves.
+  const sick = views.filter((view) => isSick(view) && view.node?.nodeId === view.member.nodeId);
   const sickIds = sick.map(({ member }) => member.nodeId);
   return {
     warning: toleranceWarning(others.length - sick.length, sickIds, cluster),

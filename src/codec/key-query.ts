@@ -11,7 +11,7 @@ const pageSeal = seal('ringfold page');
 /** A query that one node sends to another for that node's partitions. */
 export interface RemoteKeyQuery extends KeyQuery {
   readonly partitions: readonly number[];
-  /** The end of each partition's range, as the sender sees it. Empty from an older version. */
+  /** The end of each partition's range, as the sender sees it. */
   readonly rangeEnds: readonly number[];
   /** Like `index/email/1`. Empty for the list of customers. */
   readonly definition: string;

@@ -34,7 +34,7 @@ export interface LinkHello {
   /** Empty if the sender has no key. */
   readonly keyId: Uint8Array;
   readonly carriesFrames: boolean;
-  /** Empty or absent if the sender has no key, or runs an older version. */
+  /** Empty or absent if the sender has no key. */
   readonly signature?: Uint8Array;
 }
 

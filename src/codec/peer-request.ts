@@ -72,7 +72,7 @@ export interface IdentityAnswer {
   askerIsRemoved: boolean;
   /** `host:port` where others gossip with the node. Empty: it does not gossip yet, or its version does not say. */
   gossipAddress: string;
-  /** A summary of the node's model. Empty from an older version. */
+  /** A summary of the node's model. */
   model: ModelSummary;
 }
 

@@ -110,6 +110,7 @@ export const FURTHER_GUARDS: Files = {
     'partition/retention',
   ],
   'A change of the model or of the feature level causes no wrong answer': [
+    'client/old-cluster',
     'contract/shop/segment-models',
     'engines/raft/cluster/feature-levels',
     'features/segments/rollout',

@@ -64,14 +64,3 @@ it('the only replica waits a few seconds for absent nodes, after a start and aft
   await cluster.pass(400);
   expect(errorDays(leader)).toBe(1);
 });
-
-it('a node waits for no peer of an earlier release', async () => {
-  const { cluster, leader, errorDays } = await startWithValue();
-  cluster.network.withoutClocks = true;
-  leader.crash();
-  leader.setClock(DAY_MS);
-  await cluster.run(leader.start());
-  await cluster.until('the node has started', () => !leader.node.engine.clock.isStarting, ROUND_MS);
-  expect(errorDays(leader)).toBe(1);
-  expect(cluster.nodes.some(wasBlamed)).toBe(false);
-});

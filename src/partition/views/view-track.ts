@@ -234,7 +234,7 @@ export class Track {
   }
 
   /**
-   * The ids of earlier versions of the track's views, unless the model still has them. Also those of the built-in
+   * The ids of earlier versions of the track's views, unless the node still keeps them. Also those of the built-in
    * indexes that the model has replaced: they would hold up retention, and keep former keys.
    */
   private replacedVersions(): string[] {

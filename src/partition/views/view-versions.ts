@@ -8,13 +8,15 @@ import { RingfoldError } from '../../core/errors.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { viewsOf } from '../../core/model/rollout.js';
-import type { Derived } from './derive-step.js';
+import type { Index, Projection } from '../../core/model/view-types.js';
+
+type View = Index | Projection;
 
 /** Which versions of its model's views a node keeps. */
 export class ViewVersions {
   /** The new version of each view that is being replaced. */
-  readonly #successors = new Map<Derived, Derived>();
-  readonly #retired = new Set<Derived>();
+  readonly #successors = new Map<View, View>();
+  readonly #retired = new Set<View>();
   readonly #featureLevel: () => number;
 
   constructor(model: Model, featureLevel: () => number) {
@@ -32,24 +34,24 @@ export class ViewVersions {
   }
 
   /** The old versions that are not retired yet, each with its successor. */
-  get outgoing(): [view: Derived, successor: Derived][] {
+  get outgoing(): [view: View, successor: View][] {
     return [...this.#successors].filter(([view]) => !this.#retired.has(view));
   }
 
-  hasLevel({ fromLevel = 0 }: Derived): boolean {
+  hasLevel({ fromLevel = 0 }: View): boolean {
     return this.#featureLevel() >= fromLevel;
   }
 
-  isRetired(view: Derived): boolean {
+  isRetired(view: View): boolean {
     return this.#retired.has(view);
   }
 
-  isKept(view: Derived): boolean {
+  isKept(view: View): boolean {
     return this.hasLevel(view) && !this.isRetired(view);
   }
 
   /** Whether an earlier version answers in this one's place. */
-  isInWaiting(view: Derived): boolean {
+  isInWaiting(view: View): boolean {
     return view.fromLevel !== undefined && this.outgoing.some(([, successor]) => successor === view);
   }
 
@@ -57,7 +59,7 @@ export class ViewVersions {
    * Gives an old version up. Call it when its successor is complete, or when a partition lacks it, so that it can answer
    * no query anyway. Returns false, and does nothing, unless the view has a successor at this level.
    */
-  retire(view: Derived): boolean {
+  retire(view: View): boolean {
     const successor = this.#successors.get(view);
     if (successor === undefined || !this.hasLevel(successor)) return false;
     this.#retired.add(view);
@@ -66,7 +68,7 @@ export class ViewVersions {
 }
 
 /** Tells the asking node to turn to the view's new version. */
-export function replaced({ kind, name }: Derived): RingfoldError {
+export function replaced({ kind, name }: View): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     `${kind} '${name}' has just been replaced by a new version; try again`,

@@ -41,8 +41,6 @@ const EMPTY_FRAME: Frame = { messages: [], troubles: [], leaders: [] };
 
 /** The links between nodes. A story can hold or drop each Raft message, leader update, call and streamed answer. */
 export class Network {
-  /** Health reports arrive without a time, as those of earlier releases do. */
-  withoutClocks = false;
   private readonly links: MemoryPeerNetwork;
   private readonly held = new Traps<Sent>();
   private readonly dropped = new Traps<Sent>();
@@ -107,13 +105,13 @@ export class Network {
       onFrame: (from, bytes) => {
         const deliver = (frame: Frame) => handlers.onFrame(from, encodePeerFrame(frame));
         const decoded = decodePeerFrame(bytes, (_, encoded) => ({ encoded }));
-        const parts = partsOf(this.withoutClocks ? withoutClock(decoded) : decoded);
+        const parts = partsOf(decoded);
         const passed = parts.filter(([content, frame]) => {
           const sent = { from, to, ...content };
           const resume = () => clock.defer(() => deliver(frame));
           return !this.dropped.catches(sent) && !this.held.catches(sent, resume);
         });
-        if (passed.length === parts.length && !this.withoutClocks) handlers.onFrame(from, bytes);
+        if (passed.length === parts.length) handlers.onFrame(from, bytes);
         else for (const [, frame] of passed) deliver(frame);
       },
       onCall: async (bytes, context) => {
@@ -138,10 +136,6 @@ class LinkClock extends SimClock {
   override defer(task: () => void): void {
     this.schedule(LATENCY_MS, task);
   }
-}
-
-function withoutClock(frame: Frame): Frame {
-  return { ...frame, health: frame.health && { ...frame.health, clock: undefined } };
 }
 
 type Part = [content: Omit<Sent, 'from' | 'to'>, frame: Frame];
