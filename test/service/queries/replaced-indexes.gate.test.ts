@@ -42,12 +42,12 @@ const options = {
   settings: { partitions: PARTITIONS, heartbeatMs: 150, electionTimeoutMs: 600, feedStepEventsMax: 4 },
 };
 
-async function shopOf(cluster: MemoryCluster) {
+async function shopOf(cluster: MemoryCluster, customerCount = 12) {
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   await cluster.settled();
   const context = () => ({ principal: 'test', deadlineMs: cluster.clock.monotonicMs() + 10_000 });
   const { store } = cluster.nodes[0]!.node;
-  for (let at = 0; at < CUSTOMERS; at++) {
+  for (let at = 0; at < customerCount; at++) {
     const registered = anEvent('registered', { name: 'Ada', email: `a.${at}@example.com` });
     await store.append(anAppend(`buyer-${at}`, [registered, anOrder(`first-${at}`)]), context());
   }
@@ -93,7 +93,7 @@ it('no search waits for the new versions, which then replace the old ones everyw
     ...options,
     settings: { ...options.settings, tailBytesPerPartition: 4096 },
   });
-  const { context, find, copiesOf } = await shopOf(cluster);
+  const { context, find, copiesOf } = await shopOf(cluster, CUSTOMERS);
   const { clock, nodes } = cluster;
   expect(copiesOf(newVersions)).toEqual([0, 0, 0]);
   expect(await find(nodes[0]!, 'email', 'a7@example.com')).toEqual([]);
