@@ -8,9 +8,12 @@ import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js'
 import { connect } from '../../src/client/index.js';
 import { decodeCursor } from '../../src/codec/checkpoint.js';
 import { decodeCheckpoints } from '../../src/codec/derived-rows.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { CheckpointRecord } from '../../src/core/stream/checkpoints.js';
 import { keyInSlot } from '../../src/engines/postgres/stored-rows.js';
+import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../src/partition/rows/keys.js';
+import { idOf } from '../../src/partition/views/derive-step.js';
 import type { Row } from '../../src/ports/key-value-store.js';
 import { type DiskImage, durableRows } from '../support/disk-image.js';
 import { imageOf, imageOfDirectory } from '../support/left-on-disks.js';
@@ -18,6 +21,7 @@ import { installedPostgres, PostgresServer, sql } from '../support/postgres-serv
 import { type NodeProcess, startRingfold, succeed } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { FILES } from './freezing/archive.js';
+import { modelFilesOf } from './freezing/shop.js';
 import { frozenDatabase, frozenDirectory } from './frozen-stores.js';
 
 const EAGER_INDEXES = ['email', 'phone', 'order', 'payment'];
@@ -158,6 +162,21 @@ describe('the indexes that writes search', () => {
     await expectBuilt(store);
     expect(identitiesOf(await store.indexes())).toEqual(expect.arrayContaining(identitiesOf(built)));
   });
+});
+
+/** Nothing updates a retired index, so it would keep former keys, and hold up retention. */
+it.for([6, 9])('the retired indexes of level %i are dropped without a query', async (level) => {
+  const { dataDir } = await frozenDirectory('shop', level);
+  const currentIds = withReservedAggregates(builtInModel).indexes.map(idOf);
+  const retiredIn = (image: DiskImage) =>
+    indexesIn(rowsIn(image)).filter(({ id, name }) => name !== 'whole-name' && !currentIds.includes(id));
+  expect(retiredIn(await imageOfDirectory(dataDir))).not.toEqual([]);
+
+  const args = modelFilesOf(level).flatMap((file) => ['--model', file]);
+  const node = await startRingfold(dataDir, { args });
+  await expect
+    .poll(async () => retiredIn(await imageOf({ directory: dataDir, process: node })), POLL)
+    .toEqual([]);
 });
 
 describe.runIf(postgres)('on PostgreSQL, the indexes that writes search', () => {
