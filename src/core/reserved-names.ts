@@ -24,9 +24,6 @@ export const MARKS_AGGREGATE = '$marks';
 /** The aggregate whose events record that a person has entered or left a segment. */
 export const SEGMENTS_AGGREGATE = '$segments';
 
-/** The aggregate that holds the conditions of all segments. */
-export const SEGMENT_DEFINITIONS_AGGREGATE = '$segment-definitions';
-
 /** The aggregate that says whether an identifier is suppressed or blocked. The identifier's hidden customer has it. */
 export const RESTRICTION_AGGREGATE = '$rule';
 

@@ -66,7 +66,7 @@ it('shows a removed stream only to an account that may read it', async () => {
   expect(await writer.checkAppends(items)).toMatchObject([{ head: { status: 'not_found' } }]);
 });
 
-it('knows the id of an append that a filter has dropped, and so does a probe', async () => {
+it('knows the id of an append that a filter has dropped', async () => {
   const items = [{ customerId: 'flo', appendId: 'one', events: { type: 'untagged', data: { tag: 'a' } } }];
   await shop.root.appendMany(items);
   const expected = [{ status: 'stored', outcome: { ok: true, filteredEvents: 1 } }];

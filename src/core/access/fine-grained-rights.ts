@@ -42,7 +42,7 @@ export function allowsChanging(rights: Rights, what: 'links' | 'segments'): bool
 }
 
 /** Whether the rights name links, segments or values to write. */
-export function hasCustomerParts({ links, segments, writeValues }: Rights): boolean {
+function hasCustomerParts({ links, segments, writeValues }: Rights): boolean {
   return links || segments || writeValues.length > 0;
 }
 

@@ -1,3 +1,14 @@
+/**
+ * A plain hash ring moves the fewest replicas when nodes change, but loads the nodes unevenly. So the placement follows
+ * the ring only within a bound on each node's load (`assign-replicas.ts`). Zones outrank that bound
+ * (`spread-replicas.ts`).
+ *
+ * The bound causes extra moves. With at least 24 replicas on each node, adding or removing a node moves at most 1.5
+ * times the minimum. With three replicas, that takes 8 partitions for each node. In three zones it takes twice as many.
+ * A property test checks both on random clusters of up to 50 nodes.
+ *
+ * The placement does not remember earlier positions, because they would have to be part of the replicated record.
+ */
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
@@ -23,8 +34,8 @@ const LOAD_MAX = 1.25;
 
 /**
  * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree. Ring preference
- * decides within the load bounds. A partition's replicas are spread evenly over zones: even if that
- * exceeds the bounds, and below it only as far as they allow.
+ * decides within the load bounds. A partition's replicas are spread evenly over zones, even if that exceeds the
+ * bounds.
  *
  * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
  * last in order. Only draining and removal reduce the number of votes, never a failure.

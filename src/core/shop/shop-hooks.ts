@@ -1,3 +1,4 @@
+/** Gives a node's aggregates the rules of the shop that a partition applies. A partition imports nothing of this folder. */
 import type { Aggregate, AggregateHooks, CorrectionHooks } from '../model/aggregate.js';
 import { isExtension } from '../model/built-in-versions.js';
 import type { Model } from '../model/model.js';

@@ -1,3 +1,7 @@
+/**
+ * Decides whom a request to `identify` is about, and whether a removal keeps its data out. It is pure: `identify.ts` reads
+ * the facts and carries out the plan. Most requests need few facts, so the decision asks for each when it gets that far.
+ */
 import type { CustomerKind, Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { AddressUse, Ownership } from './address-handover.js';
 import type { CustomerIdentity } from './customer-identities.js';

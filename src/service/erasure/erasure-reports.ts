@@ -6,7 +6,6 @@ import {
 } from '../../codec/wire/erasure.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { AwaitErasureRequest, ErasureMark, ErasureReport } from '../../core/erasure.js';
-import { RingfoldError } from '../../core/errors.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../../ports/call-checks.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
@@ -133,9 +132,8 @@ export class ErasureReports {
               .call(nodeId, METHODS[kind], erasureQuestionCoding.encode(question), options)
               .then(erasureAnswerCoding.decode);
       return (await within(clock, withinMs, asking)) ?? { copies: [], obstacle: 'it does not answer' };
-    } catch (thrown) {
-      const isTooOld = RingfoldError.from(thrown).code === 'INVALID_ARGUMENT';
-      return { copies: [], obstacle: isTooOld ? 'its software is too old to confirm' : 'it does not answer' };
+    } catch {
+      return { copies: [], obstacle: 'it does not answer' };
     }
   }
 
