@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
+import type { Hook } from '../features/webhooks/connected-shop.js';
 import { collect } from '../support/collect.js';
 import { patiently } from '../support/wait-until.js';
 import { FILES } from './freezing/archive.js';
@@ -110,8 +111,13 @@ export class FrozenShop {
   async #expectRepeatsAddNothing(store: OpenedStore): Promise<void> {
     for (const text of this.#record.files)
       expect(await store.import(text)).toMatchObject({ events: 0, correctedEvents: 0 });
-    for (const hook of this.#record.hooks) expect(await store.send(hook[0], hook), hook[1]).toBe('unchanged');
+    for (const hook of this.#record.hooks.filter((hook) => !this.#bringsInternalId(hook)))
+      expect(await store.send(hook[0], hook), hook[1]).toBe('unchanged');
     await this.expectAnswers(store);
+  }
+
+  #bringsInternalId([, topic]: Hook): boolean {
+    return this.#level < SINCE.internalOrderIds && topic.startsWith('order');
   }
 
   async #expectAccounts({ node, admin }: OpenedStore): Promise<void> {
@@ -127,7 +133,8 @@ export class FrozenShop {
 
   async #expectWrites(store: OpenedStore): Promise<void> {
     const { client } = store;
-    const { earlyExport } = this.#record;
+    const { earlyExport, hooks } = this.#record;
+    for (const hook of hooks) if (this.#bringsInternalId(hook)) await expectOnlyIdAdded(store, hook);
     expect(await client.append('ben', order('B-1', 500), { expected: 2n })).toMatchObject({
       firstRevision: 3n,
     });
@@ -172,6 +179,19 @@ async function expectConsumerContinues(client: Client): Promise<void> {
   expect(delivered).toEqual([{ customerId: 'ana', data: { sku: 'f' }, state: 5 }]);
   await client.append('ben', { type: 'page-viewed', data: {} }, { aggregate: 'activity' });
   await expect.poll(() => delivered.slice(1)).toMatchObject([{ customerId: 'ben' }]);
+}
+
+/** The first repeat of an order's webhook records the vendor's id, if the release has left it out. No sum changes. */
+async function expectOnlyIdAdded(store: OpenedStore, hook: Hook): Promise<void> {
+  const { client } = store;
+  const { id, name, number } = Object(hook[2]);
+  const { customerId } = (await client.find('order', name ?? number).toArray())[0]!;
+  const { state, revision } = Object(await client.get(customerId));
+  for (const result of ['stored', 'unchanged']) expect(await store.send(hook[0], hook)).toBe(result);
+  expect(await collect(client.read(customerId, { fromRevision: revision + 1n }))).toMatchObject([
+    { type: 'order-reported', metadata: { orderReference: `id:${id}` } },
+  ]);
+  expect(Object(await client.get(customerId)).state).toEqual(state);
 }
 
 /** Max's line was truncated, and still counts in his state. Moe's was removed. */

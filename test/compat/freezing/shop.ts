@@ -25,6 +25,7 @@ export const SINCE = {
   reports: 8,
   comparisonsByMeaning: 8,
   webhooks: 8,
+  internalOrderIds: 9,
 };
 
 export const FIRST_APPEND_ID = '0b7f5c1e-3a52-4c0d-9d55-6f1c2b9e8a01';
