@@ -19,6 +19,8 @@ const CALLERS = 8;
 const DEADLINE_MS = 10_000;
 /** Between the calls of each caller: it is about what fails, not about how fast it goes. */
 const PAUSE_MS = times(100, 25);
+/** A consumer that falls behind would prolong the test. */
+const ORDERS_APART_MS = times(2000, 200);
 /** After each restart, before the next one. */
 const CALLS_BETWEEN = times(50, 3000);
 /** Beside the rollback of one node. */
@@ -67,7 +69,7 @@ async function rollNodes(args: readonly string[], refusal: string): Promise<void
   const told = { client, history, customerIds: new Set(customerIds) };
   const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
   const reader = new Reader(client, customerIds);
-  await using orders = new OrderLoad(released);
+  await using orders = new OrderLoad(released, ORDERS_APART_MS);
 
   const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
     for (const node of nodes) {

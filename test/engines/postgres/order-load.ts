@@ -18,7 +18,8 @@ export class OrderLoad {
   private roundCount = 0;
   private isStopped = false;
 
-  constructor(client: Client) {
+  /** @param pauseMs between two rounds of orders */
+  constructor(client: Client, pauseMs = PAUSE_MS) {
     this.client = client;
     this.consumer = client.consume(
       'ledger',
@@ -29,7 +30,7 @@ export class OrderLoad {
         append: [{ customerId: `ledger-${customerId}`, events: note(`${state} before ${revision}`) }],
       }),
     );
-    this.done = this.run();
+    this.done = this.run(pauseMs);
     // `check` reports the failure.
     this.done.catch(() => undefined);
   }
@@ -55,7 +56,7 @@ export class OrderLoad {
     await this.consumer.close();
   }
 
-  private async run(): Promise<void> {
+  private async run(pauseMs: number): Promise<void> {
     for (; !this.isStopped; this.roundCount++) {
       const items = CUSTOMER_IDS.map((customerId) => ({
         customerId,
@@ -63,7 +64,7 @@ export class OrderLoad {
       }));
       for (const outcome of await this.client.appendMany(items, PATIENTLY))
         if (!outcome.ok) throw outcome.error;
-      await pause(PAUSE_MS);
+      await pause(pauseMs);
     }
   }
 }
