@@ -15,6 +15,12 @@ export function oldClusterError(featureLevel: number): RingfoldError | undefined
   return new RingfoldError('INVALID_CONFIGURATION', message, { details });
 }
 
+/** Returns the error for a node that has missed the upgrade of its cluster. */
+export function oldNodeError(featureLevel: number): RingfoldError {
+  const message = `a node is still at feature level ${featureLevel}, unlike the rest of its cluster. Start it with the version that the other nodes run`;
+  return new RingfoldError('UNAVAILABLE', message, { details: { featureLevel, neverSent: true } });
+}
+
 /** @throws INVALID_CONFIGURATION if the cluster is too old for this client */
 export function refuseOldCluster(featureLevel: number): void {
   const error = oldClusterError(featureLevel);

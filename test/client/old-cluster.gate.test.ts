@@ -99,3 +99,16 @@ it('the Python client needs the same level', async () => {
   const file = new URL('../../clients/python/src/ringfold/_connection.py', import.meta.url);
   expect(await readFile(file, 'utf8')).toContain(`\nFEATURE_LEVEL_MIN = ${PREVIOUS_LEVEL}\n`);
 });
+
+it('a client goes on with the other nodes if its first address is a node that has missed the upgrade', async () => {
+  const { node: outdated } = await oldNode();
+  await using current = await startRealNode({ join: [outdated.gossipAddress] });
+  await using witness = connect({ address: current.address, discover: false });
+  await vi.waitFor(() => witness.append('ana', TAGGED), 10_000);
+  await using client = connect({ addresses: [outdated.address, current.address] });
+  for (let count = 0; count < 20; count++) {
+    const subscription = client.subscribe({ from: 'beginning' });
+    await Promise.all([client.append('ana', TAGGED), subscription[Symbol.asyncIterator]().next()]);
+    subscription.close();
+  }
+});

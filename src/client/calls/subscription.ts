@@ -42,7 +42,6 @@ export class GrpcSubscription implements Subscription<Item> {
   private readonly breaks: StreamBreaks;
   private readonly items: AsyncGenerator<Item, void, undefined>;
   private readonly closing = new AbortController();
-  private responses: ResponseStream<SubscriptionStep>;
   /** The checkpoint of the last received step. */
   private received: string;
   /** The last item, or a step without events that came after it. */
@@ -67,7 +66,7 @@ export class GrpcSubscription implements Subscription<Item> {
     this.bounds = { ...bounds, signal: AbortSignal.any(signals) };
     this.breaks = new StreamBreaks(nodes, this.bounds);
     this.received = request.start.kind === 'checkpoint' ? request.start.checkpoint : '';
-    this.responses = this.ask();
+    nodes.throwIfEnded(this.bounds);
     const steps = this.#steps();
     const first = steps.next();
     // The iteration reports a failure.
@@ -112,7 +111,7 @@ export class GrpcSubscription implements Subscription<Item> {
     while (!this.closing.signal.aborted) {
       try {
         const { address } = this.connection;
-        for await (const step of unlessSilent(this.responses, address, () => this.silenceMsMax)) {
+        for await (const step of unlessSilent(this.ask(), address, () => this.silenceMsMax)) {
           this.hasBegun = true;
           this.breaks.progressed();
           yield step;
@@ -156,7 +155,6 @@ export class GrpcSubscription implements Subscription<Item> {
       if (!this.hasBegun && this.request.start.kind === 'now') this.nodes.starting.recordFailure(error);
       await this.breaks.wait(error, patienceMs);
       this.connection = this.nodes.any(this.connection);
-      this.responses = this.ask();
     } catch (thrown) {
       if (!this.closing.signal.aborted) throw thrown;
     }

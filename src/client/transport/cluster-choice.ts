@@ -11,7 +11,7 @@ import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RouteUpdate } from '../../core/routes.js';
 import { formatHostPort, parseHostPort } from '../../lib/network/host-port.js';
-import { oldClusterError } from '../old-cluster.js';
+import { oldClusterError, oldNodeError } from '../old-cluster.js';
 import { type Survey, surveyClusters } from './cluster-survey.js';
 import { type ClusterGuard, Connection } from './connection.js';
 import type { RouteTable } from './route-table.js';
@@ -43,6 +43,8 @@ export class ClusterChoice implements ClusterGuard {
   readonly #onChoice: (choice: Choice) => void;
   /** Undefined until the first choice. Empty if the nodes are too old to name their cluster. */
   #clusterId: string | undefined;
+  /** The last cluster in which a node has reported a level that this client supports. */
+  #supportedClusterId: string | undefined;
   #last: Survey | undefined;
   #surveyedAtMs = Number.NEGATIVE_INFINITY;
   #surveying: Promise<void> | undefined;
@@ -72,10 +74,10 @@ export class ClusterChoice implements ClusterGuard {
 
   /**
    * Takes the cluster from a complete route update, unless one is chosen.
-   * @throws INVALID_CONFIGURATION for an old cluster, so that the routes are asked for again until it is upgraded
+   * @throws `tooOld`, so that the routes are asked for again until a node reports a supported level
    */
   learn({ clusterId, featureLevel = 0 }: RouteUpdate): void {
-    this.tooOld = oldClusterError(featureLevel);
+    this.#checkLevel(clusterId, featureLevel);
     this.stopWaiting();
     if (this.tooOld !== undefined) throw this.tooOld;
     if (!this.#clusterId) this.#choose(clusterId);
@@ -169,9 +171,16 @@ export class ClusterChoice implements ClusterGuard {
     const isOwn = (address: string) => [outcome, ''].includes(answers.get(address)!.clusterId);
     const own = [...answers.keys()].filter(isOwn);
     const foreign = [...answers.keys()].filter((address) => !isOwn(address));
-    this.tooOld = oldClusterError(Math.max(...own.map((address) => answers.get(address)!.featureLevel ?? 0)));
+    this.#checkLevel(outcome, Math.max(...own.map((address) => answers.get(address)!.featureLevel ?? 0)));
     this.#isDoubtful = 2 * own.length <= this.#seeds.size;
     this.#onChoice({ own, foreign, isChange });
+  }
+
+  #checkLevel(clusterId: string, featureLevel: number): void {
+    this.tooOld = oldClusterError(featureLevel);
+    if (this.tooOld === undefined) this.#supportedClusterId = clusterId;
+    // A level is never lowered, so only this node is behind. Calls are retried until the routes come from another one.
+    else if (clusterId === this.#supportedClusterId) this.tooOld = oldNodeError(featureLevel);
   }
 
   #choose(clusterId: string): void {
