@@ -186,13 +186,14 @@ describe('a change whose answer is lost', () => {
     const node = new GrpcClient(guarded.node.controlAddress, credentials.createInsecure());
     const proxy = new Server();
     const asIs = (bytes: Buffer) => bytes;
+    const { changeAccess, listAccounts, listMembers } = CONTROL_CALLS;
     let losesNext = false;
-    for (const { path } of [CONTROL_CALLS.changeAccess, CONTROL_CALLS.listAccounts]) {
+    for (const { path } of [changeAccess, listAccounts, listMembers]) {
       const forward: handleUnaryCall<Buffer, Buffer> = ({ request, metadata }, respond) => {
         const headers = new Metadata();
         for (const value of metadata.get('authorization')) headers.add('authorization', value);
         node.makeUnaryRequest(path, asIs, asIs, request, headers, (error, answer) => {
-          if (!losesNext || path !== CONTROL_CALLS.changeAccess.path) return respond(error, answer);
+          if (!losesNext || path !== changeAccess.path) return respond(error, answer);
           losesNext = false;
           respond({ code: status.UNAVAILABLE, details: 'the connection broke' });
         });
