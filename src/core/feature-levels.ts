@@ -21,10 +21,15 @@ export function olderNodeRuns(address: string, featureLevel: number): RingfoldEr
   return new RingfoldError(
     'INVALID_CONFIGURATION',
     `the node at ${address} runs an older release at feature level ${featureLevel}, and this release can only run ` +
-      `beside nodes at level ${PREVIOUS_LEVEL}. The cluster is unchanged. To upgrade it, make a backup with the older ` +
-      'release, stop all nodes, and then start them with this one',
+      `beside nodes at level ${PREVIOUS_LEVEL}. The cluster is unchanged, so you can start this node with the older ` +
+      'release again. To upgrade, make a backup with that release, stop all nodes, and then start them with this one',
     { details: { address, featureLevel } },
   );
+}
+
+/** What a node logs when it raises a store. */
+export function raiseNotice(featureLevel: number): string {
+  return `raising the store from feature level ${featureLevel} to ${PREVIOUS_LEVEL}; releases below that level can no longer open it`;
 }
 
 /**

@@ -7,18 +7,22 @@ import { nodeIdOf } from '../support/made-up-cluster.js';
 
 /** Three nodes with new software, whose cluster uses what the older one knew. */
 function upgradable(): FakeMembers {
-  return new FakeMembers().change(() => ({ featureLevel: 1 }));
+  const nodes = new FakeMembers().change(({ members }) => ({
+    featureLevel: PREVIOUS_LEVEL,
+    members: members.map((member) => ({ ...member, featureLevelMax: FEATURE_LEVEL })),
+  }));
+  nodes.admin.featureLevelMax = FEATURE_LEVEL;
+  return nodes;
 }
 
 /** As `upgradable`, but the last node still runs the older software. */
 function halfWay(): FakeMembers {
   return upgradable().change(({ members }) => ({
-    members: members.map((member, at) => (at === 2 ? { ...member, featureLevelMax: 1 } : member)),
+    members: members.map((member, at) =>
+      at === 2 ? { ...member, featureLevelMax: PREVIOUS_LEVEL } : member,
+    ),
   }));
 }
-
-/** These nodes know level 2, which is less than the command knows. */
-const OUTDATED_NOTE = expect.stringContaining(`does not know feature level ${FEATURE_LEVEL}`);
 
 const methods = ({ admin }: FakeMembers) => admin.calls.map(({ method, request }) => [method, request]);
 
@@ -28,18 +32,9 @@ describe('ringfold upgrade', () => {
     const result = await run(['upgrade'], { adminAt: members.at });
     expect(result).toMatchObject({
       exitCode: EXIT.ok,
-      stderr: OUTDATED_NOTE,
-      stdout: 'The cluster uses feature level 2. Older versions cannot open its data.\n',
+      stderr: '',
+      stdout: `The cluster uses feature level ${FEATURE_LEVEL}. Older versions cannot open its data.\n`,
     });
-    expect(members.cluster.featureLevel).toBe(2);
-  });
-
-  it('adds no note if the nodes run the version of the command', async () => {
-    const members = upgradable().change(({ members }) => ({
-      members: members.map((member) => ({ ...member, featureLevelMax: FEATURE_LEVEL })),
-    }));
-    members.admin.featureLevelMax = FEATURE_LEVEL;
-    expect(await run(['upgrade'], { adminAt: members.at })).toMatchObject({ exitCode: EXIT.ok, stderr: '' });
     expect(members.cluster.featureLevel).toBe(FEATURE_LEVEL);
   });
 
@@ -52,17 +47,20 @@ describe('ringfold upgrade', () => {
       members: members.map((member) => ({ ...member, featureLevelMax })),
     }));
     members.admin.featureLevelMax = featureLevelMax;
-    const { stderr } = await run(['upgrade'], { adminAt: members.at });
+    const { stderr, exitCode } = await run(['upgrade'], { adminAt: members.at });
+    expect(exitCode).toBe(EXIT.degraded);
     expect(stderr.replace(/\s+/g, ' ')).toMatch(advice);
   });
 
   it('with --check changes nothing', async () => {
     const members = upgradable();
     const result = await run(['upgrade', '--check'], { adminAt: members.at });
-    expect(result).toMatchObject({ exitCode: EXIT.ok, stderr: OUTDATED_NOTE });
-    expect(result.stdout).toContain('All nodes are ready for feature level 2; the cluster uses 1.');
+    expect(result).toMatchObject({ exitCode: EXIT.ok, stderr: '' });
+    expect(result.stdout).toContain(
+      `ready for feature level ${FEATURE_LEVEL}; the cluster uses ${PREVIOUS_LEVEL}.`,
+    );
     expect(methods(members)).toEqual([['upgrade', { checkOnly: true }]]);
-    expect(members.cluster.featureLevel).toBe(1);
+    expect(members.cluster.featureLevel).toBe(PREVIOUS_LEVEL);
   });
 
   it.each([[['upgrade']], [['upgrade', '--check']]])(
@@ -71,20 +69,22 @@ describe('ringfold upgrade', () => {
       const members = halfWay();
       const result = await run(words, { adminAt: members.at });
       expect(result).toMatchObject({ exitCode: EXIT.degraded, stderr: '' });
-      expect(result.stdout).toBe(`1 node runs an older version of Ringfold, without feature level 2:
+      expect(
+        result.stdout,
+      ).toBe(`1 node runs an older version of Ringfold, without feature level ${FEATURE_LEVEL}:
 
 node      clients        feature level
-33333333  10.0.0.3:7400              1
+33333333  10.0.0.3:7400             ${PREVIOUS_LEVEL}
 
 Install the new version there, one node after the other. Then run this command
 again.
 `);
-      expect(members.cluster.featureLevel).toBe(1);
+      expect(members.cluster.featureLevel).toBe(PREVIOUS_LEVEL);
       const { stdout } = await run([...words, '--json'], { adminAt: members.at });
       expect(JSON.parse(stdout)).toEqual({
-        featureLevel: 1,
-        featureLevelMax: 2,
-        inTheWay: [{ nodeId: nodeIdOf(3), address: '10.0.0.3:7400', featureLevelMax: 1 }],
+        featureLevel: PREVIOUS_LEVEL,
+        featureLevelMax: FEATURE_LEVEL,
+        inTheWay: [{ nodeId: nodeIdOf(3), address: '10.0.0.3:7400', featureLevelMax: PREVIOUS_LEVEL }],
       });
     },
   );
@@ -105,7 +105,7 @@ describe('ringfold status', () => {
 
   it('says of a dead member whether its software is too old for the cluster', async () => {
     const members = halfWay().change(({ members }) => ({
-      featureLevel: 2,
+      featureLevel: FEATURE_LEVEL,
       members: members.map((member, at) => (at === 2 ? { ...member, status: 'dead' } : member)),
     }));
     const dead = (await told(members)).find(({ kind }) => kind === 'member_dead');

@@ -83,6 +83,7 @@ describe.runIf(release)('a new node beside older ones', () => {
     await kill(0, 1, 2);
     await start(0, 'new');
     expect(await formatOf(0)).toBe(PREVIOUS_LEVEL);
+    await expect.poll(nodes[0]!.log).toContain(`raising the store from feature level ${OLD_LEVEL}`);
     await startAll([1, 2], 'released');
     await tagWithRelease(nodes[1]!, 'apart');
     for (const node of nodes)

@@ -8,6 +8,7 @@ import {
   loadConfig,
 } from '../../config.js';
 import { RingfoldError } from '../../core/errors.js';
+import { PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { percentOfHeap } from '../../lib/system/heap-budget.js';
 import { printable } from '../../lib/text/printable.js';
 import { collect } from '../../tools/input/arguments.js';
@@ -201,7 +202,7 @@ async function reportPendingUpgrade({ notes, terminal }: Session, node: RunningN
   if (!node.isUpgradeWaiting) return;
   const control = node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${node.controlAddress}`;
   await notes.prose(
-    'An older version of Ringfold made this data and can still open it. If you do not want to go\n' +
-      `back to that version, run \`${commandPrefix(terminal)} upgrade${control}\` to use all that this one can do.`,
+    `This data is at feature level ${PREVIOUS_LEVEL}, so the previous release can open it, but no earlier one.\n` +
+      `If you do not want to go back, run \`${commandPrefix(terminal)} upgrade${control}\` to use all that this release can do.`,
   );
 }

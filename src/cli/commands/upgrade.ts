@@ -35,11 +35,10 @@ Examples:
   $ ringfold upgrade --control 10.0.0.5:7401
   $ ringfold upgrade --check --json | jq -r '.inTheWay[].address'
 
-First install the new version on every node, one node at a time. After this
-command you cannot downgrade.
-See docs/guides/upgrade.md.
+First install the new version on every node, as docs/guides/upgrade.md says.
+After this command you cannot downgrade.
 
-Exit code 7: some nodes still need the new version. Nothing was changed.`;
+Exit code 7: some nodes still need the new version.`;
 
 async function upgrade(
   session: Session,
@@ -51,13 +50,15 @@ async function upgrade(
   await session.out.line(session.settings.json ? upgradeJson(view) : upgradeText(session, view, check));
   if (view.inTheWay.length > 0) return EXIT.degraded;
   // A node compares the others with its own version, so an outdated one finds nothing to do.
-  if (view.featureLevelMax < FEATURE_LEVEL && !session.settings.json)
+  if (view.featureLevelMax < FEATURE_LEVEL) {
     await session.notes.prose(
       `The node at --control does not know feature level ${FEATURE_LEVEL}. ` +
         (view.featureLevel < PREVIOUS_LEVEL
           ? "To upgrade, make a backup with the cluster's version of this command, stop all nodes, and start them with this version."
           : 'To reach that level, install this version on every node and run the command again.'),
     );
+    return EXIT.degraded;
+  }
   if (!check && !session.settings.json) await noteBuilds(session, parts, admin);
   return EXIT.ok;
 }

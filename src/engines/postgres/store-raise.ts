@@ -1,6 +1,7 @@
-import { FEATURE_LEVEL, olderNodeRuns, PREVIOUS_LEVEL } from '../../core/feature-levels.js';
+import { FEATURE_LEVEL, olderNodeRuns, PREVIOUS_LEVEL, raiseNotice } from '../../core/feature-levels.js';
 import { markOf } from '../../core/stream/term-marks.js';
 import { type Clock, sleep } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
 import type { Random } from '../../ports/random.js';
 import type { ClusterTables, StoredRecord } from './cluster-tables.js';
 import { LEASE_MS } from './members.js';
@@ -15,7 +16,7 @@ const POLL_INTERVAL_MS = 200;
 export async function raiseStore(
   tables: ClusterTables,
   { mark, record }: StoredRecord,
-  { clock, random }: { clock: Clock; random: Random },
+  { clock, random, logger }: { clock: Clock; random: Random; logger: Logger },
 ): Promise<void> {
   const olderNodes = async () =>
     (await tables.nodes()).filter(({ profile }) => profile.featureLevelMax < FEATURE_LEVEL);
@@ -30,6 +31,7 @@ export async function raiseStore(
     if (running !== undefined) throw olderNodeRuns(running.profile.addresses.client, record.featureLevel);
   }
   for (const { profile, beat } of older) await tables.expire(profile.nodeId, beat);
+  logger.warn({}, raiseNotice(record.featureLevel));
   const raised = { ...record, index: record.index + 1, featureLevel: PREVIOUS_LEVEL };
   await tables.replaceRecord(mark, { mark: markOf(random.uuid()), record: raised });
 }

@@ -23,7 +23,11 @@ export function checkJsonSyntax(text: string, path: string, depthMax: number): v
       onArrayEnd: leave,
       onError: (code, _offset, _length, line, column) => {
         const fault = printParseErrorCode(code).replace(/\B[A-Z]/g, ' $&');
-        refuse(`${fault.toLowerCase()}\nJSON allows no comments, and no comma before } or ]`, line, column);
+        refuse(
+          `${fault.toLowerCase()}\nJSON needs straight double quotes, and allows no comments and no comma before } or ]`,
+          line,
+          column,
+        );
       },
     },
     { disallowComments: true },

@@ -28,7 +28,8 @@ export async function* utf8Input(
     } catch (cause) {
       // Another encoding would change the letters of the lines before, and an import would store those again.
       const advice = wasAscii
-        ? 'Save the file as UTF-8, or name its encoding, such as --encoding windows-1252'
+        ? 'Save the file as UTF-8, or name its encoding, such as --encoding windows-1252 for western Europe, ' +
+          'windows-1250 for central Europe, or utf-16le. Check the letters with --dry-run'
         : `The text before it is valid ${decoder.encoding}, so correct this line`;
       // Lines that end in CR alone are not counted.
       const place = lineNumber === 1 ? name : `${name} line ${lineNumber}`;

@@ -9,9 +9,10 @@
 import { decodeReplicaPlace } from '../../../codec/replica-rows.js';
 import { applyClusterCommand } from '../../../core/cluster/apply-command.js';
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
-import { FEATURE_LEVEL, olderNodeRuns, PREVIOUS_LEVEL } from '../../../core/feature-levels.js';
+import { FEATURE_LEVEL, olderNodeRuns, PREVIOUS_LEVEL, raiseNotice } from '../../../core/feature-levels.js';
 import { replicaKey, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { Storage } from '../../../ports/storage.js';
@@ -23,6 +24,7 @@ import { askLevels } from './supported-levels.js';
 
 export interface StoreRaiseOptions {
   clock: Clock;
+  logger: Logger;
   storage: Storage;
   cluster: KnownCluster;
   peers: PeerTransport;
@@ -42,13 +44,14 @@ export class StoreRaise {
 
   /** Call it before any replica is opened. @throws INVALID_CONFIGURATION if an older member runs */
   async checkMembers(): Promise<void> {
-    const { storage, cluster } = this.#options;
+    const { storage, cluster, logger } = this.#options;
     const record = storedRecord(storage);
     if (record === undefined || record.featureLevel >= PREVIOUS_LEVEL) return;
     const others = record.members.filter(
       ({ nodeId, status }) => nodeId !== cluster.nodeId && status !== 'removed',
     );
     await this.checkNodesAt(others.map(({ addresses }) => addresses.peer));
+    logger.warn({}, raiseNotice(record.featureLevel));
   }
 
   /**

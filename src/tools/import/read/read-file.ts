@@ -70,7 +70,7 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
   const { beginning, all } = await peek(utf8Input(input, fileName, encoding), BEGINNING_BYTES);
   // UTF-16 of ASCII letters is also valid UTF-8, so the decoder does not refuse it.
   if (beginning.subarray(0, 2).includes(0)) {
-    const message = `${fileName} has zero bytes. Save the file as UTF-8, or name its encoding, such as --encoding utf-16le`;
+    const message = `${fileName} contains NUL characters. Save the file as UTF-8, or name its encoding, such as --encoding utf-16le`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
   const sample = cleaned(utf8Text(beginning.subarray(0, BEGINNING_BYTES)));
