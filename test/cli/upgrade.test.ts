@@ -103,6 +103,13 @@ describe('ringfold status', () => {
     expect(await told(new FakeMembers())).toEqual([]);
   });
 
+  it('names a member that runs below the level of the cluster', async () => {
+    const findings = await told(halfWay().change(() => ({ featureLevel: FEATURE_LEVEL })));
+    expect(findings).toMatchObject([
+      { severity: 'problem', message: expect.stringContaining('older version') },
+    ]);
+  });
+
   it('says of a dead member whether its software is too old for the cluster', async () => {
     const members = halfWay().change(({ members }) => ({
       featureLevel: FEATURE_LEVEL,

@@ -95,14 +95,16 @@ function restoring({ members }: ClusterStatus): Finding[] {
   return [{ severity: 'problem', kind: 'being_restored', message }];
 }
 
-function members({ members, featureLevel }: ClusterStatus): Finding[] {
+function members({ members, featureLevel, nodeId: askedId }: ClusterStatus): Finding[] {
   return members.flatMap((view): Finding[] => {
     const { nodeId, health, status, featureLevelMax } = view.member;
     const id = shortId(nodeId);
     if (status === 'removed') return [];
-    if (status === 'dead' && featureLevelMax < featureLevel) {
+    // The record lags while a store is raised, but the node that reports the level certainly knows it.
+    if (featureLevelMax < featureLevel && nodeId !== askedId) {
       const message = `node ${id} has an older version than the cluster. Start it with the new version, or drain it`;
-      return [{ severity: 'problem', kind: 'member_dead', message, nodeIds: [nodeId] }];
+      const kind = status === 'dead' ? 'member_dead' : 'member_failed';
+      return [{ severity: 'problem', kind, message, nodeIds: [nodeId] }];
     }
     if (status === 'dead') {
       const message = `node ${id} is dead, and other nodes replace it. If it will not come back, drain it`;

@@ -189,8 +189,11 @@ export class KeyQueries implements CustomerQueries {
     const token = pageToken === '' ? undefined : decodePageToken(versions.map(idOf), pageToken);
     // Later pages come from the same version as the first.
     const asked = versions.filter((version) =>
-      token === undefined ? !viewVersions.isInWaiting(version) : idOf(version) === token.of,
+      token === undefined
+        ? !viewVersions.isRetired(version) && !viewVersions.isInWaiting(version)
+        : idOf(version) === token.of,
     );
+    if (viewVersions.isRetired(asked[0]!)) throw replacedBetweenPages(asked[0]!);
     let beingBuilt: Derived | undefined;
     for (const [at, definition] of asked.entries()) {
       const earlier = asked[at + 1];
@@ -224,12 +227,7 @@ export class KeyQueries implements CustomerQueries {
       } catch (error) {
         if (!(error instanceof RingfoldError)) throw error;
         if (error.details.isReplaced !== undefined && viewVersions.retire(definition))
-          return await this.page(
-            this.versionsOf(definition.kind, definition.name),
-            request,
-            coverage,
-            context,
-          );
+          return await this.page(versions, request, coverage, context);
         const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
         // A leader that has finished a rollout no longer has the stand-in, so the caller waits for the build after all.
         if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
@@ -263,7 +261,7 @@ export class KeyQueries implements CustomerQueries {
     const { model, viewVersions } = this.options;
     const all: readonly Derived[] = kind === 'index' ? model.indexes : model.projections;
     const versions = all
-      .filter((one) => one.name === name && viewVersions.isKept(one))
+      .filter((one) => one.name === name && viewVersions.hasLevel(one))
       .sort((a, b) => b.version - a.version);
     if (versions.length > 0) return versions;
     const names = [...new Set(all.map((one) => one.name))].filter((one) => !isReserved(one));
@@ -315,6 +313,11 @@ function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError
 function areListItems(keys: KeySelection): boolean {
   const asked = Object.values(keys);
   return asked.some((key) => key !== undefined) && asked.every((key) => typeof key !== 'object');
+}
+
+function replacedBetweenPages({ kind, name }: Derived): RingfoldError {
+  const message = `the cluster's upgrade has replaced ${kind} '${name}' since the first page; start again without a page token`;
+  return new RingfoldError('INVALID_ARGUMENT', message);
 }
 
 const CUSTOMERS = 'customers';

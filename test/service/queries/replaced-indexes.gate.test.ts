@@ -141,8 +141,15 @@ it('an idle cluster drops the old versions too, and a restart does not bring the
   const cluster = await clusterAtPreviousLevel(PARTITIONS, options);
   const { context, find, copiesOf } = await shopOf(cluster);
   expect(copiesOf(oldVersions)).toEqual([9, 9, 9]);
+  const list = (pageToken: string) =>
+    cluster.nodes[0]!.node.store.find(
+      { index: 'email', keys: {}, limit: 1, pageToken, isDescending: false },
+      context(),
+    );
+  const { nextPageToken } = await list('');
   await cluster.nodes[0]!.node.admin.upgrade({ checkOnly: false }, context());
   await cluster.until(() => copiesOf(oldVersions).every((count) => count === 0), 'the old versions are gone');
+  await expect(list(nextPageToken)).rejects.toThrow('start again without a page token');
 
   // A node that has just started leads nothing, so only the leaders' refusal can tell it to use the new version.
   const member = cluster.nodes[1]!;

@@ -26,6 +26,7 @@ export class KnownCluster {
   replica: ClusterReplica | undefined;
   /** The highest level that the cluster is known to have, or 0. The record can be missing for a while, or lag. */
   agreedLevel = 0;
+  #outdatedIds: ReadonlySet<string> = new Set();
 
   constructor(identity: Founding) {
     this.identity = identity;
@@ -49,17 +50,22 @@ export class KnownCluster {
 
   learnLevel(featureLevel: number): void {
     this.agreedLevel = Math.max(this.agreedLevel, featureLevel);
+    const outdated = this.others().filter(({ featureLevelMax }) => featureLevelMax < this.agreedLevel);
+    this.#outdatedIds = new Set(outdated.map(({ nodeId }) => nodeId));
   }
 
   /**
-   * Whether this node may link to a node whose software is older than its own. At any other level than the previous one,
-   * that node would misread what it receives. A link cannot tell the previous release from earlier ones, so the record does.
+   * Whether this node may link to a node whose software is older than its own. Until the record has the previous level,
+   * that node would behave as at a lower one. Afterwards it needs the link to learn that it must stop.
    * @param nodeId empty for a question to whichever node is at an address
    */
   admitsPreviousRelease(nodeId: string): boolean {
-    if (nodeId === '' || this.clusterId === '') return true;
-    const featureLevelMax = this.member(nodeId)?.featureLevelMax ?? PREVIOUS_LEVEL;
-    return this.agreedLevel === PREVIOUS_LEVEL && featureLevelMax >= PREVIOUS_LEVEL;
+    return nodeId === '' || this.clusterId === '' || this.agreedLevel >= PREVIOUS_LEVEL;
+  }
+
+  /** Whether the member has missed an upgrade, and not reported newer software since. It would misread a partition's log. */
+  isOutdated(nodeId: string): boolean {
+    return this.#outdatedIds.has(nodeId);
   }
 
   learn({ featureLevel, partitions }: ClusterRecord): void {

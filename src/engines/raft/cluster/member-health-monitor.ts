@@ -57,7 +57,7 @@ export class MemberHealthMonitor {
     if (nodeId === this.options.cluster.nodeId) return undefined;
     switch (status) {
       case 'active':
-        return this.isSilent(nodeId) ? { kind: 'mark_dead', nodeId } : undefined;
+        return this.isSilent(member) ? { kind: 'mark_dead', nodeId } : undefined;
       case 'dead':
         // Do not propose `mark_alive` while the member's software is too old for the cluster: it would be refused.
         if (member.featureLevelMax < (this.options.cluster.record?.featureLevel ?? 0)) return undefined;
@@ -73,9 +73,11 @@ export class MemberHealthMonitor {
    * Whether the node has been silent for `replaceAfterMs`. The time restarts when this node becomes the leader, because
    * it does not know what the previous leader heard.
    */
-  private isSilent(nodeId: string): boolean {
-    const { clock, replaceAfterMs } = this.options;
-    const since = Math.max(this.lastHeardMs(nodeId) ?? 0, this.leadingSinceMs!);
+  private isSilent({ nodeId, featureLevelMax }: Member): boolean {
+    const { clock, cluster, replaceAfterMs } = this.options;
+    // An older node still gossips, but it holds up the raise of the store, and stores nothing any more.
+    const heardMs = featureLevelMax < cluster.featureLevel ? undefined : this.lastHeardMs(nodeId);
+    const since = Math.max(heardMs ?? 0, this.leadingSinceMs!);
     return clock.monotonicMs() - since >= replaceAfterMs;
   }
 

@@ -8,6 +8,7 @@ import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import type { ReadRounds } from '../commit/read-index-rounds.js';
 import type { LeaseHolder } from '../commit/read-leases.js';
 import type { Raft } from '../consensus/raft.js';
+import { CLUSTER_GROUP } from '../group-ids.js';
 import type { Command } from './command.js';
 import type { FailedReads } from './reopen-after-failed-read.js';
 import type { ReplicaObserver } from './replica-observer.js';
@@ -44,6 +45,7 @@ export class LogHost {
     const known = raft.configuration.replicas.find(({ id }) => id === message.to);
     const nodeId = known?.nodeId ?? this.senders.get(group)?.get(message.to);
     if (nodeId === undefined || nodeId === this.options.cluster.nodeId) return;
+    if (group !== CLUSTER_GROUP && this.options.cluster.isOutdated(nodeId)) return;
     this.options.frames.message(nodeId, { group, message, isToLearner: known?.role === 'learner' });
   }
 

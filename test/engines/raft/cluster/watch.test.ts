@@ -2,12 +2,13 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../src/core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../../../../src/core/cluster/commands.js';
 import { RingfoldError } from '../../../../src/core/errors.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../../src/core/feature-levels.js';
 import { equalKeyRanges } from '../../../../src/core/key-range.js';
 import { PartitionMap } from '../../../../src/core/partition-map.js';
 import type { LeaderUpdate } from '../../../../src/core/raft/frame.js';
 import type { KnownCluster } from '../../../../src/engines/raft/cluster/known-cluster.js';
 import { MemberHealthMonitor } from '../../../../src/engines/raft/cluster/member-health-monitor.js';
-import { FEATURE_LEVEL, member, recordOf } from '../../../support/cluster-records.js';
+import { member, recordOf } from '../../../support/cluster-records.js';
 import { knownCluster } from '../../../support/known-cluster.js';
 import { ManualClock } from '../../../support/manual-clock.js';
 import { nobodyKnown } from '../../../support/nobody.js';
@@ -37,9 +38,10 @@ beforeEach(() => {
   [isLeading, statusOfB, heardMs, refusal] = [true, 'active', undefined, undefined];
   levelOfB = FEATURE_LEVEL;
   proposed = [];
-  cluster = knownCluster('a', () =>
-    recordOf([member('a'), member('b', { status: statusOfB, featureLevelMax: levelOfB })]),
-  );
+  cluster = knownCluster('a', () => ({
+    ...recordOf([member('a'), member('b', { status: statusOfB, featureLevelMax: levelOfB })]),
+    featureLevel: FEATURE_LEVEL,
+  }));
   watch = new MemberHealthMonitor({
     clock,
     logger: new RecordingLogger(),
@@ -112,6 +114,15 @@ describe('the leader of the cluster group', () => {
     heardMs = clock.monotonicMs();
     watch.poll();
     expect(proposed).toEqual([{ kind: 'mark_alive', nodeId: 'b' }]);
+  });
+
+  it('gives up a member below the previous level, although it is heard', () => {
+    levelOfB = PREVIOUS_LEVEL - 1;
+    watch.poll();
+    clock.advance(REPLACE_AFTER_MS);
+    heardMs = clock.monotonicMs();
+    watch.poll();
+    expect(proposed).toEqual([{ kind: 'mark_dead', nodeId: 'b' }]);
   });
 
   it('leaves a member dead that is back with software too old for the cluster', () => {
