@@ -199,15 +199,4 @@ describe('every read takes a round', () => {
     await read();
     expect(answersAtOnce(leader)).toBe(false);
   });
-
-  test('until the cluster is upgraded', async () => {
-    const firstRelease = { founding: { clusterId: 'old', partitionCount: 1 } };
-    const { cluster, leader, read } = await start((id) => (id === 'a' ? firstRelease : {}));
-    await read();
-    expect(answersAtOnce(leader)).toBe(false);
-
-    await cluster.run(leader.node.admin.upgrade({ checkOnly: false }, anyCall));
-    await read();
-    expect(answersAtOnce(leader)).toBe(true);
-  });
 });

@@ -1,5 +1,5 @@
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
-import { encodeFounding, type Founding } from '../../../src/codec/rows.js';
+import { encodeFounding } from '../../../src/codec/rows.js';
 import type { RingfoldError } from '../../../src/core/errors.js';
 import { FOUNDING_KEY } from '../../../src/partition/rows/keys.js';
 import type { PeerTransport } from '../../../src/ports/peer-transport.js';
@@ -16,8 +16,6 @@ import { type Trap, Traps } from './trap.js';
 type Node = Awaited<ReturnType<typeof openTestNode>>;
 
 export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts' | 'openStorage'> & {
-  /** What the node finds on its disk at its first start. */
-  founding?: Partial<Founding>;
   /** See `SimClockOptions`. */
   stepsPerMs?: number;
 };
@@ -136,7 +134,7 @@ export class StoryNode {
   private async writeId(storage: Storage, clock: SimClock): Promise<void> {
     const batch = storage.batch();
     const identity = { clusterId: '', nodeId: this.id, partitionCount: 0, foundedAtMs: clock.nowMs() };
-    batch.put(FOUNDING_KEY, encodeFounding({ ...identity, ...this.options.founding }));
+    batch.put(FOUNDING_KEY, encodeFounding(identity));
     await storage.commit(batch);
     await storage.close();
   }

@@ -46,6 +46,7 @@ it('a member that has missed the upgrade gets only the record, until it reports 
   const member = { ...recorded(), featureLevelMax: PREVIOUS_LEVEL };
   await cluster.patiently(() => catalog.propose({ kind: 'update_member', member }));
   await cluster.patiently(() => catalog.propose({ kind: 'mark_dead', nodeId: away.id }));
+  await cluster.until(() => recorded().status === 'dead', 'the member is dead');
   await cluster.patiently(() => first.node.admin.upgrade({ checkOnly: false }, anyCall));
   await cluster.patiently(() => first.node.store.append(anAppend('ada', [anOrder('one')]), anyCall));
 
