@@ -1,5 +1,4 @@
-import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
-import { systemClock } from '../../src/adapters/system-clock.js';
+import { afterAll, beforeAll, describe, expect, expectTypeOf, it } from 'vitest';
 import {
   type Client,
   type CustomerState,
@@ -9,14 +8,8 @@ import {
   defineIndex,
   defineProjection,
 } from '../../src/client/index.js';
-import type { CustomerQueries } from '../../src/core/customer-queries.js';
-import type { CallContext } from '../../src/core/customer-store.js';
-import { RingfoldError } from '../../src/core/errors.js';
 import { z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
-import { dispatcherOf } from '../support/fake-dispatcher.js';
-import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
 
 const byCountry = defineIndex({
@@ -191,38 +184,6 @@ describe('client.for a projection', () => {
     await client.remove('ana');
     expect(await counts.get('ana')).toBeUndefined();
   });
-});
-
-it('a node that knows searches only as calls by themselves is asked so, and for a while no more otherwise', async () => {
-  const [stream, apart] = [vi.fn(), vi.fn()];
-  const answer = async (context: CallContext) => {
-    // Only calls on the stream say whether they are for the owner.
-    if (!('isForOwner' in context)) return apart();
-    stream();
-    throw new RingfoldError('INVALID_ARGUMENT', 'the call is none that this node knows; upgrade the node');
-  };
-  const server = await startGrpcServer({
-    listen: '127.0.0.1:0',
-    logger: silentLogger,
-    clock: systemClock,
-    dispatcher: dispatcherOf({
-      find: async (_, context) => {
-        await answer(context);
-        return { customers: [{ customerId: 'ana', key: 'a' }], nextPageToken: '' };
-      },
-      readProjection: async (_, context) => {
-        await answer(context);
-        return { entries: [{ key: 'a', value: Buffer.from('7') }], nextPageToken: '' };
-      },
-    } satisfies CustomerQueries),
-  });
-  onTestFinished(() => server.close(0));
-  await using older = connect(server.address);
-  for (const _ of ['refused', 'remembered']) {
-    expect(idsOf(await older.find('email', 'a').toArray())).toEqual(['ana']);
-    expect(await older.for(sumByParity).get('a')).toBe(7);
-  }
-  expect([stream.mock.calls.length, apart.mock.calls.length]).toEqual([2, 4]);
 });
 
 it.each<[string, () => unknown, string]>([

@@ -82,7 +82,12 @@ describe('placement of any cluster', () => {
         const replicas = placement.flat();
         const most = (ids: readonly string[]) => Math.max(0, ...countsOf(ids).values());
         if (count === 0) return;
-        expect(most(replicas)).toBeLessThanOrEqual(Math.ceil((1.25 * replicas.length) / count));
+        // Zones take precedence over the bound on replicas. placement-zones.slow.test.ts has the bound with them.
+        const withoutZones = placed({
+          ...record,
+          members: record.members.map((one) => ({ ...one, zone: '' })),
+        });
+        expect(most(withoutZones.flat())).toBeLessThanOrEqual(Math.ceil((1.25 * replicas.length) / count));
         const owners = placement.map((nodes) => nodes[0]!);
         expect(most(owners)).toBeLessThanOrEqual(Math.ceil((1.25 * owners.length) / count));
       }),
@@ -124,7 +129,7 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it("is the ring's own where the ring burdens nobody too much and there are no zones", () => {
+  it("has the ring's own replicas where the ring burdens nobody too much and there are no zones", () => {
     let compared = 0;
     const plain = fc.record({ seed: fc.nat(), nodes: fc.integer({ min: 1, max: 8 }) });
     fc.assert(
@@ -138,9 +143,9 @@ describe('placement of any cluster', () => {
         );
         const most = (some: readonly string[]) => Math.max(...countsOf(some).values());
         if (most(oracle.flat()) > loadMax(256 * size, nodes)) return;
-        if (most(oracle.map(([first]) => first!)) > loadMax(256, nodes)) return;
         compared++;
-        expect(placed(record)).toEqual(oracle);
+        // The order may differ, because leaders are spread more evenly than the ring does it.
+        expect(placed(record).map((held) => held.toSorted())).toEqual(oracle.map((held) => held.toSorted()));
       }),
       { numRuns: times(25, 400) },
     );

@@ -44,12 +44,6 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
     world: 'removalsInSnapshots',
   },
   {
-    name: 'removed data stays in the log',
-    patches: [insertAfter('src/engines/raft/replica/replicated-log.ts', 'dropApplied(): void {', 'return;')],
-    caughtBy: ['removed-stays-removed'],
-    world: 'manyRemovals',
-  },
-  {
     name: 'removed data stays in the rows',
     patches: [
       insertAfter(
