@@ -1,10 +1,12 @@
 import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
-import type { SnapshotPiece, SnapshotRequest } from '../../../src/core/cluster-admin.js';
+import { type AdminClient, connectAdmin } from '../../../src/client/index.js';
+import type { SnapshotPiece } from '../../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
 import { HISTORY_FORMAT, type Manifest, manifestText } from '../../../src/tools/backup/format/manifest.js';
 import { readRepository } from '../../../src/tools/backup/repository/repository.js';
@@ -12,6 +14,7 @@ import { parseHistoryLine } from '../../../src/tools/histories/history-lines.js'
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
 import { run } from '../../support/command-line.js';
 import { FakeMembers } from '../../support/fake-members.js';
+import { startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const backupsIn = async (directory: string) => (await readRepository(directory)).backups;
@@ -19,23 +22,27 @@ const backupsIn = async (directory: string) => (await readRepository(directory))
 const histories = new Uint8Array(0);
 const nothing = { histories, firstHash: 0, lastHash: 0, events: 0, values: 0, removals: 0 };
 
-/** A cluster of two partitions that have nothing. */
-function emptyCluster(onPiece: () => unknown = () => undefined): FakeMembers {
-  const members = new FakeMembers({ partitionCount: 2 });
-  members.admin.snapshotOf = async function* ({ partition }: SnapshotRequest): AsyncGenerator<SnapshotPiece> {
-    await onPiece();
-    const { start, end } = members.cluster.partitions[partition]!;
-    yield { ...nothing, moment: { start, end, index: 7, mark: 3, takenAtMs: 1_000_000 } };
+/** Starts an empty node with two partitions. `onPart` runs before each part of a backup is read. */
+async function emptyNode(onPart: () => unknown = () => undefined): Promise<() => AdminClient> {
+  const node = await startRealNode({ partitions: 2 });
+  onTestFinished(() => node.stop());
+  return () => {
+    const admin = connectAdmin(node.controlAddress);
+    const { read } = admin.backups;
+    admin.backups.read = async function* (...given) {
+      await onPart();
+      yield* read(...given);
+    };
+    return admin;
   };
-  return members;
 }
 
 describe('ringfold backup', () => {
   it('leaves nothing behind when the target disappears', async () => {
     const directory = await temporaryDirectory();
     const path = join(directory, 'one');
-    const members = emptyCluster(() => rm(path, { recursive: true }));
-    const result = await run(['backup', path], { adminAt: members.at });
+    const adminAt = await emptyNode(() => rm(path, { recursive: true }));
+    const result = await run(['backup', path], { adminAt });
     expect(result).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
     expect(result.stderr).toContain('one');
     expect(result.stderr).toContain('there is no such');
@@ -45,14 +52,16 @@ describe('ringfold backup', () => {
   it('begins a partition anew when its node goes away, and gives up when that does not help', async () => {
     const directory = await temporaryDirectory();
     let failures = 1;
-    const members = emptyCluster(() => {
+    let isBroken = false;
+    const adminAt = await emptyNode(() => {
+      if (isBroken) throw new RingfoldError('INTERNAL', 'for a test');
       if (failures-- > 0) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
     });
-    expect(await run(['backup', join(directory, 'one')], { adminAt: members.at })).toMatchObject({
+    expect(await run(['backup', join(directory, 'one')], { adminAt })).toMatchObject({
       exitCode: 0,
     });
-    members.refuse = () => new RingfoldError('INTERNAL', 'for a test');
-    expect(await run(['backup', join(directory, 'two')], { adminAt: members.at })).toMatchObject({
+    isBroken = true;
+    expect(await run(['backup', join(directory, 'two')], { adminAt })).toMatchObject({
       exitCode: EXIT.failed,
     });
     expect(await readdir(directory)).toEqual(['one']);
@@ -69,7 +78,7 @@ describe('ringfold backup', () => {
     [['x', '--every', '30d'], 'at most 24 days'],
     [['x', '--rate', 'fast'], 'a size per second'],
   ])('refuses %j', async (words, message) => {
-    const result = await run(['backup', ...words], { adminAt: emptyCluster().at });
+    const result = await run(['backup', ...words], { adminAt: new FakeMembers().at });
     expect(result).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
     expect(result.stderr).toContain(message);
   });
@@ -77,28 +86,28 @@ describe('ringfold backup', () => {
   it('says that the target is a file', async () => {
     const path = join(await temporaryDirectory(), 'notes.txt');
     await writeFile(path, 'mine');
-    const result = await run(['backup', path], { adminAt: emptyCluster().at });
+    const result = await run(['backup', path], { adminAt: new FakeMembers().at });
     expect(result).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
     expect(result.stderr).toContain(`${path}: it is a file, not a directory (INVALID_ARGUMENT)`);
   });
 
   it('fails when the program that reads it ends early', async () => {
     const outputFailed = AbortSignal.abort(Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));
-    const { exitCode, stderr } = await run(['backup', '-'], { adminAt: emptyCluster().at, outputFailed });
+    const { exitCode, stderr } = await run(['backup', '-'], { adminAt: await emptyNode(), outputFailed });
     expect(exitCode).toBe(EXIT.storage);
     expect(stderr).toContain('the backup is incomplete');
     expect(stderr).not.toContain('the node');
   });
 
   it('does not write to a terminal', async () => {
-    const result = await run(['backup', '-'], { adminAt: emptyCluster().at, columns: 80 });
+    const result = await run(['backup', '-'], { adminAt: new FakeMembers().at, columns: 80 });
     expect(result.stderr).toContain('a backup is no text for a terminal');
   });
 
   it('says which earlier backup is missing, and where it belongs', async () => {
     const directory = await temporaryDirectory();
     const [monday, tuesday, copy] = ['monday', 'tuesday', 'copy'].map((name) => join(directory, name));
-    const { at: adminAt } = emptyCluster();
+    const adminAt = await emptyNode();
     await run(['backup', monday!], { adminAt });
     await run(['backup', tuesday!, '--since', monday!], { adminAt });
     await mkdir(copy!);
@@ -116,7 +125,7 @@ describe('ringfold backup', () => {
 });
 
 it('ringfold removals goes on when a partition is split meanwhile', async () => {
-  const members = new FakeMembers({ partitionCount: 1 });
+  const members = new FakeMembers({ partitionCount: 1 }).change(() => ({ featureLevel: FEATURE_LEVEL }));
   const removed = (customerHash: number): CustomerHistory => {
     const who = { customerId: '', customerHash, customerDigest: Buffer.alloc(16, customerHash) };
     const removal = { ...who, aggregateType: 'customer', lastRevision: 1, lastRecordedAtMs: 1 };
@@ -186,7 +195,7 @@ describe('regular backups', () => {
     const results = [
       await run(['backup', 'verify', directory]),
       await run(['restore', directory]),
-      await run(['backup', 'x', '--since', directory], { adminAt: emptyCluster().at }),
+      await run(['backup', 'x', '--since', directory], { adminAt: new FakeMembers().at }),
     ];
     for (const { exitCode, stderr } of results) {
       expect(exitCode).toBe(EXIT.invalid);
@@ -202,7 +211,7 @@ describe('regular backups', () => {
     await utimes(unfinished, 1000, 1000);
     const stop = new AbortController();
     let snapshots = 0;
-    const members = emptyCluster(() => {
+    const adminAt = await emptyNode(() => {
       snapshots++;
       if (snapshots === 3) throw new RingfoldError('INTERNAL', 'for a test');
       if (snapshots < 6) return;
@@ -210,7 +219,7 @@ describe('regular backups', () => {
       throw new RingfoldError('CANCELLED', 'stopped');
     });
     const words = ['backup', directory, '--every', '1s', '--keep', '7d'];
-    const result = await run(words, { adminAt: members.at, interrupted: stop.signal });
+    const result = await run(words, { adminAt, interrupted: stop.signal });
     expect(result.exitCode).toBe(EXIT.interrupted);
     expect(result.stderr).toContain('no backup: ');
     expect(result.stderr).toContain('for a test (INTERNAL)');

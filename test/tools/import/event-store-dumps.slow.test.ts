@@ -137,7 +137,7 @@ describe('the data of a dump', () => {
     expect(await dataOf(stream)).toEqual([{ body: '{"n":0}', author }, { body: { n: 1 } }, { body: '12' }]);
   });
 
-  it('cannot be taken whole by a webhook key, which older nodes must read too', () => {
+  it('cannot be taken whole by a webhook key', () => {
     const keyWith = (mapping: object) => () =>
       sourceOf({ vendor: 'stripe', mapping: JSON.stringify(mapping) });
     expect(keyWith(FEED)).toThrow('only an import');

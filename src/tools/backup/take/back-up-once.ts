@@ -75,6 +75,13 @@ async function attempt(options: BackUpOptions): Promise<Backup> {
     await recordBackup(session, admin, backup);
     await (isPipe ? session.notes : session.out).line(text);
     return backup;
+  } catch (thrown) {
+    // Other commands exit quietly when their reader has ended, but a partial backup is useless.
+    const cause: NodeJS.ErrnoException | undefined = terminal.outputFailed.reason;
+    if (!isPipe || cause?.code !== 'EPIPE') throw thrown;
+    const message =
+      'the program that reads the backup ended early, so the backup is incomplete. Check that program';
+    throw new RingfoldError('STORAGE_FAILED', message, { cause, details: { backup: '-' } });
   } finally {
     progress.stop();
     await target.discard();

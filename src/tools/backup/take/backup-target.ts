@@ -177,11 +177,7 @@ export class PipeTarget implements BackupTarget {
   async write(record: Buffer): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       const refuse = (cause: unknown) =>
-        reject(
-          (cause as NodeJS.ErrnoException).code === 'EPIPE'
-            ? readerEnded(cause)
-            : new RingfoldError('CANCELLED', 'the output cannot be written', { cause }),
-        );
+        reject(new RingfoldError('CANCELLED', 'the output cannot be written', { cause }));
       if (this.#failed.aborted) refuse(this.#failed.reason);
       // Reject a little later, so that the stream's `error` event, which gives the reason, is handled first.
       else this.#stream.write(record, (error) => (error ? setImmediate(refuse, error) : resolve()));
@@ -199,11 +195,4 @@ export class PipeTarget implements BackupTarget {
   }
 
   async discard(): Promise<void> {}
-}
-
-/** Returns the error for a closed pipe. Other commands exit quietly on EPIPE, but a partial backup is useless. */
-function readerEnded(cause: unknown): RingfoldError {
-  const message =
-    'the program that reads the backup ended early, so the backup is incomplete. Check that program';
-  return new RingfoldError('STORAGE_FAILED', message, { cause, details: { backup: '-' } });
 }
