@@ -11,7 +11,12 @@ export const FEATURE_LEVEL = 12;
  * What this release's level brings, by name. Write each level as a number. Then the next release cannot move a flag along
  * by mistake, and a test tells it which flags to delete.
  */
-export const FEATURE_LEVELS = {} as const;
+export const FEATURE_LEVELS = {
+  /** With a cluster key, nodes neither open nor accept a plain link. */
+  encryptedLinks: 12,
+  /** Two nodes are two voters, and a node without a zone is in the zone of its host. */
+  twoDisks: 12,
+} as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */
 export const PREVIOUS_LEVEL = FEATURE_LEVEL - 1;
