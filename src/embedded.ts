@@ -22,8 +22,6 @@ export interface StartNodeOptions extends Partial<Config> {
   intake?: readonly Stage[];
   /** Default: standard error, as `logLevel` and `logFormat` say. */
   logger?: Logger;
-  /** @internal Set by `ringfold demo`. */
-  isDemo?: boolean;
 }
 
 /**
@@ -34,7 +32,7 @@ export interface StartNodeOptions extends Partial<Config> {
  *   NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED; UNAVAILABLE if PostgreSQL does not answer
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
-  const { aggregates = [], intake = [], logger: givenLogger, isDemo, ...flags } = options;
+  const { aggregates = [], intake = [], logger: givenLogger, ...flags } = options;
   refuseMisplacedDefinitions(flags);
   const config = parseConfig({ flags });
   const logger = givenLogger ?? pinoLogger({ level: config.logLevel, format: config.logFormat });
@@ -42,7 +40,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
     await loadModel(config.model, aggregates, intake),
     config.previousModel,
   );
-  return await runNode({ ...config, isDemo }, model, logger);
+  return await runNode(config, model, logger);
 }
 
 /** Refuses definitions in another option than `aggregates`. Programs often try `indexes` or `model` first. */

@@ -284,7 +284,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     isEndless: true,
     codec: callCodec(
       plain(v1.WatchRoutesRequest, { sendsClusterId: ABSENT_IF_EMPTY }),
-      plain(v1.WatchRoutesResponse, { featureLevel: ABSENT_IF_EMPTY, isDemo: ABSENT_IF_EMPTY }),
+      plain(v1.WatchRoutesResponse, { featureLevel: ABSENT_IF_EMPTY, originClusterIds: ABSENT_IF_EMPTY }),
     ),
     route: 'any_node',
     right: 'any_caller',

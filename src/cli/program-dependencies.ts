@@ -54,9 +54,7 @@ export type SegmentCheck = (
 ) => string | undefined;
 
 /** Starts a node. Rejects when it cannot serve. */
-export type StartNode = (
-  config: Config & { aggregates?: readonly Projection[]; isDemo?: boolean },
-) => Promise<RunningNode>;
+export type StartNode = (config: Config & { aggregates?: readonly Projection[] }) => Promise<RunningNode>;
 
 export interface RunningNode {
   /** `host:port` where clients connect. All addresses have the port that was really bound. */

@@ -37,6 +37,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     ...accountsToWire(record.accounts),
     lastBackup: record.lastBackup,
     origins: record.origins?.map(originToMessage),
+    recoveredFromIds: record.recoveredFromIds?.slice(),
     restore: record.restore,
     folds: record.folds?.map(foldsToMessage),
     sessionKey: record.sessions?.key,
@@ -76,6 +77,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     }),
     ...(message.lastBackup && { lastBackup: recordedBackupFromWire(message.lastBackup) }),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
+    ...(message.recoveredFromIds.length > 0 && { recoveredFromIds: message.recoveredFromIds }),
     ...(message.folds.length > 0 && { folds: message.folds.map(foldsFromMessage) }),
     ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
   };

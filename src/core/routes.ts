@@ -7,8 +7,8 @@ export interface RouteUpdate {
   readonly isComplete: boolean;
   /** Set in complete updates. */
   readonly featureLevel?: number;
-  /** Set in complete updates of `ringfold demo`. */
-  readonly isDemo?: boolean;
+  /** The clusters that this one was restored or recovered from. Absent if there are none. */
+  readonly originClusterIds?: readonly string[];
   /** The partitions whose owner the sending node does not hear. */
   readonly ownerlessCount?: number;
   readonly nodes: readonly RouteNode[];

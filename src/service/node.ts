@@ -109,8 +109,6 @@ export interface NodeParts {
   publicPorts?: { hasTls: boolean; needsCertificates: boolean };
   /** Absent without TLS. */
   tls?: { readonly status: TlsStatus };
-  /** The node is `ringfold demo`, which clients of other clusters refuse. */
-  isDemo?: boolean;
   jobObserver?: JobObserver;
 }
 
@@ -365,8 +363,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
           stopping,
         }),
         export: routedExport(engine, this.router, this.localStore),
-        watchRoutes: (_, context) =>
-          routeUpdates(this.admin.watchTopology(context), clock, engine, parts.isDemo),
+        watchRoutes: (_, context) => routeUpdates(this.admin.watchTopology(context), clock, engine),
       },
       model: parts.model,
       builtInModel,

@@ -68,14 +68,12 @@ const STOP_GRACE_MS = 5000;
 /** How long a stopping node waits for others to take over its partitions. They need some tens of milliseconds. */
 const HAND_OVER_MS = 500;
 
-type NodeConfig = Config & Pick<NodeParts, 'isDemo'>;
-
 /**
  * Starts a node with a model that is already loaded. It throws like `startNode`.
  * @param openMemory opens the storage of an ephemeral node
  */
 export async function runNode(
-  config: NodeConfig,
+  config: Config,
   model: Model,
   logger: Logger,
   openMemory = openMemoryStorage,
@@ -119,7 +117,7 @@ async function openAndServe(known: ServeOptions, openMemory: typeof openMemorySt
 
 /** The settings that are resolved before the store is opened. */
 interface ServeOptions extends BackendOptions {
-  readonly config: NodeConfig;
+  readonly config: Config;
   readonly addresses: ListenAddresses;
   readonly model: Model;
   readonly readLog: ReadLogFile | undefined;
@@ -160,7 +158,6 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     publicPorts: publicPortsOf(config, security),
     tls: security.tls,
     softwareVersion: SOFTWARE_VERSION,
-    isDemo: config.isDemo,
   };
   const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
   const { node } = opened;

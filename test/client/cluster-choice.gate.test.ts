@@ -2,7 +2,11 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeAddress } from '../../bench/free-ports.js';
 import { type ConnectOptions, connect } from '../../src/client/index.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
+import { recover } from '../../src/wiring/recovery.js';
+import { backUp, restoreInto } from '../support/back-up-and-restore.js';
+import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 import { silentNode } from './silent-node.js';
 
@@ -46,26 +50,47 @@ describe.each([true, false])('a client with discover: %s', (discover) => {
     await open({ addresses, discover }).append('ana', EVENT, { deadlineMs: 3_000 });
   });
 
-  it('refuses a demo at its address, and follows a recreated cluster', async () => {
+  it('refuses an empty store at its address, and follows a restore of a restore', async () => {
     const listen = await freeAddress();
     const original = await startNode({ listen });
     const client = open({ address: listen, discover });
     await client.append('ana', EVENT);
+    const between = await startNode();
+    await restoreInto(between, await backUp(original));
     await original.stop();
 
-    const demo = await startNode({ listen, isDemo: true });
+    const empty = await startNode({ listen });
     const failureOf = (call: Promise<unknown>) => call.then(() => expect.unreachable(), String);
     const brief = { deadlineMs: 200 };
+    const bothClusters = new RegExp(`cluster ${empty.clusterId}, .* cluster ${original.clusterId}`);
     await waitUntil(async () => {
-      const calls = [client.append('bo', EVENT, brief), client.identify({ email: 'bo@example.com' }, brief)];
-      const failures = await Promise.all(calls.map(failureOf));
-      return failures.every((failure) => failure.includes('now runs `ringfold demo`'));
-    }, 'the calls name the demo');
-    expect(await statusAt(demo, 'bo')).toBe('not_found');
-    await demo.stop();
+      const calls = [
+        client.get('ana', brief),
+        client.append('bo', EVENT, brief),
+        client.identify({ email: 'bo@example.com' }, brief),
+      ];
+      return (await Promise.all(calls.map(failureOf))).every((failure) => bothClusters.test(failure));
+    }, 'the calls name both clusters');
 
-    const recreated = await startNode({ listen });
+    await restoreInto(empty, await backUp(between));
+    expect((await client.get('ana')).status).toBe('found');
     await client.append('bo', EVENT);
-    expect(await statusAt(recreated, 'bo')).toBe('found');
+    expect(await statusAt(empty, 'bo')).toBe('found');
   });
+});
+
+it('follows the cluster that a recovery makes of its own', async () => {
+  const [listen, dataDir] = [await freeAddress(), await temporaryDirectory()];
+  const first = await startNode({ listen, dataDir, ephemeral: false });
+  const second = await startNode({ join: [first.gossipAddress!] });
+  await statusAt(second, 'ana');
+  const client = open({ address: listen, discover: false });
+  await client.append('ana', EVENT);
+  await first.stop();
+  await second.stop();
+
+  await recover({ dataDirectory: dataDir, acceptLoss: true, forceNewCluster: true, logger: silentLogger });
+  const recovered = await startNode({ listen, dataDir, ephemeral: false });
+  expect(recovered.clusterId).not.toBe(first.clusterId);
+  expect((await client.get('ana')).status).toBe('found');
 });

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { connect, customer, defineProjection } from '../../src/client/index.js';
 import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
+import { backUp } from '../support/back-up-and-restore.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
 import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
@@ -188,13 +189,24 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     });
   });
 
-  it('chooses among clusters, and refuses a demo', async () => {
+  it('chooses among clusters, and follows only a restore of its own', async () => {
     const first = await node();
     const second = await node({ join: [first.gossipAddress!] });
     const client = connect({ address: second.address });
     await client.get('ana').finally(() => client.close());
-    const nodes = [first, second, await node(), await node({ isDemo: true })];
-    await passes('choice', { NODE_ADDRESSES: nodes.map(({ address }) => address).join() });
+    const empty = await node();
+    const places = ['--address', empty.address];
+    const restore = [
+      process.execPath,
+      join(ROOT, 'dist', 'main.js'),
+      'restore',
+      await backUp(first),
+      ...places,
+    ];
+    await passes('choice', {
+      NODE_ADDRESSES: [first, second, await node(), empty].map(({ address }) => address).join(),
+      RESTORE_FIRST_INTO_EMPTY: JSON.stringify(restore),
+    });
   });
 
   it('asks owners, and hides the failure of a node', async () => {

@@ -1,6 +1,7 @@
 """The choice between the clusters that test/clients/python.process.test.ts starts."""
 
 import asyncio
+import json
 import os
 import socket
 from contextlib import closing, suppress
@@ -8,7 +9,7 @@ from unittest import IsolatedAsyncioTestCase
 
 from ringfold import Event, RingfoldError, connect
 
-FIRST, SECOND, STRAY, DEMO = os.environ["NODE_ADDRESSES"].split(",")
+FIRST, SECOND, STRAY, EMPTY = os.environ["NODE_ADDRESSES"].split(",")
 EVENT = Event("tagged", {"tag": "x"})
 
 
@@ -57,14 +58,16 @@ class Choice(IsolatedAsyncioTestCase):
             async with connect(f"127.0.0.1:{hung.getsockname()[1]},{FIRST}", timeout=3) as client:
                 await client.append("hung", EVENT)
 
-    async def test_a_demo_is_refused_and_a_recreated_cluster_is_followed(self) -> None:
+    async def test_an_empty_store_is_refused_until_it_is_restored(self) -> None:
         port = Port(FIRST)
         with closing(await asyncio.start_server(port.serve, "127.0.0.1", 0)) as server:
             async with connect(f"127.0.0.1:{server.sockets[0].getsockname()[1]}?discover=false") as client:
                 await client.append("moved", EVENT)
-                port.give_to(DEMO)
-                with self.assertLogs("ringfold"), self.assertRaisesRegex(RingfoldError, "ringfold demo"):
+                port.give_to(EMPTY)
+                with self.assertLogs("ringfold"), self.assertRaisesRegex(RingfoldError, "as its origin"):
                     await client.append("moved", EVENT, timeout=2)
-                port.give_to(STRAY)
+                command = json.loads(os.environ["RESTORE_FIRST_INTO_EMPTY"])
+                restore = await asyncio.create_subprocess_exec(*command, stdout=asyncio.subprocess.DEVNULL)
+                self.assertEqual(await restore.wait(), 0)
                 await client.append("moved", EVENT)
-        self.assertEqual([await has(DEMO, "moved"), await has(STRAY, "moved")], [False, True])
+        self.assertTrue(await has(EMPTY, "moved"))

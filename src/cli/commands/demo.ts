@@ -69,7 +69,7 @@ async function startInMemory({ startNode, areFree }: ProgramParts): Promise<Runn
     const trackingListen = formatHostPort(portAfter(place, PORT_COUNT - 1));
     const flags = { ephemeral: true, listen: formatHostPort(place), trackingListen, logLevel: 'error' };
     // Ignore the environment, which may name the data directory, database or cluster of a real node.
-    return startNode({ ...loadConfig({ flags, environment: {} }), aggregates: PROJECTIONS, isDemo: true });
+    return startNode({ ...loadConfig({ flags, environment: {} }), aggregates: PROJECTIONS });
   };
   const usual = parseHostPort(DEFAULT_ADDRESS)!;
   try {

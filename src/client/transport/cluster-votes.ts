@@ -19,11 +19,12 @@ interface Candidate {
   readonly addresses: readonly string[];
   readonly members: readonly string[];
   readonly votes: number;
-  readonly isDemo: boolean;
+  readonly originIds: readonly string[];
 }
 
 /**
- * The cluster with the most nodes among the answers wins. The known cluster wins a tie, and is never left for a demo.
+ * The cluster with the most nodes among the answers wins. The known cluster wins a tie, and is left only for a cluster
+ * that names it as an origin. Any other would answer that the customers do not exist.
  * @param answers at least one, by address
  * @param knownId the cluster that the client has used so far, or empty
  */
@@ -34,11 +35,11 @@ export function countVotes(
 ): Verdict {
   const isKnown = ({ clusterId }: Candidate) => clusterId === knownId;
   const found = candidatesOf(answers);
-  if (found.length === 0) return { outcome: '', waitMs: TIE_WAIT_MS };
+  if (found.length === 0) return { outcome: knownId, waitMs: TIE_WAIT_MS };
   const [first, second] = found
-    .filter((one) => !one.isDemo || knownId === '' || isKnown(one))
+    .filter((one) => knownId === '' || isKnown(one) || one.originIds.includes(knownId))
     .sort((one, other) => other.votes - one.votes || Number(isKnown(other)) - Number(isKnown(one)));
-  if (first === undefined) return { outcome: demoRefused(found[0]!, knownId), waitMs: MAJORITY_WAIT_MS };
+  if (first === undefined) return { outcome: otherCluster(found[0]!, knownId), waitMs: MAJORITY_WAIT_MS };
   const lead = first.votes - (second?.votes ?? 0);
   if (lead === 0 && !isKnown(first)) return { outcome: tie(found, knownId), waitMs: MAJORITY_WAIT_MS };
   const outcome = first.clusterId;
@@ -50,23 +51,26 @@ export function countVotes(
 
 function candidatesOf(answers: ReadonlyMap<string, RouteUpdate>): Candidate[] {
   const candidates = new Map<string, Candidate>();
-  for (const [address, { clusterId, nodes, isDemo = false }] of answers) {
+  for (const [address, { clusterId, nodes, originClusterIds = [] }] of answers) {
     if (clusterId === '') continue;
     const addresses = [...(candidates.get(clusterId)?.addresses ?? []), address].sort();
     const members = nodes.map((node) => node.address);
     // Several addresses may lead to one node.
     const votes = Math.min(addresses.length, Math.max(1, members.length));
-    candidates.set(clusterId, { clusterId, addresses, members, votes, isDemo });
+    // One node's word is enough, because another may lag, or run a release that sends no origins.
+    const originIds = [...(candidates.get(clusterId)?.originIds ?? []), ...originClusterIds];
+    candidates.set(clusterId, { clusterId, addresses, members, votes, originIds });
   }
   return [...candidates.values()];
 }
 
 /** The error is retryable, so that subscriptions and consumers go on when their cluster is back. */
-function demoRefused({ addresses }: Candidate, knownId: string): RingfoldError {
+function otherCluster({ clusterId, addresses }: Candidate, knownId: string): RingfoldError {
   const message =
-    `${addresses.join(', ')} now runs \`ringfold demo\`, but this client has used cluster ${knownId}. ` +
-    "Stop the demo, and start that cluster's node. To use the demo, restart this program";
-  return new RingfoldError('UNAVAILABLE', message, { details: { reason: 'demo' } });
+    `${addresses.join(', ')} now belongs to cluster ${clusterId}, which does not name this client's cluster ` +
+    `${knownId} as its origin. Start the node with its former data, or restore a backup into it. ` +
+    'To use the new cluster as it is, restart this program';
+  return new RingfoldError('UNAVAILABLE', message, { details: { reason: 'otherCluster' } });
 }
 
 function tie(candidates: readonly Candidate[], knownId: string): RingfoldError {

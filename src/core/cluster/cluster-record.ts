@@ -106,8 +106,18 @@ export interface ClusterRecord {
   readonly lastBackup?: RecordedBackup;
   /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */
   readonly origins?: readonly Origin[];
+  /**
+   * The cluster whose store `recover --force-new-cluster` has turned into this one, followed by that cluster's origins.
+   * They are not in `origins`, because their checkpoints are not valid here.
+   */
+  readonly recoveredFromIds?: readonly string[];
   /** The restore that has filled the cluster. */
   readonly restore?: FinishedRestore;
   /** The folds of the users' aggregates, the oldest first. Absent until a node runs a model with such folds. */
   readonly folds?: readonly RecordedFolds[];
+}
+
+/** Returns the clusters whose data this one carries on, the newest first. Their clients may move to it. */
+export function originClusterIds(record: ClusterRecord | undefined): string[] {
+  return [...(record?.origins ?? []).map(({ clusterId }) => clusterId), ...(record?.recoveredFromIds ?? [])];
 }

@@ -1,3 +1,4 @@
+import { originClusterIds } from '../../core/cluster/cluster-record.js';
 import type { MemberView, PartitionView, TopologyUpdate } from '../../core/cluster-admin.js';
 import type { RouteNode, RoutePartition, RouteUpdate } from '../../core/routes.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
@@ -13,7 +14,7 @@ const COUNT_INTERVAL_MS = 250;
 
 interface RouteSources {
   readonly ownership: Pick<Ownership, 'map' | 'owns' | 'hasContact' | 'hearsOwner'>;
-  readonly catalog: Pick<Catalog, 'featureLevel'>;
+  readonly catalog: Pick<Catalog, 'featureLevel' | 'record'>;
   readonly health: Pick<NodeHealth, 'isSick'>;
 }
 
@@ -25,7 +26,6 @@ export async function* routeUpdates(
   updates: AsyncIterable<TopologyUpdate>,
   clock: Clock,
   { ownership, catalog, health }: RouteSources,
-  isDemo = false,
 ): AsyncIterable<RouteUpdate> {
   const changes = changesOf(updates, ownership);
   const wakeUp = new WakeUp();
@@ -53,18 +53,21 @@ export async function* routeUpdates(
       const ownerlessCount = ownership.map.inOrder.filter(
         (one) => isAside || !ownership.hearsOwner(one),
       ).length;
+      // Heartbeats carry the origins too, because a restore can end while a client watches.
+      const ids = originClusterIds(catalog.record);
+      const origins = ids.length > 0 && { originClusterIds: ids };
       if (hasChange) {
         const { done, value: change } = await next;
         if (done) return;
         beat = { ...beat, clusterId: change.clusterId, version: change.version, ownerlessCount };
-        const facts = { featureLevel: catalog.featureLevel, ...(isDemo && { isDemo }) };
-        yield { ...change, ownerlessCount, ...(change.isComplete && facts) };
+        const level = change.isComplete && { featureLevel: catalog.featureLevel };
+        yield { ...change, ownerlessCount, ...origins, ...level };
         next = nextChange();
       } else {
         quietMs += COUNT_INTERVAL_MS;
         if (quietMs < BEAT_INTERVAL_MS && ownerlessCount === beat.ownerlessCount) continue;
         beat = { ...beat, ownerlessCount };
-        yield beat;
+        yield { ...beat, ...origins };
       }
       quietMs = 0;
     }

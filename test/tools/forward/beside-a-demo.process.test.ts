@@ -46,7 +46,7 @@ it('a forwarder posts nothing of a demo at its address, and goes on when its nod
       if (text.includes('The demo is ready')) interrupt.abort();
     },
   });
-  expect(log).toContain('now runs `ringfold demo`');
+  expect(log).toContain("does not name this client's cluster");
 
   await forwardTag('after');
   expect([...tags()]).toEqual(['before', 'after']);

@@ -18,7 +18,7 @@ class Verdict(NamedTuple):
 
 
 def count_votes(answers: Mapping[str, Routes], silent: Collection[str], known_id: str) -> Verdict:
-    """The cluster with the most nodes wins. The known one wins a tie, and is never left for a demo."""
+    """The cluster with the most nodes wins. The known one wins a tie, and is left only for its restore."""
     places: dict[str, list[str]] = {}
     for address in sorted(answers):
         if answers[address].cluster_id:
@@ -30,10 +30,11 @@ def count_votes(answers: Mapping[str, Routes], silent: Collection[str], known_id
         # Several addresses may lead to one node.
         cluster_id: min(len(addresses), max(1, len(routes[cluster_id].addresses)))
         for cluster_id, addresses in places.items()
-        if not routes[cluster_id].is_demo or known_id in ("", cluster_id)
+        # One node's word is enough, because another may lag, or run a release that sends no origins.
+        if known_id in ("", cluster_id) or any(known_id in answers[one].origin_ids for one in addresses)
     }
     if not votes:
-        return Verdict(_demo_refused(next(iter(places.values())), known_id), 0)
+        return Verdict(_other_cluster(*next(iter(places.items())), known_id), 0)
     first = max(votes, key=lambda cluster_id: (votes[cluster_id], cluster_id == known_id))
     lead = votes.pop(first) - max(votes.values(), default=0)
     if lead == 0 and first != known_id:
@@ -45,12 +46,13 @@ def count_votes(answers: Mapping[str, Routes], silent: Collection[str], known_id
     return Verdict(first, TIE_WAIT_SECONDS if is_likely else MAJORITY_WAIT_SECONDS)
 
 
-def _demo_refused(addresses: list[str], known_id: str) -> RingfoldError:
+def _other_cluster(cluster_id: str, addresses: list[str], known_id: str) -> RingfoldError:
     message = (
-        f"{', '.join(addresses)} now runs `ringfold demo`, but this client has used cluster {known_id}. "
-        "Stop the demo, and start that cluster's node. To use the demo, restart this program"
+        f"{', '.join(addresses)} now belongs to cluster {cluster_id}, which does not name this client's "
+        f"cluster {known_id} as its origin. Start the node with its former data, or restore a backup into "
+        "it. To use the new cluster as it is, restart this program"
     )
-    return RingfoldError("UNAVAILABLE", message, {"reason": "demo"}, retryable=True)
+    return RingfoldError("UNAVAILABLE", message, {"reason": "otherCluster"}, retryable=True)
 
 
 def _tie(places: Mapping[str, list[str]], known_id: str) -> RingfoldError:

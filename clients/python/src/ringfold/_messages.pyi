@@ -30,8 +30,8 @@ class WatchRoutesResponse(_Message):
     cluster_id: str
     feature_level: int
     ownerless_count: int
-    is_demo: bool
-    def __init__(self, *, version: int | None = ..., is_complete: bool | None = ..., nodes: Sequence[RouteNode] | None = ..., partitions: Sequence[RoutePartition] | None = ..., cluster_id: str | None = ..., feature_level: int | None = ..., ownerless_count: int | None = ..., is_demo: bool | None = ...) -> None: ...
+    origin_cluster_ids: Sequence[str]
+    def __init__(self, *, version: int | None = ..., is_complete: bool | None = ..., nodes: Sequence[RouteNode] | None = ..., partitions: Sequence[RoutePartition] | None = ..., cluster_id: str | None = ..., feature_level: int | None = ..., ownerless_count: int | None = ..., origin_cluster_ids: Sequence[str] | None = ...) -> None: ...
 
 class GetReadableModelRequest(_Message):
     with_outline: bool

@@ -9,7 +9,8 @@ from ._identifiers import customer_hash
 class Routes:
     def __init__(self) -> None:
         self.cluster_id = ""
-        self.is_demo = False
+        # The clusters that this one was restored or recovered from.
+        self.origin_ids: list[str] = []
         # The partitions whose owner the node does not hear. None if it is too old to say.
         self.ownerless_count: int | None = None
         self.addresses: dict[str, str] = {}
@@ -19,8 +20,8 @@ class Routes:
     def apply(self, update: pb.WatchRoutesResponse) -> None:
         self.cluster_id = update.cluster_id or self.cluster_id
         self.ownerless_count = update.ownerless_count if update.HasField("ownerless_count") else None
+        self.origin_ids = list(update.origin_cluster_ids)
         if update.is_complete:
-            self.is_demo = update.is_demo
             self.addresses.clear()
             self._leaders_by_start.clear()
         for node in update.nodes:

@@ -12,7 +12,8 @@ import {
   encodeSlots,
 } from '../../../codec/replica-rows.js';
 import { decodeApplied, encodeApplied, type Founding } from '../../../codec/rows.js';
-import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
+import { type ClusterRecord, originClusterIds } from '../../../core/cluster/cluster-record.js';
+import { ORIGINS_MAX } from '../../../core/cluster/restore-origins.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../../../core/key-range.js';
 import {
@@ -279,12 +280,18 @@ export async function repairRaftRows(
         restore,
         accounts: record?.accounts ?? [],
         folds: record?.folds ?? [],
+        ...(isNewCluster && { recoveredFromIds: formerClusterIds(layout) }),
       }),
     );
   }
   // The node clears the discarded slots when it runs.
   recovery.put(SLOTS_KEY, encodeSlots({ nextSlot, discardedSlots: unusedSlots }));
   await recovery.flush();
+}
+
+function formerClusterIds({ record, founding }: StoreLayout): string[] {
+  const clusterId = record?.clusterId ?? founding.value?.clusterId;
+  return clusterId ? [clusterId, ...originClusterIds(record)].slice(0, ORIGINS_MAX) : [];
 }
 
 /** Makes a replica the only voter of its group, and rewrites its log. Returns the group's applied index. */
