@@ -21,7 +21,8 @@ x-node: &node
   init: true
 
 x-environment: &environment
-  RINGFOLD_POSTGRES: postgres://ringfold@postgres/ringfold
+  # The database's image has no certificate, and this traffic stays on the containers' network.
+  RINGFOLD_POSTGRES: postgres://ringfold@postgres/ringfold?sslmode=disable
   # This file has the password of the first start. An exported password takes precedence.
   PGPASSFILE: /secrets/pgpass
   PGPASSWORD: ${POSTGRES_PASSWORD:-}

@@ -263,7 +263,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
 
       await cluster.run('kubectl label namespace default pod-security.kubernetes.io/enforce=restricted');
       await cluster.run(`IMAGE=registry.example.com/ringfold
-        RINGFOLD_POSTGRES=postgres://shop:secret@${network.gatewayAddress}/shop
+        RINGFOLD_POSTGRES=postgres://shop:secret@${network.gatewayAddress}/shop?sslmode=disable
         ${install}`);
       await hasNodes(2);
       await cluster.run('kubectl wait pdb/ringfold --for=jsonpath={.status.disruptionsAllowed}=1');

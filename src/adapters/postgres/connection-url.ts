@@ -4,6 +4,7 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { RingfoldError } from '../../core/errors.js';
+import { isLoopback } from '../../lib/network/host-port.js';
 import { canBeReadAgain } from '../../lib/network/tls-watcher.js';
 
 export interface Server {
@@ -79,7 +80,8 @@ export function connectionSettings(url: string, environment: Environment): Conne
   if (timeout !== undefined && !/^\d+$/.test(timeout))
     throw invalidUrl('connect_timeout must be whole seconds');
   const user = given.user ?? userInfo().username;
-  const mode = given.sslmode ?? (given.sslrootcert === 'system' ? 'verify-full' : 'prefer');
+  const servers = serversOf(given);
+  const mode = given.sslmode ?? defaultSslMode(given, servers);
   if (!SSL_MODES.includes(mode)) throw invalidUrl(`sslmode must be one of ${SSL_MODES.join(', ')}`);
   const { channel_binding: channelBinding = 'prefer' } = given;
   if (channelBinding !== 'disable' && channelBinding !== 'prefer' && channelBinding !== 'require')
@@ -90,7 +92,7 @@ export function connectionSettings(url: string, environment: Environment): Conne
   const authorityFile = given.sslrootcert === 'system' ? undefined : given.sslrootcert;
   const hasFiles = tls !== undefined && canBeReadAgain([authorityFile, given.sslcert, given.sslkey]);
   return {
-    servers: serversOf(given),
+    servers,
     user,
     password: given.password,
     database: given.dbname ?? user,
@@ -163,6 +165,12 @@ function serversOf({ host = '', port = '' }: Parameters): Server[] {
       throw invalidUrl('a port must be 1 to 65535');
     return { host: name || 'localhost', port: number };
   });
+}
+
+/** Unlike libpq, it lets no plain text leave this machine, because the connection carries all customers' data. */
+function defaultSslMode({ sslrootcert }: Parameters, servers: readonly Server[]): string {
+  if (sslrootcert === 'system') return 'verify-full';
+  return servers.every(({ host }) => host.startsWith('/') || isLoopback(host)) ? 'prefer' : 'require';
 }
 
 function tlsOf(mode: string, given: Parameters): ConnectionOptions {

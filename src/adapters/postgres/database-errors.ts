@@ -67,6 +67,8 @@ function poolerRemedy(reason: string): string | undefined {
 
 function connectionRemedy(reason: string): string {
   if (/channel binding/.test(reason)) return 'Have the server use TLS and scram-sha-256';
+  if (/does not support SSL/.test(reason))
+    return 'Turn on TLS in the server. If nobody else can read the network, set sslmode=disable in --postgres';
   if (/certificate|SSL/i.test(reason)) return 'Check sslmode, sslrootcert and sslcert in --postgres';
   if (/password|SASL|authentication/i.test(reason)) return MISCONFIGURATIONS['28P01']!;
   return 'Check that the server runs, and the URL in --postgres';

@@ -42,7 +42,8 @@ export class CutScene {
         wrapper: network.wrapper(places.hostOf(number)),
       }),
     };
-    const args = ['--postgres', `postgres://shop:secret@${network.addressOf(places.hostOf(count))}/shop`];
+    const server = network.addressOf(places.hostOf(count));
+    const args = ['--postgres', `postgres://shop:secret@${server}/shop?sslmode=disable`];
     const cluster = await LocalCluster.start(count, { hosts, args, partitionCount: PARTITION_COUNT });
     const scene = new CutScene(cluster, network, url);
     await scene.slowestRound(Date.now());

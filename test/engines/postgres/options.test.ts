@@ -61,8 +61,11 @@ describe('the URL of --postgres', () => {
 
   it.each([
     ['sslmode=disable', true, undefined],
-    ['', true, { rejectUnauthorized: false }],
-    ['channel_binding=require', false, { rejectUnauthorized: false }],
+    ['', false, { rejectUnauthorized: false }],
+    ['host=localhost,127.0.0.1,/run/postgresql', true, { rejectUnauthorized: false }],
+    ['host=localhost,db', false, { rejectUnauthorized: false }],
+    ['sslmode=prefer', true, { rejectUnauthorized: false }],
+    ['sslmode=prefer&channel_binding=require', false, { rejectUnauthorized: false }],
     ['sslmode=require', false, { rejectUnauthorized: false }],
     ['ssl=true', false, { rejectUnauthorized: false }],
     ['sslrootcert=system', false, { rejectUnauthorized: true }],

@@ -193,6 +193,7 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
     const trusting = `sslrootcert=${certificate('authority')}`;
     const mistrusting = `sslrootcert=${certificate('other-authority')}`;
     const OF_TLS = /^INVALID_CONF.*Check sslmode, sslrootcert/;
+    const LACKS_TLS = /^INVALID_CONF.*Turn on TLS.*sslmode=disable/;
 
     it('encrypts unless sslmode is disable', async () => {
       expect(await connects(urlOf(shop))).toBe('encrypted');
@@ -208,9 +209,20 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       onTestFinished(() => setTls('on'));
       await setTls('off');
       expect(await connects(urlOf(shop))).toBe('plain');
-      expect(await refusal(urlOf(shop, 'sslmode=require'))).toMatch(OF_TLS);
+      expect(await refusal(urlOf(shop, 'sslmode=require'))).toMatch(LACKS_TLS);
       vi.stubEnv('PGSSLMODE', 'require');
-      expect(await refusal(urlOf(shop))).toMatch(OF_TLS);
+      expect(await refusal(urlOf(shop))).toMatch(LACKS_TLS);
+    });
+
+    it('sends no plain text to another machine unless the URL allows it', async () => {
+      // This address reaches the server, but does not count as loopback.
+      const remote = (user: string, query = '') => urlOf(user, query, '0.0.0.0');
+      expect(await connects(remote(shop))).toBe('encrypted');
+      expect(await refusal(remote('unencrypted'))).toMatch(/^INVALID_CONF.*sslmode.*pg_hba.conf/);
+      onTestFinished(() => setTls('on'));
+      await setTls('off');
+      expect(await refusal(remote(shop))).toMatch(LACKS_TLS);
+      expect(await connects(remote(shop, 'sslmode=disable'))).toBe('plain');
     });
 
     it("checks the certificate's authority, and with verify-full its name", async () => {
