@@ -8,6 +8,7 @@ import { adoptAggregate, adoptDerived } from '../core/model/adopt-definitions.js
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
 import * as modelSurface from '../core/model/index.js';
+import { ANY_FIELD } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
@@ -50,10 +51,20 @@ export async function loadModel(
   const definitions = found.map(({ definition }) => definition);
   const isDerived = (one: Definition): one is Index | Projection => 'kind' in one;
   return builtInModel.withAggregates(
-    definitions.filter((one): one is Aggregate => !isDerived(one)),
+    definitions.filter((one): one is Aggregate => !isDerived(one)).map(withDefaultMasks),
     definitions.filter(isDerived),
     [...fromFiles.flatMap((file) => file.intake), ...otherStages],
   );
+}
+
+/**
+ * Hides everything of an aggregate that replaces a built-in one and has no mask. Tracking and imports store personal data
+ * in it, and the built-in masks do not fit its state.
+ */
+function withDefaultMasks(aggregate: Aggregate): Aggregate {
+  const isReplacement = builtInModel.aggregates.some(({ type }) => type === aggregate.type);
+  if (!isReplacement || aggregate.masks !== undefined) return aggregate;
+  return { ...aggregate, masks: { state: [[ANY_FIELD]], events: new Map() } };
 }
 
 /**

@@ -179,7 +179,7 @@ describe('what `rehearse` names beside the states', () => {
     const own =
       'stateVersion: 1, initial: { level: 0 }, events: { rose: { schema: z.null(), fold: (state) => state } }';
     const replaced = await fileOf(
-      `${RUNNING} export const own = defineAggregate({ type: 'customer', ${own} });`,
+      `${RUNNING} export const own = defineAggregate({ type: 'customer', mask: [], ${own} });`,
     );
     const { stdout } = await runAt(await sharedNode(), ['rehearse', replaced]);
     expect(stdout).toMatch(
