@@ -115,7 +115,10 @@ export interface RefusedWrite {
   readonly values: readonly { readonly name: string }[];
 }
 
-/** Incidental results of a short handler such as `(event) => fetch(url)`. The event counts as done. */
+/**
+ * Incidental results of a short handler such as `(event) => fetch(url)`. The event counts as done, unless the result is a
+ * response that is not `ok`.
+ */
 type Ignored = null | boolean | number | bigint | string | readonly unknown[] | { readonly ok: boolean };
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that leads to nothing returns nothing
 type Handled = Effects | Ignored | undefined | void;

@@ -102,6 +102,14 @@ describe('what a handler returns', () => {
     },
   );
 
+  it.each([404, 500])('fails, and is tried again, if it is a response with status %i', async (status) => {
+    const scene = new Scene(async () => new Response('', { status }));
+    await scene.deliver(['ana']);
+    const message = expect.stringContaining(`a response with status ${status}`);
+    expect(scene.outcomes).toMatchObject([{ kind: 'failed', message }]);
+    expect(Object(scene.outcomes[0]).retryAfterMs).toBeLessThan(2000);
+  });
+
   it.each([[{ status: 200, data: {} }], [{ events: [] }], [{ staet: 1 }], [[{ append: [] }]]])(
     'counts as done, with one warning: %j',
     async (result) => {

@@ -25,6 +25,14 @@ export function outcomeOf(result: unknown, onDoubt: (fields: readonly string[]) 
   return NO_EFFECTS;
 }
 
+/** Throws if a handler has returned an unsuccessful response of `fetch`, which does not throw for a status itself. */
+export function checkResponse(result: unknown): void {
+  // Libraries have their own classes of responses, so `instanceof` would miss some.
+  const { ok, status } = Object(result);
+  if (ok !== false || typeof status !== 'number') return;
+  throw new Error(`the handler has returned a response with status ${status}`);
+}
+
 function isMeantAsEffects(result: object): boolean {
   const names = Object.keys(result);
   const isEffect = (name: string) => EFFECTS.includes(name);

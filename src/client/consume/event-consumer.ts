@@ -32,7 +32,7 @@ import {
 } from '../check-arguments.js';
 import type { Attempt, ConsumeOptions, Consumer, EventHandler } from '../consume-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { outcomeOf } from './effects.js';
+import { checkResponse, outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { eventOrTimerOf, parkedWriteError, refusalOf } from './handler-arguments.js';
 import { HandBackEvent, ParkEvent } from './handler-errors.js';
@@ -215,6 +215,7 @@ export class EventConsumer implements Consumer {
     try {
       result = this.call(delivery, controller);
       if (isThenable(result)) result = await this.inTime(result, controller);
+      checkResponse(result);
     } catch (thrown) {
       if (thrown instanceof HandBackEvent && this.closing.signal.aborted) return;
       return source.finish(delivery, this.failed(thrown, delivery));
