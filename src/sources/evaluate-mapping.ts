@@ -224,7 +224,7 @@ function money(value: AmountValue, scope: Scope): Money | undefined {
   const { record, isInList } = scope;
   const currency = record.currency(value.amount, value.currency);
   if (currency === undefined) return undefined;
-  checkAmount(record, value);
+  checkAmount(record, value, currency);
   const first =
     value.times === undefined ? amountOf(value, currency, scope) : product(value, currency, record);
   const termsIn = (names: Names = []) =>

@@ -363,8 +363,16 @@ describe('a mapping for a till or an event log', () => {
     [amountIn('Net', { plus: ['Tax'], minus: 'Rebate' })],
     [amountIn('Cents', { unit: 'minor' })],
     [{ ...amountIn('Cents', { unit: 'minor' }), currency: 'JPY' }],
+    [{ ...amountIn('Cents'), currency: 'JPY' }],
   ])('adds columns and reads minor units: case %#', async (mapping) => {
     expect(await importing(mapping, lines)).toMatchObject({ exitCode: 0, totals: [1000] });
+  });
+
+  it('stores no amount from a column of cents until the mapping names its unit', async () => {
+    const { exitCode, totals, printed } = await importing(amountIn('Cents'), lines);
+    expect({ exitCode, totals }).toEqual({ exitCode: 2, totals: [] });
+    expect(printed).toContain('"unit": "minor"');
+    expect((await importing(amountIn('Cents', { unit: 'major' }), lines)).totals).toEqual([100_000]);
   });
 
   it('takes the type and the time of day from columns', async () => {
@@ -373,7 +381,6 @@ describe('a mapping for a till or an event log', () => {
   });
 
   it.each([
-    ['"unit": "minor"', amountIn('Cents')],
     ['"plus"', bills({ total: { amount: ['Net', 'Tax'] } })],
     ['"timeOfDay": "Hour"', bills({}, { time: ['Day', 'Hour'] })],
   ])('is told about %s if it seems to need that', async (words, mapping) => {

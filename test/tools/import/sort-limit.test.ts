@@ -36,14 +36,7 @@ it('sorts a dump that reaches the limit', async () => {
   expect(await read(LISTING_FIELDS, 4)).toEqual({ lines: [4, 3, 2, 1], sortedBy: 'version', remarks: [] });
 });
 
-it.each([2, 3])(
-  'keeps every row in file order past a limit of %i, if the mapping lists fields',
-  async (max) => {
-    expect(await read(LISTING_FIELDS, max)).toEqual({ lines: [1, 2, 3, 4], remarks: ['too-many-to-sort'] });
-  },
-);
-
-it.each([{ revision: 'version' }, { events: [{ ...EVENT, data: 'body' }] }])(
+it.each([{}, { revision: 'version' }, { events: [{ ...EVENT, data: 'body' }] }])(
   'refuses a dump past the limit if its mapping has %j',
   async (more) => {
     await expect(read({ ...LISTING_FIELDS, ...more }, 3)).rejects.toThrow('too many to sort by revision');

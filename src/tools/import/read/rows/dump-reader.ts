@@ -23,12 +23,6 @@ const revisionsUnusable = (column: string): Remark => ({
     `Column "${column}" does not number the events of each stream, so they keep the order of the file. If another column does, name it as "revision" in the mapping.`,
 });
 
-const TOO_MANY_TO_SORT: Remark = {
-  code: 'too-many-to-sort',
-  text: () =>
-    'The file has too many records to sort by revision, so its events keep the order of the file. If that is not the order of their revisions, split the file by stream.',
-};
-
 const REVISION_SHARED: Remark = {
   code: 'revision-shared',
   text: (count) =>
@@ -77,28 +71,9 @@ export class DumpReader {
     }
   }
 
-  /** Whether more rows would be too many, for a mapping that earlier releases read in files of any size. */
-  mustGiveUpBefore(rowCount: number): boolean {
-    return this.#isReleasedForm && !this.#sorter.hasRoomFor(rowCount);
-  }
-
-  /** Whether earlier releases read this mapping too. They kept the order of the file. */
-  get #isReleasedForm(): boolean {
-    return this.#columns.isGuessed && !takesWholeData(this.#options.chosen.mapping);
-  }
-
-  /** Maps the rows that were kept, in the order of the file. The caller maps the rest of the file. */
-  giveUp(lineCount: number): Generator<ReadLines> {
-    this.#options.notes.remarks.add(TOO_MANY_TO_SORT, { lineNumber: lineCount, customerId: '' });
-    return this.#mapKept(lineCount, false);
-  }
-
   /** Maps the rows that were kept. @param lineCount the lines of the whole file */
-  end(lineCount: number): Generator<ReadLines> {
-    return this.#mapKept(lineCount, this.#checkRevisions());
-  }
-
-  *#mapKept(lineCount: number, isSorted: boolean): Generator<ReadLines> {
+  *end(lineCount: number): Generator<ReadLines> {
+    const isSorted = this.#checkRevisions();
     let items: ReadItem[] = [];
     let place = 0;
     let length = 0;
@@ -148,7 +123,9 @@ export class DumpReader {
   #checkRevisions(): boolean {
     const { revision, isGuessed, isVague } = this.#columns;
     const column = [revision].flat().join('" or "');
-    if (isVague && this.#isReleasedForm) this.#counterexample ??= this.#sorter.rowAfterGap();
+    // A mapping that takes the whole data is written for a dump, so there a gap does not speak against the column.
+    if (isVague && !takesWholeData(this.#options.chosen.mapping))
+      this.#counterexample ??= this.#sorter.rowAfterGap();
     for (const [one, other] of this.#sorter.ties()) {
       if (this.#counterexample !== undefined) break;
       // Pages may overlap, and a feed has an event once more for each link to it.

@@ -58,11 +58,6 @@ async function* mapSingleRows(
   let lineCount = 0;
   try {
     for await (const chunk of chunks) {
-      if (dump?.mustGiveUpBefore(chunk.rows.length)) {
-        yield* dump.giveUp(lineCount);
-        dump.close();
-        dump = undefined;
-      }
       lineCount = chunk.lineCount;
       const items = chunk.rows.flatMap(itemsOf);
       yield { items, lineCount: dump === undefined ? lineCount : 0 };

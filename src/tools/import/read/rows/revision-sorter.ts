@@ -5,8 +5,7 @@ import { Spool } from './spool.js';
 /**
  * Each record takes about 50 bytes of memory, and each stream about 100 more.
  * @limit import Records in a dump that is sorted by revision. The file is refused before anything is stored. Split it by
- * stream, or into parts with ascending revisions. A mapping that lists the fields and has no `revision` keeps the order of
- * the file instead, and warns.
+ * stream, or into parts with ascending revisions.
  */
 const SORTED_RECORDS_MAX = 5_000_000;
 const NO_STREAM = -1;
@@ -45,10 +44,6 @@ export class RevisionSorter {
 
   get size(): number {
     return this.#streams.length;
-  }
-
-  hasRoomFor(rowCount: number): boolean {
-    return this.size + rowCount <= this.#recordsMax;
   }
 
   /** @throws INVALID_ARGUMENT past the limit */
