@@ -10,7 +10,7 @@ const BEYOND_ASCII = /\P{ASCII}/u;
 /**
  * Converts a text to UTF-8. A byte order mark names its encoding, or else `encoding` does. The default is UTF-8.
  * @param encoding a label of https://encoding.spec.whatwg.org, like `windows-1251`
- * @throws INVALID_ARGUMENT at the first byte that is not valid in the encoding
+ * @throws INVALID_ARGUMENT at the first byte that is not valid in the encoding, or if the text is UTF-8 instead
  */
 export async function* utf8Input(
   input: AsyncIterable<Uint8Array>,
@@ -38,7 +38,14 @@ export async function* utf8Input(
       });
     }
   };
+  const isUtf8 = marked === null && decoder.encoding !== 'utf-8' ? utf8Probe() : undefined;
   for await (const chunk of all) {
+    if (isUtf8?.(chunk)) {
+      const message =
+        `${name} is valid UTF-8, and ${decoder.encoding} would garble its letters. Leave out --encoding. ` +
+        `If it really is ${decoder.encoding}, convert it to UTF-8 first, for example with iconv`;
+      throw new RingfoldError('INVALID_ARGUMENT', message);
+    }
     let text = '';
     // The decoder does not say where it fails, so it gets one line at a time.
     for (let start = 0; start < chunk.length; ) {
@@ -52,6 +59,23 @@ export async function* utf8Input(
     yield Buffer.from(text);
   }
   yield Buffer.from(decode(new Uint8Array(), false));
+}
+
+/**
+ * Returns a function that takes a text's chunks in order. It returns true for the first one with letters beyond ASCII if
+ * all is valid UTF-8 so far. Other encodings hardly ever are, whereas one like Windows-1252 accepts any byte.
+ */
+function utf8Probe(): (chunk: Uint8Array) => boolean {
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  let isValid = true;
+  return (chunk) => {
+    try {
+      return isValid && BEYOND_ASCII.test(decoder.decode(chunk, { stream: true }));
+    } catch {
+      isValid = false;
+      return false;
+    }
+  };
 }
 
 /** @throws INVALID_ARGUMENT */

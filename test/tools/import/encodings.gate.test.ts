@@ -55,6 +55,23 @@ describe('the encoding of a file', () => {
     expect(stderr).not.toContain('--encoding');
   });
 
+  it.each(['windows-1252', 'shift_jis'])('is not %s if the letters are UTF-8', async (encoding) => {
+    const path = await fileOf(note('x'.repeat(1000)).repeat(100) + note('Zoé'));
+    const { exitCode, stderr, client } = await run(['import', path, '--encoding', encoding, '--keep-going']);
+    expect(exitCode).toBe(2);
+    expect(stderr.replace(/\s+/g, ' ')).toMatch(/is valid UTF-8.*Leave out --encoding/);
+    expect(client.log.filter(({ data }) => JSON.stringify(data).includes('Zo'))).toEqual([]);
+    await run(['import', path, '--encoding', 'utf8'], { client });
+    expect(client.log).toHaveLength(101);
+    expect(client.log.at(-1)).toMatchObject({ data: { text: 'Zoé' } });
+  });
+
+  it('is the named one if only a part of the letters would be valid UTF-8', async () => {
+    const path = await fileOf(bytesOf(note('CAF\xc9\xbb') + note('caf\xe9')));
+    const { client } = await run(['import', path, '--encoding', 'windows-1252']);
+    expect(client.log).toMatchObject([{ data: { text: 'CAFÉ»' } }, { data: { text: 'café' } }]);
+  });
+
   it('does not allow an end in the middle of a letter', async () => {
     const { stderr } = await run(['import', await fileOf(bytesOf(`${note('a')}\xc3`))]);
     expect(stderr).toContain('line 2 is not utf-8');
