@@ -4,7 +4,6 @@ import type { CallOptions } from '../client/types.js';
 import { formatHostPort, parseHostPort, portAfter } from '../lib/network/host-port.js';
 import type { Session } from '../tools/terminal/session.js';
 import type { ProgramParts } from './program-dependencies.js';
-import { DEFAULT_ADDRESS } from './settings.js';
 
 export const DEFAULT_CONTROL = '127.0.0.1:7401';
 const CONTROL_VARIABLE = 'RINGFOLD_CONTROL';
@@ -17,27 +16,20 @@ export interface ControlOptions {
 export function addControlOption(command: Command): Command {
   return command.option(
     '--control <host:port>',
-    `control port of any node, or several with commas (default: ${DEFAULT_CONTROL}; env: ${CONTROL_VARIABLE})`,
+    `control port of any node, or several with commas (default: the port after that of --address; env: ${CONTROL_VARIABLE})`,
   );
 }
 
-/**
- * Returns the control ports' addresses, with commas. If only `--address` was typed, it takes the port after each, because
- * the default control port may belong to another cluster.
- */
-async function controlAddress(
-  { terminal, settings, notes }: Session,
-  { control }: ControlOptions,
-): Promise<string> {
+/** Returns the control ports' addresses, with commas. By default, each is the port after a client address. */
+function controlAddress({ terminal, settings }: Session, { control }: ControlOptions): string {
   const given = control ?? (terminal.environment[CONTROL_VARIABLE] || undefined);
-  if (given !== undefined) return given;
-  if (settings.address === DEFAULT_ADDRESS) return DEFAULT_CONTROL;
-  const clients = settings.address.split(',').map((address) => parseHostPort(address));
-  if (settings.isAddressTyped && clients.every((client) => client !== undefined))
-    return clients.map((client) => formatHostPort(portAfter(client, 1))).join(',');
-  if (!settings.json)
-    await notes.prose(`asking ${DEFAULT_CONTROL}; for another node, set --control or ${CONTROL_VARIABLE}`);
-  return DEFAULT_CONTROL;
+  return given ?? settings.address.split(',').map(controlAddressAfter).join(',');
+}
+
+/** Keeps a text that is no address, so that connecting refuses it by name. */
+function controlAddressAfter(address: string): string {
+  const client = parseHostPort(address);
+  return client === undefined ? address : formatHostPort(portAfter(client, 1));
 }
 
 /** Runs `work` with a connection to a control port, and closes it afterwards. */
@@ -47,7 +39,7 @@ export async function withAdmin<Result>(
   options: ControlOptions,
   work: (admin: AdminClient) => Promise<Result>,
 ): Promise<Result> {
-  const admin = await connectAdmin(await session.connectOptions(await controlAddress(session, options)));
+  const admin = await connectAdmin(await session.connectOptions(controlAddress(session, options)));
   try {
     return await work(admin);
   } finally {

@@ -37,7 +37,6 @@ export function settingsOf(command: Command, terminal: Terminal): Settings {
   const { environment, stdout } = terminal;
   return {
     address: options.address ?? (environment[ADDRESS_VARIABLE] || DEFAULT_ADDRESS),
-    isAddressTyped: options.address !== undefined,
     tlsFiles: tlsFilesOf(options, environment),
     json: options.json === true,
     verbose: options.verbose === true || Boolean(environment.DEBUG),

@@ -96,7 +96,8 @@ last backup: none
   it.each([
     [[], {}, '127.0.0.1:7401'],
     [['--address', 'node-3:8000'], {}, 'node-3:8001'],
-    [[], { RINGFOLD_ADDRESS: 'node-3:8000' }, '127.0.0.1:7401'],
+    [[], { RINGFOLD_ADDRESS: 'node-3:8000' }, 'node-3:8001'],
+    [[], { RINGFOLD_ADDRESS: 'node-3:8000', RINGFOLD_CONTROL: 'node-1:7401' }, 'node-1:7401'],
     [[], { RINGFOLD_CONTROL: 'node-1:7401' }, 'node-1:7401'],
     [['--control', 'node-2:7401'], { RINGFOLD_CONTROL: 'node-1:7401' }, 'node-2:7401'],
   ])('with %j and environment %j asks %s', async (words, environment, expected) => {

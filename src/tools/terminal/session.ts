@@ -35,7 +35,6 @@ export interface Session {
 export interface Settings {
   /** `host:port` of the node. */
   address: string;
-  isAddressTyped: boolean;
   tlsFiles: TlsFiles;
   json: boolean;
   verbose: boolean;
