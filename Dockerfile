@@ -27,7 +27,7 @@ RUN ln -s /ringfold/dist/main.js /usr/local/bin/ringfold && mkdir /data /secrets
 USER node
 # The other ports follow that of clients. Without RINGFOLD_GOSSIP_KEY, and RINGFOLD_ADVERTISE (the name or address that
 # others reach the container by), a node does not start on these. Set ports here and not by flags: the health check
-# reads them, too.
+# reads them, too. Other machines and containers are refused until `ringfold access grant` has run in a node's container.
 ENV NODE_ENV=production \
     RINGFOLD_DATA_DIR=/data \
     RINGFOLD_LISTEN=0.0.0.0:7400

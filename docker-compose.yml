@@ -25,6 +25,9 @@ x-environment: &environment
   RINGFOLD_GOSSIP_KEY: ${RINGFOLD_GOSSIP_KEY:-}
   # The ports of operators, nodes, gossip, monitoring and HTTP follow that of clients: 7401 to 7406.
   RINGFOLD_LISTEN: 0.0.0.0:7400
+  # Calls through a published port come from Docker's bridge, which a node without accounts would refuse as another
+  # machine. Delete this before you publish a port beyond 127.0.0.1.
+  RINGFOLD_INSECURE: "true"
   # Clients on this machine cannot resolve the containers' names. Keep this list in step with `ports`.
   RINGFOLD_PUBLISHED_ADDRESS: ringfold-1:7400=127.0.0.1:7400,ringfold-2:7400=127.0.0.1:7410,ringfold-3:7400=127.0.0.1:7420
   # The tracking API accepts nothing until you run `ringfold write-key create`.

@@ -23,6 +23,8 @@ export class ApiError extends Error {
   /** How far that build is, such as `42 %`. */
   readonly progress: string | undefined;
   readonly hasSessionEnded: boolean;
+  /** The node serves only its own machine, so no token can help yet. */
+  readonly hasNoAccounts: boolean;
   /** The first value of an event that its schema has refused. */
   readonly invalid: { readonly path: string; readonly reason: string } | undefined;
   /** The account may not use the operators' port, but this one. */
@@ -38,6 +40,7 @@ export class ApiError extends Error {
     this.status = status;
     this.retryable = retryable;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
+    this.hasNoAccounts = details?.hasNoAccounts !== undefined;
     this.httpPort = details?.httpPort?.toString();
     const { path, reason } = details ?? {};
     this.invalid = path && reason ? { path: String(path), reason: String(reason) } : undefined;

@@ -36,7 +36,7 @@ export function App(props: { refusal: Error | undefined }) {
   if (value !== undefined) refusal.current = undefined;
   if (error instanceof ApiError && [401, 403].includes(error.status)) {
     const wasSignedIn = hasToken() || error.hasSessionEnded || error.status === 403;
-    return <SignIn reason={refusal.current ?? (wasSignedIn ? error : undefined)} />;
+    return <SignIn reason={refusal.current ?? (wasSignedIn || error.hasNoAccounts ? error : undefined)} />;
   }
   if (value === undefined)
     return (

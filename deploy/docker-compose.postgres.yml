@@ -26,6 +26,9 @@ x-environment: &environment
   # This file has the password of the first start. An exported password takes precedence.
   PGPASSFILE: /secrets/pgpass
   PGPASSWORD: ${POSTGRES_PASSWORD:-}
+  # Calls through a published port come from Docker's bridge, which a node without accounts would refuse as another
+  # machine. Delete this before you publish a port beyond 127.0.0.1.
+  RINGFOLD_INSECURE: "true"
   # Clients on this machine cannot resolve the containers' names. Keep this list in step with `ports`.
   RINGFOLD_PUBLISHED_ADDRESS: ringfold-1:7400=127.0.0.1:7400,ringfold-2:7400=127.0.0.1:7410
   # The tracking API accepts nothing until you run `ringfold write-key create`.

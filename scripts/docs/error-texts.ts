@@ -49,7 +49,8 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   },
   UNAUTHENTICATED: {
     region: 'refused',
-    meaning: 'The token is missing, wrong, expired or revoked. For a backup, S3 has no valid credentials.',
+    meaning:
+      'The token is missing, wrong, expired or revoked, or the node [has no accounts](access.md#without-accounts). For a backup, S3 has no valid credentials.',
     remedy: 'Connect with a valid [token](access.md). For S3, check the `AWS_*` variables.',
   },
   PERMISSION_DENIED: {

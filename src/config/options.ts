@@ -122,7 +122,7 @@ export const OPTIONS = {
     'Certificate authorities (PEM). Clients, operators and other nodes must then present a certificate from one of them. Without it, traffic between nodes is not encrypted.',
   ),
   insecure: toggle(
-    'Allow other machines to reach the gossip and peer ports without a key. Anyone who reaches them can read and change everything.',
+    'Serve other machines while there are no accounts, and open the gossip and peer ports without a key. Anyone who reaches such a port can read and change everything.',
   ),
   unlock: toggle(
     'Accept calls without a token on the control port, so that you can replace a lost token. The port must be on loopback.',

@@ -47,7 +47,7 @@ export interface NodeAdminOptions {
   modelReport: ModelReport;
   features: Pick<NodeFeatures, 'status' | 'refresh'>;
   /** Undefined when the data ports listen on loopback. */
-  publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
+  publicPorts: { hasTls: boolean; isOpenWithoutAccounts: boolean } | undefined;
   tls: { readonly status: NodeView['tls'] } | undefined;
   clock: Clock;
   stopping: AbortSignal;
@@ -185,7 +185,7 @@ export class NodeAdmin implements ClusterAdmin {
   exposure(): Pick<NodeView, 'portsLack'> {
     const { publicPorts } = this.options;
     if (publicPorts === undefined) return {};
-    const isOpen = !publicPorts.needsCertificates && this.engine.catalog.record?.accounts.length === 0;
+    const isOpen = publicPorts.isOpenWithoutAccounts && this.engine.catalog.record?.accounts.length === 0;
     return { portsLack: [...(isOpen ? ['access control'] : []), ...(publicPorts.hasTls ? [] : ['TLS'])] };
   }
 

@@ -106,7 +106,9 @@ export interface NodeParts {
   logger: Logger;
   softwareVersion: string;
   /** How the data ports that other machines can reach are protected. Absent when there are none. */
-  publicPorts?: { hasTls: boolean; needsCertificates: boolean };
+  publicPorts?: { hasTls: boolean; isOpenWithoutAccounts: boolean };
+  /** Without accounts, the node serves other machines too. Default: only its own. */
+  admitsOtherMachines?: boolean;
   /** Absent without TLS. */
   tls?: { readonly status: TlsStatus };
   jobObserver?: JobObserver;
@@ -187,7 +189,13 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     this.engine = engine;
     this.parts = parts;
 
-    this.gate = new AccountGate({ ownNodeId: nodeId, clock, digest, health: engine.health });
+    this.gate = new AccountGate({
+      ownNodeId: nodeId,
+      clock,
+      digest,
+      health: engine.health,
+      admitsOtherMachines: parts.admitsOtherMachines,
+    });
     this.accounts = new NodeAccounts({ ...parts, gate: this.gate, catalog });
     this.sessions = new NodeSessions({ ...parts, gate: this.gate, catalog });
     peers.checkCallers((principal) => this.gate.checkPassedOn(principal));

@@ -156,6 +156,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     logger,
     model,
     publicPorts: publicPortsOf(config, security),
+    admitsOtherMachines: config.insecure || security.tls?.isMutual === true,
     tls: security.tls,
     softwareVersion: SOFTWARE_VERSION,
   };
@@ -385,7 +386,7 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
   const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
   const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
   if (hosts.every(isLoopback)) return undefined;
-  return { hasTls: tls !== undefined, needsCertificates: tls?.isMutual === true };
+  return { hasTls: tls !== undefined, isOpenWithoutAccounts: config.insecure && tls?.isMutual !== true };
 }
 
 /** Closes the ports first, so that accepted calls finish before the store closes. */

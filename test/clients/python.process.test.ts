@@ -13,6 +13,7 @@ import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { onNodeOpened } from '../support/opened-nodes.js';
+import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -187,6 +188,15 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
       LEAVER_TOKEN: await grant(ops, 'leaver', '--read', '*'),
       REVOKE_LEAVER: JSON.stringify([process.execPath, join(ROOT, 'dist', 'main.js'), ...revoke]),
     });
+  });
+
+  it('is served only through the node on its own machine while there are no accounts', async () => {
+    simulateOtherMachine();
+    const own = await node();
+    const far = await node({ listen: `${FAR_HOST}:0`, join: [own.gossipAddress!] });
+    const client = connect({ address: far.address });
+    await expect(client.get('ana').finally(() => client.close())).rejects.toThrow('has no accounts');
+    await passes('own_machine', { OWN_ADDRESS: own.address, FAR_ADDRESS: far.address });
   });
 
   it('chooses among clusters, and follows only a restore of its own', async () => {

@@ -6,6 +6,7 @@ import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
+import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
 import {
   button,
@@ -48,6 +49,13 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     });
     expect(status).toBe(201);
   }
+
+  it('tells another machine how to create the first account', async () => {
+    simulateOtherMachine();
+    await using far = await startRealNode({ partitions: 1, httpListen: `${FAR_HOST}:0` });
+    const page = await open('', { url: far.httpUrl!, expectedError: /401/ });
+    await page.getByRole('alert').getByText('ringfold access grant ops --operate').waitFor();
+  });
 
   it('finds a customer, goes back in time and explains a value, by keyboard alone', async () => {
     await append(

@@ -93,6 +93,8 @@ describe.runIf(hasNamespaces())(FILE, () => {
       earlier.services.flatMap(({ ports }) => ports),
     );
     const project = await ComposeProject.create(file);
+    // That file is from before nodes refused other machines, and here it runs today's code.
+    for (const { environment } of earlier.services) environment.RINGFOLD_INSECURE = 'true';
     await project.up(earlier);
     await startClient(project).tagAll('before');
     await project.down();

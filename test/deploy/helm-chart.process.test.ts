@@ -112,6 +112,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     ['backup.s3=backups/shop', 's3'],
     ['backup.keep=forever', 'keep'],
     ['backup.s3=s3://backups,backup.existingClaim=backups', 'not both'],
+    ['backup.existingClaim=backups', 'Set backup.existingSecret'],
   ])('refuses %s', (value, message) => {
     const { status, stderr } = helm('template', CHART, '--set', REQUIRED, '--set', value);
     expect(status).toBe(1);
@@ -157,7 +158,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     'runs a cluster through the guide and the README, and loses nothing',
     { timeout: 900_000 },
     async () => {
-      const [install, status, deployModel, backUp, scaleUp, scaleDown, ...otherTasks] =
+      const [install, firstAccount, deployModel, backUp, scaleUp, scaleDown, ...otherTasks] =
         blocksOf('docs/guides/kubernetes.md');
       const [askPod, loseVolume, restartAll, ...otherCases] = blocksOf(`${CHART}/README.md`);
       expect([...otherTasks, ...otherCases]).toEqual([]);
@@ -166,21 +167,28 @@ describe.runIf(hasHelm)('the Helm chart', () => {
 
       await cluster.run('kubectl label namespace default pod-security.kubernetes.io/enforce=restricted');
       await cluster.run(install!);
-      await cluster.retry(status!);
+      await cluster.retry('kubectl exec ringfold-0 -- ringfold status');
       await cluster.run('kubectl wait pdb/ringfold --for=jsonpath={.status.disruptionsAllowed}=1');
       const { address } = kubelet.pods[0]!;
-      await cluster.run(
-        `curl --fail-with-body --resolve ringfold:7405:${address} http://ringfold:7405/v1/customers`,
-      );
+      const curl = `curl --resolve ringfold:7405:${address} http://ringfold:7405/v1/customers`;
+      expect(await cluster.run(curl)).toContain('ringfold access grant ops --operate');
+      // Each script has a shell of its own, so it must define the guide's function again.
+      const [grant, inPod, status] = firstAccount!.split('\n');
+      const asOperator = (script: string) => `${inPod}\n${script}`;
+      await cluster.run(grant!);
+      const token = (await cluster.run('cat ops.token')).trim();
+      await cluster.run(asOperator('in_pod ringfold access grant ops --read "*" --append "*" --remove "*"'));
+      await cluster.run(`${curl} --fail-with-body --header 'Authorization: Bearer ${token}'`);
       // A new cluster still moves its leaders, so the request is retried after a 503, as the libraries do.
-      await cluster.run(`key=$(kubectl exec ringfold-0 -- ringfold write-key create shop)
+      await cluster.run(`${inPod}
+        key=$(in_pod ringfold write-key create shop)
         port=$(kubectl get service ringfold --output=jsonpath='{.spec.ports[?(@.name=="tracking")].targetPort}')
         curl --fail-with-body --retry 30 --user $key: http://${address}:$port/v1/track --data '{"userId":"ana","event":"Seen"}'`);
       const query = "select distinct customer_id from events where aggregate = 'activity'";
-      expect(await cluster.run(`kubectl exec ringfold-0 -- ringfold sql --csv "${query}"`)).toContain('ana');
+      expect(await cluster.run(asOperator(`in_pod ringfold sql --csv "${query}"`))).toContain('ana');
 
       const load = AppendLoad.onAll(
-        { clients: () => cluster.clients(), partitionCount: 8 },
+        { clients: () => cluster.clients({ token }), partitionCount: 8 },
         { pauseMs: times(600, 200), attemptDeadlineMs: 2000 },
       ).start();
       onTestFinished(() => load.stop());
@@ -196,26 +204,21 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       expect([...new Set(sinceStop)]).toEqual(inOrder);
       expect(new Set(kubelet.started.map(({ address }) => address)).size).toBe(6);
       expect(load.writableAtMs(restartedAtMs)).not.toContain(undefined);
-      await cluster.retry(
-        'kubectl exec ringfold-0 -- ringfold append ada stamped {} --aggregate card --json',
-      );
+      await cluster.retry(asOperator('in_pod ringfold append ada stamped {} --aggregate card --json'));
 
       await cluster.run(scaleUp!);
       expect((await cluster.attempt(`${UPGRADE} --set replicas=3`)).stderr).toContain(
         'ringfold-3 is still a node',
       );
-      await cluster.run(scaleDown!);
+      await cluster.run(asOperator(scaleDown!));
 
       await cluster.run(loseVolume!);
       const advice = await cluster.retry(`(${askPod} || true) | grep -o 'ringfold drain [0-9a-f-]*'`);
-      await cluster.run(`kubectl exec ringfold-0 -- ${advice}`);
-      await cluster.retry(status!);
+      await cluster.run(asOperator(`in_pod ${advice}`));
+      await cluster.retry(asOperator(status!));
       await load.stop();
       expect(load.failures).toEqual([]);
 
-      const token = (
-        await cluster.run('kubectl exec ringfold-0 -- ringfold access grant ops --operate --read "*"')
-      ).trim();
       await cluster.startS3(token);
       await cluster.run(backUp!);
       const [backup] = readdirSync(join(cluster.directory, 's3/backups/shop')).filter((name) =>
@@ -230,7 +233,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       );
       await cluster.run(restartAll!);
       await cluster.run('kubectl rollout status statefulset/ringfold');
-      await cluster.retry(`kubectl exec ringfold-0 -- env RINGFOLD_TOKEN=${token} ringfold status`);
+      await cluster.retry(asOperator(status!));
       await cluster.run('kubectl create job second-backup --from=cronjob/ringfold-backup');
       await cluster.run('kubectl wait job/second-backup --for=condition=complete --timeout=1h');
       await cluster.run(`node dist/main.js backup verify ${await kubelet.claimDirectory('backups')}/2*`);
@@ -253,12 +256,12 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       const cluster = await Cluster.start();
       const { kubelet, network } = cluster;
       const url = await startPostgresOn(network, undefined, { user: 'shop', password: 'secret' });
+      let token = '';
+      const inPod = () => `kubectl exec ${kubelet.pods[0]!.name} -- env RINGFOLD_TOKEN=${token}`;
       const hasNodes = async (count: number) => {
         const isSettled = () => kubelet.pods.length === count && kubelet.pods.every(({ isReady }) => isReady);
         await waitUntil(isSettled, `${count} ready pods`);
-        await cluster.retry(
-          `kubectl exec ${kubelet.pods[0]!.name} -- ringfold status | grep '${count} nodes'`,
-        );
+        await cluster.retry(`${inPod()} ringfold status | grep '${count} nodes'`);
       };
 
       await cluster.run('kubectl label namespace default pod-security.kubernetes.io/enforce=restricted');
@@ -271,8 +274,10 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       const toEmbedded = `${UPGRADE} --set postgres.existingSecret=,gossipKey.value=${KEY},replicas=3`;
       expect((await cluster.attempt(toEmbedded)).stderr).toContain('the data would stay behind');
 
+      const grant = 'ringfold access grant ops --operate --read "*" --append "*" --remove "*"';
+      token = (await cluster.run(`${inPod()} ${grant}`)).trim();
       const load = AppendLoad.onAll(
-        { clients: () => cluster.clients(), partitionCount: 8 },
+        { clients: () => cluster.clients({ token }), partitionCount: 8 },
         { pauseMs: times(600, 200), attemptDeadlineMs: 2000 },
       ).start();
       onTestFinished(() => load.stop());
@@ -281,14 +286,14 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       await hasNodes(2);
       expect(kubelet.started).toHaveLength(4);
       await cluster.retry(
-        `kubectl exec ${kubelet.pods[0]!.name} -- ringfold append ada stamped {} --aggregate card --append-id ${randomUUID()}`,
+        `${inPod()} ringfold append ada stamped {} --aggregate card --append-id ${randomUUID()}`,
       );
       await cluster.run(`${UPGRADE} --wait --set replicas=1`);
       await waitUntil(() => kubelet.pods.length === 1, 'the end of a pod');
       await load.stop();
 
       expect(load.failures).toEqual([]);
-      expect(await load.history.violations(cluster.clients()[0]!)).toEqual([]);
+      expect(await load.history.violations(cluster.clients({ token })[0]!)).toEqual([]);
       const stamps = await sql(url, "select customer_id from ringfold.events where aggregate = 'card'");
       expect(stamps).toEqual([{ customer_id: 'ada' }]);
       expect(kubelet.started.flatMap(({ ended }) => ended.map(({ exitCode }) => exitCode))).toEqual([
@@ -299,7 +304,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
       await cluster.run(`${UPGRADE} --wait --set replicas=2,tls.existingSecret=tls`);
       await hasNodes(2);
       // Each of these clients asks one node, which forwards to the other.
-      for (const client of cluster.clients({ tls: clientTls(cluster) }))
+      for (const client of cluster.clients({ token, tls: clientTls(cluster) }))
         expect(await load.history.violations(client)).toEqual([]);
     },
   );

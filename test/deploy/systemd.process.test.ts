@@ -21,6 +21,10 @@ import { z } from 'zod';
 const events = { visited: { schema: z.object({}), fold: (count: number) => count + 1 } };
 export default defineAggregate({ type: 'visits', stateVersion: 1, initial: 0, events });`;
 
+const GUIDE = codeBlocks('docs/guides/systemd.md').map(({ text }) => text);
+/** This step of the guide needs a running node. */
+const isGrant = (block: string) => block.includes('access grant');
+
 const canRun = hasProgram('systemd-analyze') && hasProgram('strace') && hasNamespaces();
 
 describe.skipIf(!canRun)('the systemd units', () => {
@@ -54,7 +58,7 @@ describe.skipIf(!canRun)('the systemd units', () => {
     const node = await startService(host, 'ringfold');
     await node.printed('Ringfold is ready');
     await host.run(`ringfold append ada tagged '{"tag":"new"}'; ringfold get ada`);
-    const { stdout: token } = await host.run('ringfold access grant backup --operate');
+    const { stdout: token } = await host.run(GUIDE.find(isGrant)!);
     appendFileSync(host.path('/etc/ringfold/backup.env'), `RINGFOLD_TOKEN=${token}`);
 
     const backup = await startService(host, 'ringfold-backup');
@@ -94,7 +98,7 @@ describe('the files of the node', () => {
 
 async function install(): Promise<SystemdHost> {
   const host = await SystemdHost.open();
-  const script = codeBlocks('docs/guides/systemd.md').map(({ text }) => text);
+  const script = GUIDE.filter((block) => !isGrant(block));
   // With --root, systemctl enables a unit without a running systemd.
   await host.run(script.join('').replaceAll('systemctl enable --now', 'systemctl --root=/ enable'));
   return host;

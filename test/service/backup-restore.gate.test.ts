@@ -331,7 +331,7 @@ describe('a restore into three nodes', () => {
     await new RestoreSteps(cluster.leaderOf(0)!).all(rows, [OPERATOR]);
     await cluster.until(() => lagging.node.partitions[0]!.restoration.published.phase === 'open', 'the log');
     expect(replicas.get(groupOf(0))!.isLeader).toBe(false);
-    expect(lagging.node.gate.admit({})).toBe(ANONYMOUS);
+    expect(lagging.node.gate.admit({ isLocal: true })).toBe(ANONYMOUS);
 
     const { store } = lagging.node;
     const anybody = { ...anyCall, principal: ANONYMOUS };

@@ -59,6 +59,8 @@ export class NamespaceCluster {
       const command = [process.execPath, MAIN, 'start', '--json', '--log-level', 'warn', '--bootstrap'];
       const child = network.spawn(host, [...command, ...flags, ...join, ...where], {
         RINGFOLD_GOSSIP_KEY: gossipKey,
+        // The cluster has no accounts, and its callers are on other hosts.
+        RINGFOLD_INSECURE: 'true',
       });
       processes.push(child);
       onTestFinished(() => void child.kill('SIGKILL'));

@@ -65,7 +65,7 @@ backup:
   keep: 30d
   # Erases removed customers from the backups this long after their removal. Empty: never.
   scrubAfter: ""
-  # A Secret with variables for the job: AWS_* for S3, and an operator's RINGFOLD_TOKEN once accounts exist.
+  # A Secret with variables for the job: an operator's RINGFOLD_TOKEN, and AWS_* for S3.
   existingSecret: ""
   # For access to S3 by workload identity.
   serviceAccountName: ""
@@ -90,7 +90,7 @@ webhooks:
 #     # In these two, Kubernetes replaces $(NAME) with that variable of the Secret, and $$ with $.
 #     url: https://example.com/in
 #     args: [--segment, lapsed]
-#     # A Secret with RINGFOLD_WEBHOOK_SECRET, and RINGFOLD_TOKEN once accounts exist.
+#     # A Secret with RINGFOLD_WEBHOOK_SECRET and RINGFOLD_TOKEN.
 #     # It can also hold RINGFOLD_WEBHOOK_HEADERS and HTTPS_PROXY.
 #     existingSecret: win-back
 #     # Optional, as is `resources`.

@@ -102,8 +102,9 @@ Examples:
   $ ringfold access grant ops --operate
   $ ringfold access list
 
-The first account turns access control on. From then on, commands and programs
-need a token in RINGFOLD_TOKEN. See docs/guides/control-access.md.`;
+Without accounts, a node serves only its own machine, so create the first one
+there. From then on, commands and programs on every machine need a token in
+RINGFOLD_TOKEN. See docs/guides/control-access.md.`;
 
 const SUBCOMMAND_EXAMPLES = {
   list: `
@@ -125,7 +126,8 @@ The first account turns access control on, so it needs --operate.`,
   off: `
   $ ringfold access off --yes
 
-Afterwards, anybody who reaches a port can do everything.`,
+Afterwards, each node serves only its own machine, where anybody can do
+everything.`,
 };
 
 const RIGHT_MEANINGS: Record<ListedRight | SwitchedRight, string> = {
@@ -275,7 +277,7 @@ const turnOff: Work = async (session, access, { yes }) => {
   if (!yes)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
-      'this deletes all accounts and opens every port; confirm it with --yes',
+      'this deletes all accounts and shuts other machines out; confirm it with --yes',
     );
   await access.turnOff(session.callOptions);
   await session.notes.prose('Access control is off.');

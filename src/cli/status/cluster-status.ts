@@ -127,7 +127,10 @@ async function askThroughFirstNode(
     } catch (thrown) {
       const { nodeId } = member;
       const passedOn = { ...callOptions, nodeId, deadlineMs: deadlineMs - directMs };
-      const node = await admin.describeNode(passedOn).catch(() => undefined);
+      const node = await admin.describeNode(passedOn).catch((failure: unknown) => {
+        // Without accounts, every member on another machine refuses the direct call, so that refusal explains nothing.
+        if (RingfoldError.from(thrown).details.hasNoAccounts !== undefined) throw failure;
+      });
       // `ringfold status` also serves old clusters, whose nodes may ignore `nodeId` and describe themselves.
       if (node?.nodeId === nodeId) return node;
       throw thrown;

@@ -58,6 +58,8 @@ export class ClusterConnections implements Pauses {
   private needsRoutes: boolean;
   /** The node that gets the calls which any node can answer. It also supplies the routes. */
   private current: string;
+  /** The node that has last sent its routes, unless it has refused this machine since. */
+  #admittedAt: string | undefined;
   private readonly discovers: boolean;
   private usedAtMs = 0;
   private isUsed = false;
@@ -79,6 +81,7 @@ export class ClusterConnections implements Pauses {
           () => choice.headers,
           choice,
           this.starting,
+          (refusal) => this.#recordLocalOnly(address, refusal),
         ),
     );
     this.contact = new ContactCheck(this.pool, (cutOff, better) => this.leaveCutOff(cutOff, better));
@@ -179,6 +182,19 @@ export class ClusterConnections implements Pauses {
   }
 
   /**
+   * A node without accounts serves only its own machine. While one node admits the client, the others count as
+   * unreachable, so that this one forwards their calls. Once none does, the refusal is final.
+   */
+  #recordLocalOnly(address: string, refusal: RingfoldError): RingfoldError {
+    if (address === this.#admittedAt) this.#admittedAt = undefined;
+    if (this.#admittedAt === undefined) return refusal;
+    this.pool.avoid(address);
+    return new RingfoldError('UNAVAILABLE', `${address}: ${refusal.message}`, {
+      details: { address, grpcStatus: 'UNAUTHENTICATED', neverSent: true },
+    });
+  }
+
+  /**
    * For a request that must not be sent twice: resolves when the connection for it is alive.
    * @throws RingfoldError
    */
@@ -194,6 +210,7 @@ export class ClusterConnections implements Pauses {
   }
 
   private applyRoutes(update: RouteUpdate, connection: Connection): void {
+    this.#admittedAt = connection.address;
     if (update.isComplete) this.choice.learn(update);
     if (!this.needsRoutes) {
       if (this.choice.isMade) this.watch.stop();
@@ -207,6 +224,7 @@ export class ClusterConnections implements Pauses {
   }
 
   private applyChoice({ own, foreign, isChange }: Choice): void {
+    this.#admittedAt = own[0];
     for (const address of foreign) this.setAside(address);
     const isUsable = own.includes(this.current) || this.pool.connected(this.current) !== undefined;
     if (!isUsable || foreign.includes(this.current)) this.current = own[0]!;

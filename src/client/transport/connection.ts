@@ -64,6 +64,9 @@ export interface ClusterGuard {
   recordRefusal(address: string, refusal: RingfoldError): RingfoldError;
 }
 
+/** Records that a node without accounts has refused this machine. Returns the error for the caller. */
+type OnLocalOnly = (refusal: RingfoldError) => RingfoldError;
+
 interface SingleCall {
   readonly cancel: () => void;
   /** Set if the call may be repeated at another node. */
@@ -79,6 +82,7 @@ export class Connection implements Pauses {
   private readonly headers: () => Metadata;
   private readonly guard: ClusterGuard | undefined;
   readonly #starting: StartingSubscriptions | undefined;
+  readonly #onLocalOnly: OnLocalOnly;
   private readonly client: Client;
   /** For calls outside the multiplexed stream. It is `client` until many of them were cancelled. */
   private callClient: Client;
@@ -105,7 +109,9 @@ export class Connection implements Pauses {
     headers = () => new Metadata(),
     guard?: ClusterGuard,
     starting?: StartingSubscriptions,
+    onLocalOnly: OnLocalOnly = (refusal) => refusal,
   ) {
+    this.#onLocalOnly = onLocalOnly;
     this.#starting = starting;
     this.guard = guard;
     this.credentials = credentials;
@@ -431,6 +437,7 @@ export class Connection implements Pauses {
   private errorOf(failure: StatusObject): RingfoldError {
     const isClusterKnown = this.headers().get(CLUSTER_HEADER).length > 0;
     const error = errorFromStatus(isClusterKnown ? atAnnouncedAddress(failure) : failure, this.address);
+    if (error.details.hasNoAccounts !== undefined) return this.#onLocalOnly(error);
     if (failure.details !== OTHER_CLUSTER || this.guard === undefined) return error;
     return this.guard.recordRefusal(this.address, error);
   }

@@ -1,6 +1,7 @@
 /**
  * Access control has two steps. The gate turns a call's credentials into a principal, and a `Caller` (`caller.ts`) then
- * checks that principal's rights. While a cluster has no accounts, access control is off.
+ * checks that principal's rights. While a cluster has no accounts, callers on the node's own machine have every right,
+ * and others are refused.
  *
  * Accounts are part of the cluster record, and `change-accounts.ts` changes them in the same way on every node. The
  * record holds only the hashes of tokens.
@@ -25,6 +26,8 @@ export interface Credentials {
   readonly session?: string;
   /** The common name in the subject of a client certificate that TLS has verified. */
   readonly commonName?: string;
+  /** The connection comes from the node's own machine. Only the socket can tell that, never a header. */
+  readonly isLocal?: boolean;
 }
 
 /** Marks a lookup that tries the text of a search as an id. The text may be personal data, so no log may hold it. */
@@ -44,7 +47,7 @@ export interface GateState {
 export interface Gate extends GateState {
   /**
    * Checks the credentials, and returns the principal to put into the `CallContext` of each call.
-   * @throws UNAUTHENTICATED
+   * @throws UNAUTHENTICATED; UNAVAILABLE for another machine while the node is joining
    */
   admit(credentials: Credentials): string;
   /**

@@ -7,6 +7,7 @@ import type { Credentials, Gate } from '../../core/access/authentication-gate.js
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { Cancellation, type CancelSignal } from '../../lib/async/cancellation.js';
+import { type ConnectionEnds, isLocalConnection } from '../../lib/network/local-connection.js';
 import type { Clock } from '../../ports/clock.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { NO_ROOM } from '../memory-budget.js';
@@ -23,6 +24,11 @@ export interface AuthContext {
 interface CallHead {
   readonly metadata: CallMetadata;
   getAuthContext(): AuthContext;
+}
+
+/** A direct call, or the call that grpc-js gives to interceptors. Its calls for handlers hold that one in `call`. */
+export interface ConnectedCall {
+  getConnectionInfo(): ConnectionEnds;
 }
 
 /** What all kinds of server calls have in common. */
@@ -170,6 +176,11 @@ class CallCredentials implements Credentials {
   get commonName(): string | undefined {
     const name: unknown = this.call.getAuthContext().sslPeerCertificate?.subject?.CN;
     return typeof name === 'string' ? name : undefined;
+  }
+
+  get isLocal(): boolean {
+    const head = this.call as CallHead & ConnectedCall & { call?: ConnectedCall };
+    return isLocalConnection((head.call ?? head).getConnectionInfo());
   }
 }
 

@@ -2,8 +2,9 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { TLSSocket } from 'node:tls';
 import { type ServiceDefinition, status } from '@grpc/grpc-js';
 import type { StreamListener } from '../../lib/network/grpc-http2-server.js';
+import type { ConnectionEnds } from '../../lib/network/local-connection.js';
 import { type CallMemory, type ConnectionMemory, SMALL_BYTES } from '../memory-budget.js';
-import type { AuthContext, CallMetadata } from './call-context.js';
+import type { AuthContext, CallMetadata, ConnectedCall } from './call-context.js';
 import { CHUNK_OVERHEAD_BYTES, type Meter, PREFIX_BYTES } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 import type { Failure, UnaryCall, UnaryHandler } from './unary.js';
@@ -17,6 +18,7 @@ export interface DirectMethod {
 export interface DirectConnection {
   readonly memory: ConnectionMemory;
   readonly toGrpc: StreamListener;
+  readonly ends: ConnectionEnds;
   /** Read once, because HTTP/2 forbids a renegotiation that could change the certificate (RFC 9113, section 9.2.1). */
   authContext: AuthContext | undefined;
 }
@@ -36,7 +38,7 @@ const PRINTABLE = /^[ -~]*$/;
  * A unary call on its HTTP/2 stream, with the part of a grpc-js call that handlers use. Its handler runs once the
  * request has ended, so until then the stream can still be handed to grpc-js.
  */
-export class DirectCall implements UnaryCall<unknown>, CallMetadata, Meter {
+export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCall, Meter {
   readonly memory: CallMemory;
   onRefusal: Meter['onRefusal'];
   /** As in grpc-js, this is also true once the call is answered. */
@@ -92,6 +94,10 @@ export class DirectCall implements UnaryCall<unknown>, CallMetadata, Meter {
     if (!(socket instanceof TLSSocket && socket.authorized)) return {};
     this.#connection.authContext ??= { sslPeerCertificate: socket.getPeerCertificate() };
     return this.#connection.authContext;
+  }
+
+  getConnectionInfo(): ConnectionEnds {
+    return this.#connection.ends;
   }
 
   getDeadline(): number {

@@ -109,7 +109,9 @@ class DirectCalls {
     if (known !== undefined) return known;
     const memory = this.#options.memoryOf(session.socket);
     if (memory === undefined) return undefined;
-    const connection = { memory, toGrpc: this.#toGrpc, authContext: undefined };
+    const { localAddress, remoteAddress } = session.socket;
+    const ends = { localAddress, remoteAddress };
+    const connection = { memory, ends, toGrpc: this.#toGrpc, authContext: undefined };
     this.#connections.set(session, connection);
     return connection;
   }

@@ -213,9 +213,9 @@ function receiverOf(operation: Operation, environment: HttpEnvironment) {
   return async (request: FastifyRequest) => {
     const { raw, headers, url, params } = request;
     const http = httpRequestOf(request);
-    const { commonName } = http.connection.peer;
+    const { commonName, isLocal } = http.connection.peer;
     const session = sessions && sessionOf(request, sessions.clusterId);
-    const credentials = { authorization: headers.authorization, session, commonName };
+    const credentials = { authorization: headers.authorization, session, commonName, isLocal };
     const principal = gate.admit(credentials);
     const caller = gate.callerOf(principal);
     // Check this before admission, so that other callers cannot use up the operators' quota.

@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
+import { isLocalConnection } from '../../lib/network/local-connection.js';
 import type { ConnectionMemory } from '../memory-budget.js';
 import type { OpenPort } from '../open-port.js';
 
@@ -11,6 +12,7 @@ interface Peer {
   /** In HTTP/1.1, a caller cancels by closing the connection. */
   readonly signal: AbortSignal;
   readonly commonName: string | undefined;
+  readonly isLocal: boolean;
 }
 
 /** What the requests of one connection share. Each part is made once, because it costs more than a lookup. */
@@ -40,7 +42,11 @@ function peerOf(socket: Socket): Peer {
   else socket.once('close', () => closing.abort());
   const name =
     socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate()?.subject?.CN : undefined;
-  return { signal: closing.signal, commonName: typeof name === 'string' ? name : undefined };
+  return {
+    signal: closing.signal,
+    commonName: typeof name === 'string' ? name : undefined,
+    isLocal: isLocalConnection(socket),
+  };
 }
 
 /** The connections of a port, and their unsent answers. */

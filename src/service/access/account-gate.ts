@@ -1,8 +1,8 @@
 /**
  * Access control. The accounts are part of the cluster's record, so each node identifies callers without asking
- * another. A cluster without accounts admits everybody, but a node that does not know the record yet refuses calls that
- * need a right. The gate never goes back to an older record. It says who a caller is, and the table of calls says which
- * right a call needs.
+ * another. Without accounts, a node admits only its own machine. A node that does not know the record yet refuses calls
+ * that need a right. The gate never goes back to an older record. It says who a caller is, and the table of calls says
+ * which right a call needs.
  *
  * The node that takes a request checks its right and masks its answer, in one dispatcher for all ports. It turns
  * credentials into a principal once for each call or stream, so a cached lookup stays fast. Owners trust forwarded
@@ -30,6 +30,8 @@ export interface AccountGateOptions {
   clock: Clock;
   digest: Digest;
   health?: Pick<NodeHealth, 'hasOutdatedAccounts'>;
+  /** Other machines are admitted without accounts too: by `--insecure`, or because every port verifies certificates. */
+  admitsOtherMachines?: boolean | undefined;
 }
 
 /** The caller that credentials stand for, and until when. */
@@ -172,8 +174,7 @@ export class AccountGate implements Gate {
   }
 
   callerOf(principal: string): Caller | undefined {
-    if (this.record === undefined)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (this.record === undefined) throw stillJoining();
     if (this.callers.size === 0) return undefined;
     const caller = this.callers.get(principal) ?? this.callers.get(parsePrincipal(principal).account);
     if (caller !== undefined) return caller;
@@ -184,7 +185,7 @@ export class AccountGate implements Gate {
   }
 
   private passOf(credentials: Credentials): Pass | RingfoldError {
-    if (this.callers.size === 0) return FREE_PASS;
+    if (this.callers.size === 0) return this.#passWithoutAccounts(credentials);
     const { authorization, session } = credentials;
     if (authorization !== undefined) return this.passOfToken(authorization);
     const { commonName } = credentials;
@@ -196,6 +197,12 @@ export class AccountGate implements Gate {
     if (commonName === undefined) return unauthenticated('this cluster has accounts, and no token was sent');
     const unknown = `no token was sent, and no account has the certificate of ${JSON.stringify(commonName)}`;
     return this.byCommonName.get(commonName) ?? unauthenticated(unknown);
+  }
+
+  #passWithoutAccounts(credentials: Credentials): Pass | RingfoldError {
+    if (this.options.admitsOtherMachines || credentials.isLocal) return FREE_PASS;
+    // The cluster may have accounts that a joining node does not know yet, so its refusal must not be final.
+    return this.isJoining ? stillJoining() : noAccounts();
   }
 
   private passOfSession(text: string): Pass | RingfoldError {
@@ -242,6 +249,20 @@ export class AccountGate implements Gate {
       isRefused ? pass : new RingfoldError('UNAVAILABLE', "the caller's rights have changed; ask again"),
     );
   }
+}
+
+function stillJoining(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+}
+
+/** Clients and the console recognise this refusal by its detail. */
+function noAccounts(): RingfoldError {
+  return new RingfoldError(
+    'UNAUTHENTICATED',
+    'the cluster has no accounts, so this node serves only its own machine. ' +
+      'Create the first account there: `ringfold access grant ops --operate`',
+    { details: { hasNoAccounts: true } },
+  );
 }
 
 function accountsOutdated(): RingfoldError {

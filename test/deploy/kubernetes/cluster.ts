@@ -13,11 +13,13 @@ import { Kubelet } from './kubelet.js';
 
 const STEP_MS_MAX = 180_000;
 
-/** No image is built, and `kubectl exec POD -- COMMAND` enters the namespaces of the pod directly. */
+/** No image is built, and `kubectl exec POD [-i] -- COMMAND` enters the namespaces of the pod directly. */
 const STAND_INS = `
 docker() { :; }
 kubectl() {
-  if [ "$1" = exec ]; then mapfile -t enter <"$2.exec"; "\${enter[@]}" "\${@:4}"; else command kubectl "$@"; fi
+  if [ "$1" != exec ]; then command kubectl "$@"; return; fi
+  mapfile -t enter <"$2.exec"
+  if [ "$3" = -i ]; then "\${enter[@]}" "\${@:5}"; else "\${enter[@]}" "\${@:4}" </dev/null; fi
 }`;
 
 /** A Kubernetes cluster, and the shell of its operator. */

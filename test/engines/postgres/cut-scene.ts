@@ -38,7 +38,7 @@ export class CutScene {
     const hosts: NodeHosts = {
       reach: (address) => places.reach(address),
       place: async (number) => ({
-        args: ['--listen', `${network.addressOf(places.hostOf(number))}:7400`],
+        args: ['--listen', `${network.addressOf(places.hostOf(number))}:7400`, '--insecure'],
         wrapper: network.wrapper(places.hostOf(number)),
       }),
     };

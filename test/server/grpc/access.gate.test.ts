@@ -421,7 +421,11 @@ it('manages accounts from the command line', async () => {
 });
 
 it('warns of data ports that other machines can reach', async () => {
-  const { node, command, rootToken, access } = await start({ listen: '0.0.0.0:0', advertise: '127.0.0.1' });
+  const { node, command, rootToken, access } = await start({
+    listen: '0.0.0.0:0',
+    advertise: '127.0.0.1',
+    insecure: true,
+  });
   expect((await node.admin.describeNode(anyCall)).portsLack).toEqual(['TLS']);
   await access.turnOff();
   expect((await command(rootToken, ['status'])).stdout).toMatch(/without access control.*without TLS/s);

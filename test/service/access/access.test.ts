@@ -120,7 +120,9 @@ it('keeps the gate shut while a copy of the record passes through older states',
   const learn = (index: number, nodeId: string, accounts: readonly Account[]) =>
     gate.learn({ index, members: [{ nodeId }], accounts } as unknown as ClusterRecord);
   learn(1, 'founder', []);
-  expect(() => gate.callerOf(gate.admit({}))).toThrow('it is joining');
+  const principal = gate.admit({ isLocal: true });
+  expect(() => gate.callerOf(principal)).toThrow('it is joining');
+  expect(() => gate.admit({ authorization: 'Bearer ops' })).toThrow('it is joining');
   learn(5, 'new', accountsAfter(OPS));
   learn(3, 'new', []);
   expect(() => gate.admit({})).toThrow('no token was sent');

@@ -239,7 +239,7 @@ describe('--until', () => {
       expect(await clientWith().get('ana')).toMatchObject({ status: 'not_found' });
       const corrected = await until(Date.parse(reach));
       expect(corrected.stdout).toContain('1 event and');
-      expect(corrected.stderr.includes('is open to all')).toBe(format === 1);
+      expect(corrected.stderr.includes('It has no accounts')).toBe(format === 1);
       expect(await clientWith().get('ana')).toMatchObject({ revision: first.lastRevision });
     },
   );

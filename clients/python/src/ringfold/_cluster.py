@@ -104,7 +104,9 @@ class Cluster:
             for address, failure in self._failures.items():
                 # Other addresses may be wrong from here, but a member that refuses the token speaks for all.
                 is_seed = address in self.target.seeds
-                if (is_seed and not is_transient(failure)) or failure.code == "UNAUTHENTICATED":
+                # A member without accounts refuses only this machine, which its own node serves.
+                refuses_token = failure.code == "UNAUTHENTICATED" and "hasNoAccounts" not in failure.details
+                if (is_seed and not is_transient(failure)) or refuses_token:
                     raise copy(failure)
 
     def _keep(self, address: str) -> None:

@@ -3,6 +3,10 @@
 {{- fail "set backup.s3 or backup.existingClaim, not both" }}
 {{- end }}
 {{- if or $backup.s3 $backup.existingClaim -}}
+{{- $hasCertificate := and .Values.tls.existingSecret .Values.tls.mutual }}
+{{- if not (or $backup.existingSecret $hasCertificate .Values.env.RINGFOLD_INSECURE) }}
+{{- fail "the nodes would refuse the backup's pod. Set backup.existingSecret to a Secret with an operator's RINGFOLD_TOKEN" }}
+{{- end -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata:

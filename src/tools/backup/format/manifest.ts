@@ -196,7 +196,7 @@ function checksumOf(manifest: object): string {
 
 /**
  * Whether a manifest of format 2 lacks a required field. Without its accounts, for example, it would restore a cluster
- * that is open to all.
+ * without access control.
  */
 function lacksFields({ format, foundedPartitionCount, model, accounts, origins, parts }: Manifest): boolean {
   if (format !== ROW_FORMAT) return false;

@@ -51,7 +51,7 @@ interface Restored {
 }
 
 const FORMAT_1_NOTE =
-  'This backup is of format 1. It has no accounts, so a cluster without its own is open to all until you run ' +
+  'This backup is of format 1. It has no accounts, so a cluster without its own serves no other machine until you run ' +
   '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
   'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
   'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';

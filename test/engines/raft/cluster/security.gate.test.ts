@@ -141,9 +141,11 @@ describe('the start', () => {
   }
 
   it.each([
-    [{}, ['access control', 'TLS']],
-    [CERTIFICATE, ['access control']],
-    [MUTUAL, []],
+    [{}, ['TLS']],
+    [CERTIFICATE, []],
+    [{ insecure: true }, ['access control', 'TLS']],
+    [{ ...CERTIFICATE, insecure: true }, ['access control']],
+    [{ ...MUTUAL, insecure: true }, []],
     [{ listen: '127.0.0.1:0' }, []],
   ])('warns of ports that other machines can reach unprotected: %#', async (options, lacks) => {
     expect(await warnedOf(options)).toEqual(lacks);
@@ -156,6 +158,6 @@ describe('the start', () => {
       await using admin = connectAdmin(node.controlAddress);
       await admin.access.grant('ops', { operate: true });
     }
-    expect(await warnedOf(store)).toEqual(['TLS']);
+    expect(await warnedOf({ ...store, insecure: true })).toEqual(['TLS']);
   });
 });

@@ -36,7 +36,8 @@ export class NamespaceHosts implements NodeHosts {
     const host = hostOf(number);
     const listen = `${this.network.addressOf(host)}:${CLIENT_PORT}`;
     return {
-      args: ['--listen', listen, '--gossip-key', this.gossipKey],
+      // The cluster has no accounts, and its callers are on other hosts.
+      args: ['--listen', listen, '--gossip-key', this.gossipKey, '--insecure'],
       wrapper: this.network.wrapper(host),
     };
   }
