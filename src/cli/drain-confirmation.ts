@@ -3,7 +3,7 @@ import type { CallOptions } from '../client/types.js';
 import { shortId } from '../core/short-id.js';
 import { counted, printable } from '../lib/text/printable.js';
 import { askMembers, isSick } from './status/cluster-status.js';
-import { TOLERANT_MEMBERS_MIN } from './status/findings.js';
+import { TOLERANT_MEMBERS_MIN } from './status/voter-findings.js';
 import { workingMembers } from './status/working-members.js';
 
 /** A member that has not described itself within this time is judged by gossip alone. */

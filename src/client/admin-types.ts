@@ -115,6 +115,7 @@ export interface AdminClient {
   /**
    * Enables the features of the nodes' new version. This cannot be undone: nodes of the older version cannot return. If
    * members block the upgrade, nothing changes and the result names them.
+   * @throws INVALID_ARGUMENT if a node lacks the room for its new share, which `checkOnly` reports in `shares`
    */
   upgrade(options?: UpgradeOptions): Promise<UpgradeView>;
   /**

@@ -100,7 +100,7 @@ export const OPTIONS = {
   ),
   zone: optionalText(
     'zone',
-    'Rack or data centre of this node. The replicas of a partition are spread over zones. Default: a zone of its own.',
+    'Rack or data centre of this node. The replicas of a partition are spread over zones. Default: its host.',
   ),
   replicationFactor: oddInteger(
     1,

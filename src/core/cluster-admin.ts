@@ -150,6 +150,8 @@ export interface NodeView {
   readonly erasure?: ErasureStatus | undefined;
   /** The size of LevelDB's MANIFEST. Absent unless it is too large, and the node cannot shrink it. */
   readonly overgrownManifestBytes?: number | undefined;
+  /** The free space on the disk of the data directory. Absent for a node without one. */
+  readonly freeBytes?: number | undefined;
 }
 
 /** How well a node keeps up with clearing removed data from its files, or on PostgreSQL from the rows. */
@@ -288,6 +290,21 @@ export interface UpgradeView {
   readonly featureLevelMax: number;
   /** Members whose software does not know that level. They block the upgrade. */
   readonly inTheWay: readonly MemberView[];
+  /** What each active member holds at that level. Absent if no replica has to move, or if members block the upgrade. */
+  readonly shares?: readonly NodeShare[];
+}
+
+export interface NodeShare {
+  readonly nodeId: string;
+  /** The address for clients. */
+  readonly address: string;
+  /** The partitions that the node holds at the new level, and their size. */
+  readonly partitions: number;
+  readonly sizeBytes: number;
+  /** The size of the partitions that it still has to copy. */
+  readonly addedBytes: number;
+  /** The space that its disk lacks for that. More than 0 blocks the upgrade. */
+  readonly lackingBytes: number;
 }
 
 export interface UpgradeRequest {
@@ -373,7 +390,8 @@ export interface ClusterAdmin {
   undrain(nodeId: string, context: CallContext): Promise<void>;
   /**
    * Raises the feature level to the highest that this node's software knows, unless members block it. This cannot be
-   * undone: older software cannot return. @throws UNAVAILABLE
+   * undone: older software cannot return.
+   * @throws INVALID_ARGUMENT (a node lacks the room for its new share), UNAVAILABLE
    */
   upgrade(request: UpgradeRequest, context: CallContext): Promise<UpgradeView>;
   /**

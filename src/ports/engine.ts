@@ -13,6 +13,7 @@
 
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../core/cluster/commands.js';
+import type { Placement } from '../core/cluster/placement.js';
 import type {
   ClusterAdmin,
   DatabaseStatus,
@@ -202,4 +203,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   readonly overgrownManifestBytes?: number | undefined;
   /** The status of the external database. Absent for an engine that keeps the data itself. */
   readonly database?: DatabaseStatus;
+  /** The free space on the disk of the data directory, if there is one. */
+  readonly freeBytes?: number | undefined;
+  /** Returns the placement at a higher level, or undefined if no replica would move. Absent if nodes keep no data. */
+  placementAt?(featureLevel: number): Placement | undefined;
 }

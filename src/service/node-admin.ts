@@ -22,6 +22,7 @@ import type {
 } from '../core/cluster-admin.js';
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
 import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
@@ -31,6 +32,7 @@ import type { Engine } from '../ports/engine.js';
 import { CallEnd } from './call-end.js';
 import type { ModelReport } from './model-status.js';
 import type { NodeFeatures } from './node-features.js';
+import { checkRoom, sharesOf } from './node-shares.js';
 import type { BuildSurvey } from './queries/build-survey.js';
 import type { ViewStatus } from './queries/view-status.js';
 
@@ -156,6 +158,7 @@ export class NodeAdmin implements ClusterAdmin {
   describeThisNode(): NodeView {
     const { softwareVersion, model, modelReport, views, consumers, jobs, features, tls } = this.options;
     const { nodeId, catalog, admin, health, clock } = this.engine;
+    const { freeBytes } = admin;
     return {
       nodeId,
       clusterId: catalog.record?.clusterId ?? '',
@@ -178,6 +181,7 @@ export class NodeAdmin implements ClusterAdmin {
       ...this.exposure(),
       ...(tls && { tls: tls.status }),
       ...(admin.overgrownManifestBytes && { overgrownManifestBytes: admin.overgrownManifestBytes }),
+      ...(freeBytes !== undefined && { freeBytes }),
       ...(admin.database && { database: admin.database }),
     };
   }
@@ -235,7 +239,15 @@ export class NodeAdmin implements ClusterAdmin {
 
   async upgrade(request: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
     if (this.engine.catalog.record === undefined) throw nodeIsJoining();
-    return await this.engine.admin.upgrade(request, context);
+    const { admin } = this.engine;
+    const placement = admin.placementAt?.(FEATURE_LEVEL);
+    if (placement === undefined) return await admin.upgrade(request, context);
+    const checked = await admin.upgrade({ checkOnly: true }, context);
+    if (checked.inTheWay.length > 0) return checked;
+    const shares = await sharesOf(placement, admin.members(), (nodeId) => this.describeNode(context, nodeId));
+    if (request.checkOnly) return { ...checked, shares };
+    checkRoom(shares);
+    return { ...(await admin.upgrade(request, context)), shares };
   }
 
   async splitPartition(request: SplitRequest): Promise<SplitView> {

@@ -148,7 +148,9 @@ describe('a cluster that is degraded', () => {
   it('has partitions that did not get their voters yet', async () => {
     const members = new FakeMembers({ memberCount: 3 });
     members.change(changePartition(0, ({ replicas }) => ({ replicas: replicas.slice(0, 1) })));
-    expect(await told(members)).toEqual(['problem: partition 0 has 1 voter instead of 3']);
+    expect(await told(members)).toEqual([
+      'problem: partition 0 has 1 voter instead of 3, so a write there is on one disk',
+    ]);
   });
 
   it('has partitions without a leader', async () => {
@@ -334,7 +336,7 @@ describe('what is worth knowing but no reason to worry', () => {
       members.change(changePartition(partition, ({ replicas }) => ({ replicas: lastLearns(replicas) })));
     expect(await told(members)).toEqual([
       'warning: NOT FAULT-TOLERANT: there are only 2 nodes. ' +
-        'If one fails, part of the data is unavailable. ' +
+        'A write is on one disk, and if a node fails, part of the data is unavailable. ' +
         'Start 1 more node with --join',
     ]);
   });

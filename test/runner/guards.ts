@@ -21,6 +21,7 @@ export const GUARANTEES: Guards = {
     ['adapters/storage/write-ahead-log', 'serves the appends that only its log has'],
     ['adapters/storage/storage-against-map', 'the real storage agrees with a map'],
     ['engines/raft/commit/power-loss', 'lose nothing that was acknowledged'],
+    ['engines/raft/cluster/two-disks', 'acknowledge no write from one disk'],
     ['engines/raft/cluster/old-copies', 'elects nobody with a node that lacks acknowledged writes'],
     ['engines/postgres/tenures', 'is not acknowledged unless it is stored'],
     SIMULATION,

@@ -120,7 +120,11 @@ export class Nemesis {
     this.every(intervals.diskErrorMs, () => this.disks.failWrite(this.anyMachine()));
     this.every(intervals.diskLossMs, () => this.whenSpared('lost disk', () => this.loseDisk()));
     this.every(intervals.readErrorMs, () => this.disks.failRead(this.anyMachine()));
-    this.every(intervals.drainMs, () => this.whenSpared('drain', () => this.drain(this.anyMachine())));
+    this.every(intervals.drainMs, () =>
+      this.profile.drainsSmallClusters
+        ? this.drain(LEAVING_MS)
+        : this.whenSpared('drain', () => this.drainOfMany()),
+    );
     this.every(intervals.divideMs, () => this.divide());
     this.every(intervals.damageMs, () => this.whenSpared('damaged row', () => this.damageRow()));
     this.every(intervals.logDamageMs, () => this.whenSpared('damaged record', () => this.damageRecord()));
@@ -291,11 +295,14 @@ export class Nemesis {
     });
   }
 
-  /** Not of three: two would be left, who decide with one vote. For a while, or until it has left. */
-  private drain(machine: SimMachine): void {
-    if (this.machines.length < DRAINED_FROM_MIN) return;
-    const durationMs = this.random.chance(0.7) ? this.outageMs() : LEAVING_MS;
-    this.operator.drain(machine, durationMs, () => {
+  /** Drains for a while, or until the node has left. Of three nodes, two would be left, which survive no lost disk. */
+  private drainOfMany(): void {
+    if (this.machines.length >= DRAINED_FROM_MIN)
+      this.drain(this.random.chance(0.7) ? this.outageMs() : LEAVING_MS);
+  }
+
+  private drain(durationMs: number): void {
+    this.operator.drain(this.anyMachine(), durationMs, () => {
       this.counts.drain += 1;
     });
   }

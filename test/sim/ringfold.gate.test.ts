@@ -1,7 +1,7 @@
 import { describe, it } from 'vitest';
 import { times } from '../support/thorough.js';
 import { simulateSeeds } from './simulate-seeds.js';
-import { fullDisks, oldDisks, slowReads } from './worlds.js';
+import { fullDisks, oldDisks, slowReads, throughTwoNodes } from './worlds.js';
 
 describe('a cluster of whole nodes in the simulator', () => {
   it('keeps its promises in every seed', async () => {
@@ -18,5 +18,9 @@ describe('a cluster of whole nodes in the simulator', () => {
 
   it('keeps them when nodes are started on old copies of their disks', async () => {
     await simulateSeeds(1, times(2, 300), oldDisks);
+  });
+
+  it('keeps them while it shrinks and grows through two nodes', async () => {
+    await simulateSeeds(1, times(2, 300), throughTwoNodes);
   });
 });

@@ -324,11 +324,13 @@ class Simulation {
 
   /**
    * Whether a partition can have a single replica: on one node, before the others have joined, or on two nodes after a
-   * split. Two nodes have one voter, and a new partition starts with the voters alone.
+   * split or a drain. Before the upgrade two nodes have one voter, and a new partition starts with the voters alone.
    */
   get hasLoneReplicas(): boolean {
-    const { nodeCount, beginsWhole, intervals } = this.profile;
-    return nodeCount === 1 || !beginsWhole || (nodeCount === 2 && intervals.divideMs > 0);
+    const { nodeCount, beginsWhole, intervals, drainsSmallClusters = false } = this.profile;
+    return (
+      nodeCount === 1 || !beginsWhole || (nodeCount === 2 && (intervals.divideMs > 0 || drainsSmallClusters))
+    );
   }
 
   private makeSubscribers(nodeIds: readonly string[]): SimSubscriber[] {

@@ -196,6 +196,23 @@ export function joiningInCuts(profile: FaultProfile): FaultProfile {
   };
 }
 
+/** Two nodes, which need each other from level 12 on, with the faults that the seed drew. */
+export function twoNodes(profile: FaultProfile): FaultProfile {
+  return { ...profile, nodeCount: 2, founderCount: 2, outageMsMean: Math.min(profile.outageMsMean, 150) };
+}
+
+/** One of two or three nodes leaves, and joins again as a new node. No disk is lost or damaged, because none can be spared. */
+export function throughTwoNodes(profile: FaultProfile): FaultProfile {
+  const nodeCount = profile.clientCount % 3 === 0 ? 2 : 3;
+  return {
+    ...twoNodes(profile),
+    drainsSmallClusters: true,
+    nodeCount,
+    founderCount: nodeCount,
+    intervals: { ...profile.intervals, diskLossMs: 0, damageMs: 0, logDamageMs: 0, drainMs: 100 },
+  };
+}
+
 /** Disks are often full, in addition to the faults that the seed drew. */
 export function fullDisks(profile: FaultProfile): FaultProfile {
   return { ...profile, intervals: { ...profile.intervals, fullDiskMs: 700 } };

@@ -101,6 +101,8 @@ export class MemoryCluster implements AsyncDisposable {
   private readonly makeStore: () => KeyValueStore;
   /** Nobody listens there: addresses only have to look like ones. */
   private lastPort = 20_000;
+  /** What each node reports as the free space on its disk. */
+  freeBytes = 2 ** 40;
 
   private constructor(options: MemoryClusterOptions) {
     this.time = new RunningTime(options.hasRealIo ?? false, options.skewMs);
@@ -151,8 +153,8 @@ export class MemoryCluster implements AsyncDisposable {
     await this.stop(member);
   }
 
-  async restart(member: MemoryNode, model?: Model): Promise<void> {
-    const opened = await this.open(member.store, member.settings, member.logger, undefined, model);
+  async restart(member: MemoryNode, model?: Model, peerAddress?: string): Promise<void> {
+    const opened = await this.open(member.store, member.settings, member.logger, peerAddress, model);
     member.node = opened.node;
     member.storage = opened.storage;
     member.clock = opened.clock;
@@ -230,7 +232,10 @@ export class MemoryCluster implements AsyncDisposable {
       const leader = this.leaderOf(partition);
       if (leader === undefined) return `partition ${partition} has no leader`;
       const { raft } = raftOf(leader.node).groups.replicas.get(groupOf(partition))!.log!;
-      const wanted = votersOf(raftOf(leader.node).placement.current[partition] ?? []);
+      const wanted = votersOf(
+        raftOf(leader.node).placement.current[partition] ?? [],
+        leader.node.record!.featureLevel,
+      );
       for (const role of ['voter', 'learner'] as const) {
         const there = raft.configuration.replicas.filter((one) => one.role === role);
         const placed = there.map(({ nodeId }) => nodeId).sort();
@@ -328,6 +333,7 @@ export class MemoryCluster implements AsyncDisposable {
       storage,
       reopen: openStorage,
       hasRoom: async () => true,
+      freeBytes: () => this.freeBytes,
       model,
       clock,
       random: seededRandom,

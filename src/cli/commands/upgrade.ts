@@ -3,6 +3,7 @@ import type { AdminClient, UpgradeView } from '../../client/admin-types.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { shortId } from '../../core/short-id.js';
 import { viewsText } from '../../core/view-builds.js';
+import { sizeText } from '../../lib/numbers/byte-size.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -22,7 +23,7 @@ export function addUpgradeCommand(program: Command, parts: ProgramParts): void {
     .command('upgrade')
     .description('Turn on the features of a new version, once all nodes run it.');
   addControlOption(command)
-    .option('--check', 'only list the nodes that still need the new version')
+    .option('--check', 'only say whether the nodes are ready, and what would move')
     .addHelpText('after', EXAMPLES);
   setAction<UpgradeCommandOptions>(command, parts, (session, options) =>
     withAdmin(session, parts, options, (admin) => upgrade(session, parts, options, admin)),
@@ -38,7 +39,8 @@ Examples:
 First install the new version on every node, as docs/guides/upgrade.md says.
 After this command you cannot downgrade.
 
-Exit code 7: some nodes still need the new version.`;
+Exit code 7: some nodes still need the new version, or --check finds that one
+lacks disk space.`;
 
 async function upgrade(
   session: Session,
@@ -47,8 +49,9 @@ async function upgrade(
   admin: AdminClient,
 ): Promise<ExitCode> {
   const view = await admin.upgrade({ ...session.callOptions, checkOnly: check });
-  await session.out.line(session.settings.json ? upgradeJson(view) : upgradeText(session, view, check));
-  if (view.inTheWay.length > 0) return EXIT.degraded;
+  const text = sharesText(session, view) + upgradeText(session, view, check);
+  await session.out.line(session.settings.json ? upgradeJson(view) : text);
+  if (view.inTheWay.length > 0 || lacksRoom(view)) return EXIT.degraded;
   // A node compares the others with its own version, so an outdated one finds nothing to do.
   if (view.featureLevelMax < FEATURE_LEVEL) {
     await session.notes.prose(
@@ -72,7 +75,11 @@ async function noteBuilds(session: Session, parts: ProgramParts, admin: AdminCli
   await session.out.prose(`The cluster now builds ${names}. \`ringfold status\` shows how far it is.`);
 }
 
-function upgradeJson({ featureLevel, featureLevelMax, inTheWay }: UpgradeView): string {
+function lacksRoom({ shares = [] }: UpgradeView): boolean {
+  return shares.some(({ lackingBytes }) => lackingBytes > 0);
+}
+
+function upgradeJson({ featureLevel, featureLevelMax, inTheWay, shares }: UpgradeView): string {
   const nodes = inTheWay.map((member) => {
     return {
       nodeId: member.nodeId,
@@ -80,7 +87,7 @@ function upgradeJson({ featureLevel, featureLevelMax, inTheWay }: UpgradeView): 
       featureLevelMax: member.featureLevelMax,
     };
   });
-  return JSON.stringify({ featureLevel, featureLevelMax, inTheWay: nodes });
+  return JSON.stringify({ featureLevel, featureLevelMax, inTheWay: nodes, shares });
 }
 
 const COLUMNS: readonly Column[] = [
@@ -88,6 +95,24 @@ const COLUMNS: readonly Column[] = [
   { head: 'clients' },
   { head: 'feature level', align: 'right' },
 ];
+
+const SHARE_COLUMNS: readonly Column[] = [
+  { head: 'node' },
+  { head: 'clients' },
+  ...['partitions', 'size', 'to copy', 'lacks'].map((head): Column => ({ head, align: 'right' })),
+];
+
+function sharesText({ colours }: Session, { shares }: UpgradeView): string {
+  if (shares === undefined) return '';
+  const rows = shares.map(({ nodeId, address, partitions, sizeBytes, addedBytes, lackingBytes }) => [
+    printable(shortId(nodeId)),
+    printable(address),
+    String(partitions),
+    ...[sizeBytes, addedBytes, lackingBytes].map((bytes) => (bytes === 0 ? '-' : sizeText(bytes))),
+  ]);
+  const table = renderTable(SHARE_COLUMNS, rows, { colours });
+  return `The upgrade spreads replicas over the hosts. The nodes get these shares:\n\n${table}\n\n`;
+}
 
 function upgradeText({ colours }: Session, view: UpgradeView, isCheck: boolean): string {
   const { featureLevel, featureLevelMax, inTheWay } = view;
@@ -104,6 +129,8 @@ function upgradeText({ colours }: Session, view: UpgradeView, isCheck: boolean):
       'Install the new version there, one node after the other. Then run this command\nagain.'
     );
   }
+  if (lacksRoom(view))
+    return 'Make room on the nodes that lack it, or add nodes to the smaller hosts. Then run\nthis command again.';
   if (isCheck && featureLevel < featureLevelMax) {
     return (
       `All nodes are ready for feature level ${featureLevelMax}; the cluster uses ${featureLevel}.\n` +

@@ -26,6 +26,7 @@ export type FindingKind =
   | 'no_majority'
   | 'too_few_voters'
   | 'even_voters'
+  | 'drain_waits'
   | 'member_failed'
   | 'member_dead'
   | 'member_suspect'

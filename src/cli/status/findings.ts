@@ -18,12 +18,10 @@ import { modelFindings } from './model-findings.js';
 import { partitionNames } from './number-ranges.js';
 import { oldCopyFindings } from './old-copy-findings.js';
 import { tlsFindings } from './tls-findings.js';
+import { isThere, secondVoterAdvice, tolerance, voters, withoutMajority } from './voter-findings.js';
 import { criticalZoneWarnings } from './zone-findings.js';
 
 export type { Finding, FindingKind };
-
-/** With fewer members the loss of any one is the loss of a majority. */
-export const TOLERANT_MEMBERS_MIN = 3;
 
 /** Returns the cluster's problems, followed by its warnings. */
 export function findingsOf(status: ClusterStatus): Finding[] {
@@ -59,24 +57,6 @@ export function findingsOf(status: ClusterStatus): Finding[] {
 
 export function isDegraded(findings: readonly Finding[]): boolean {
   return findings.some(({ severity }) => severity === 'problem');
-}
-
-/**
- * Reports partitions that have lost their majority. Such a partition may still list its last leader, because too few
- * voters are left to elect another.
- */
-function withoutMajority({ members, partitions }: ClusterStatus): Finding[] {
-  const down = new Set(members.filter(isDown).map(({ member }) => member.nodeId));
-  const numbers = partitions.flatMap(({ partition, replicas }) => {
-    const all = replicas.filter(isVoter);
-    const lost = all.filter(({ nodeId }) => down.has(nodeId));
-    return lost.length > 0 && 2 * lost.length >= all.length ? [partition] : [];
-  });
-  if (numbers.length === 0) return [];
-  const message =
-    `no majority for ${partitionNames(numbers)}: ` +
-    'appends and reads there fail. Start the nodes that are down';
-  return [{ severity: 'problem', kind: 'no_majority', message, partitions: numbers }];
 }
 
 function leaderless({ partitions }: ClusterStatus): Finding[] {
@@ -127,14 +107,16 @@ function silent({ member, error }: MemberStatusView, id: string): Finding {
   return { severity: 'problem', kind: 'member_silent', message, nodeIds: [member.nodeId] };
 }
 
-function damaged({ members }: ClusterStatus): Finding[] {
-  return members.flatMap(({ member, node }) => {
+function damaged(status: ClusterStatus): Finding[] {
+  return status.members.flatMap(({ member, node }) => {
     const replicas = node?.replicas.filter(({ role, problem }) => role === 'quarantined' || problem !== '');
     const reasons = groupBy(replicas ?? [], ({ problem }) => problem || 'quarantined');
     return [...reasons].map(([reason, of]): Finding => {
       const replicas = of.length === 1 ? 'replica' : 'replicas';
-      const partitions = partitionNames(of.map(({ partition }) => partition));
-      const message = `node ${shortId(member.nodeId)} cannot use its ${replicas} of ${partitions}: ${reason}`;
+      const numbers = of.map(({ partition }) => partition);
+      const message =
+        `node ${shortId(member.nodeId)} cannot use its ${replicas} of ${partitionNames(numbers)}: ${reason}` +
+        secondVoterAdvice(status, numbers, member.nodeId);
       return { severity: 'problem', kind: 'replica_problem', message, nodeIds: [member.nodeId] };
     });
   });
@@ -178,74 +160,6 @@ function unfinished(
   const cause = all.find((one) => one.cause !== '')?.cause ?? 'the cluster is finishing them';
   const message = `${text(count)}, the oldest for ${ageText(all[0]!.oldestAgeMs)}: ${printable(cause)}`;
   return [{ severity: 'warning', kind, message }];
-}
-
-function voters({ members, partitions, replicationFactor }: ClusterStatus): Finding[] {
-  const possible = votersPossible(members, replicationFactor);
-  // Only a leader announces a partition's replicas, so none are known until there has been one.
-  const known = partitions.filter(({ replicas }) => replicas.length > 0);
-  const byCount = groupBy(known, ({ replicas }) => replicas.filter(isVoter).length);
-  return [...byCount]
-    .toSorted(([a], [b]) => a - b)
-    .flatMap(([count, rows]): Finding[] => {
-      const numbers = rows.map((row) => row.partition);
-      const what = `${partitionsHave(numbers)} ${counted(count, 'voter')}`;
-      if (count < possible) {
-        const message = `${what} instead of ${possible}`;
-        return [{ severity: 'problem', kind: 'too_few_voters', message }];
-      }
-      if (count % 2 !== 0) return [];
-      const message = `${what}. An even number is normal while a replica moves`;
-      return [{ severity: 'warning', kind: 'even_voters', message }];
-    });
-}
-
-/**
- * The most voters that the members can hold, rounded down to an odd number: one more would tolerate no further failure.
- */
-function votersPossible(members: ClusterStatus['members'], replicationFactor: number): number {
-  const active = members.filter(({ member }) => member.status === 'active').length;
-  const most = Math.min(active, replicationFactor);
-  return most % 2 === 1 ? most : Math.max(0, most - 1);
-}
-
-function isDown({ member }: MemberStatusView): boolean {
-  return member.health === 'failed' || member.health === 'left';
-}
-
-function isThere(view: MemberStatusView): boolean {
-  return view.member.status === 'active' && !isDown(view);
-}
-
-function isVoter({ role }: { role: string }): boolean {
-  return role === 'voter';
-}
-
-/**
- * Checks that the cluster can survive a failure. A small cluster gets a warning, since it may be intended. A larger one
- * with too few nodes left is a problem.
- */
-function tolerance({ members, replicationFactor }: ClusterStatus): Finding[] {
-  // More nodes would only make a mistaken cluster permanent.
-  if (members.some(({ node }) => node?.sicknesses?.some(({ cause }) => cause === 'other_cluster'))) return [];
-  const running = members.filter(isThere);
-  const well = running.filter((view) => !isSick(view));
-  // A sick minority has stepped aside. If more nodes are sick, they go on working.
-  const there = 2 * well.length > running.length ? well.length : running.length;
-  if (replicationFactor < TOLERANT_MEMBERS_MIN) {
-    const message = `NOT FAULT-TOLERANT: each partition has only ${counted(replicationFactor, 'replica')}. If a node fails, ${LOSS}. With three nodes or more, run \`ringfold replication-factor 3\``;
-    return [{ severity: 'warning', kind: 'no_tolerance', message }];
-  }
-  const present = members.filter(({ member }) => member.status !== 'removed').length;
-  if (present < TOLERANT_MEMBERS_MIN) return [tooSmall(present)];
-  if (there < TOLERANT_MEMBERS_MIN) {
-    const message = `NOT FAULT-TOLERANT: only ${there} of ${present} nodes left. If another one fails, ${LOSS}`;
-    return [{ severity: 'problem', kind: 'no_tolerance', message }];
-  }
-  const possible = votersPossible(members, replicationFactor);
-  if (possible >= replicationFactor) return [];
-  const message = `each partition has ${possible} voters instead of ${replicationFactor}. Add more nodes`;
-  return [{ severity: 'warning', kind: 'too_few_nodes', message }];
 }
 
 function zones(status: ClusterStatus, isOnDatabase: boolean): Finding[] {
@@ -349,23 +263,6 @@ function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
     `all nodes are ready for feature level ${known}, and the cluster uses ${featureLevel}. ` +
     'See `ringfold upgrade --check`';
   return [{ severity: 'warning', kind: 'upgrade_waits', message }];
-}
-
-const LOSS = 'part of the data is unavailable';
-
-/** For example, `partitions 0-2 have`. */
-function partitionsHave(numbers: readonly number[]): string {
-  return `${partitionNames(numbers)} ${numbers.length === 1 ? 'has' : 'have'}`;
-}
-
-function tooSmall(present: number): Finding {
-  const what =
-    present === 1
-      ? 'there is only one node. If its disk fails, the data is lost'
-      : `there are only ${present} nodes. If one fails, ${LOSS}`;
-  const missing = counted(TOLERANT_MEMBERS_MIN - present, 'more node');
-  const message = `NOT FAULT-TOLERANT: ${what}. Start ${missing} with --join`;
-  return { severity: 'warning', kind: 'no_tolerance', message };
 }
 
 /** Returns a warning for each other cluster that has backups in the repository of the last backup. */

@@ -2,7 +2,7 @@ import type { MemberStatus } from '../../core/cluster/cluster-record.js';
 import type { MemberEvent, MemberHealth, MemberList, PartitionView } from '../../core/cluster-admin.js';
 import type { ReplicaRole } from '../../core/raft/types.js';
 import { ringfold } from '../generated/messages.js';
-import { callCodec, EMPTY, each, orEmpty, plain, required, reshaped, v1 } from '../plain.js';
+import { ABSENT_IF_EMPTY, callCodec, EMPTY, each, orEmpty, plain, required, reshaped, v1 } from '../plain.js';
 import { enumCoding } from './enum-coding.js';
 import { recordedBackupFromWire } from './recorded-backup.js';
 
@@ -83,5 +83,5 @@ export const watchMembersCodec = callCodec(
 
 export const upgradeCodec = callCodec(
   plain(v1.UpgradeRequest),
-  plain(v1.UpgradeResponse, { inTheWay: each(MEMBER) }),
+  plain(v1.UpgradeResponse, { inTheWay: each(MEMBER), shares: ABSENT_IF_EMPTY }),
 );

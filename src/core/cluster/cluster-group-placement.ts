@@ -1,28 +1,32 @@
 import type { ClusterRecord, Member } from './cluster-record.js';
-import type { WantedReplicas } from './placement.js';
+import { voterCountOf, type WantedReplicas } from './placement.js';
+import { zoneOf } from './zones.js';
 
 /**
- * Chooses the voters of the cluster group: one for up to two members, three for three or four, and five for more. All
- * other members are learners unless they are dead. Voters are chosen by seniority and spread over zones. A new node
- * therefore changes the voters only if it adds a zone or raises their number, and the founder votes until it leaves.
+ * Chooses the voters of the cluster group: as many as a partition has for up to two members, three for three or four,
+ * and five for more. All other members are learners unless they are dead. Voters are chosen by seniority and spread over
+ * zones. A new node therefore changes the voters only if it adds a zone or raises their number, and the founder votes
+ * until it leaves.
  *
  * Dead members count towards the number of voters, and keep any vote that no active member can take. A failure alone
  * never reduces the number of votes.
  */
 export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
-  const active = record.members.filter((member) => member.status === 'active');
-  const dead = record.members.filter((member) => member.status === 'dead');
+  const members = record.members.map((member) => ({ ...member, zone: zoneOf(member, record.featureLevel) }));
+  const active = members.filter((member) => member.status === 'active');
+  const dead = members.filter((member) => member.status === 'dead');
   const count = active.length === 0 ? 0 : voterCount(record, [...active, ...dead]);
   const living = spreadOverZones(active.sort(bySeniority), Math.min(count, active.length));
   const voters = [...living, ...dead.sort(bySeniority).slice(0, count - living.length)];
-  const learners = record.members.filter(
+  const learners = members.filter(
     (member) => (member.status === 'active' || member.status === 'draining') && !voters.includes(member),
   );
   return { voters: voters.map(nodeIdOf), learners: learners.map(nodeIdOf) };
 }
 
 function voterCount(record: ClusterRecord, members: readonly Member[]): number {
-  if (members.length < 3) return 1;
+  if (members.length < 3)
+    return voterCountOf(Math.min(members.length, record.replicationFactor), record.featureLevel);
   return members.length < 5 || areThreeSafer(record, members) ? 3 : 5;
 }
 
@@ -43,7 +47,7 @@ function hasMajorityInOneZone(voters: readonly Member[]): boolean {
 }
 
 function countInZoneOf({ zone }: Member, members: readonly Member[]): number {
-  return zone === '' ? 0 : members.filter((member) => member.zone === zone).length;
+  return members.filter((member) => member.zone === zone).length;
 }
 
 /** Repeatedly picks the first member from the zones that have the fewest chosen members. */

@@ -25,7 +25,7 @@ export interface Member {
   readonly nodeId: string;
   /** Each is `host:port`. */
   readonly addresses: MemberAddresses;
-  /** Nodes in one zone can fail together. A node without a zone counts as its own zone. */
+  /** Nodes in one zone can fail together. Empty if the node was given none: see `zoneOf`. */
   readonly zone: string;
   readonly status: MemberStatus;
   /** The highest feature level that the node's software supports, as last reported. */

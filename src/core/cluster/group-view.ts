@@ -40,7 +40,7 @@ export class Group {
   readonly wanted: WantedReplicas;
   readonly voters: readonly Replica[];
   readonly learners: readonly Replica[];
-  /** Voters that the placement does not want: first the unreachable ones, then the live ones, then the leader. */
+  /** Voters that the placement does not want: the unreachable, the unfit, the fit ones, and then the leader. */
   readonly leaving: readonly Replica[];
   private readonly view: GroupView;
   private readonly progress: ReadonlyMap<ReplicaId, ReplicaProgress>;
@@ -53,7 +53,8 @@ export class Group {
     const replicas = [...view.configuration.replicas].sort((one, other) => one.id - other.id);
     this.voters = replicas.filter(({ role }) => role === 'voter');
     this.learners = replicas.filter(({ role }) => role === 'learner');
-    const rank = (replica: Replica) => (replica.id === this.leader ? 2 : this.isLive(replica) ? 1 : 0);
+    const rank = (replica: Replica) =>
+      replica.id === this.leader ? 3 : Number(this.isLive(replica)) + Number(this.isFit(replica));
     this.leaving = this.voters
       .filter(({ nodeId }) => !view.wanted.voters.includes(nodeId))
       .sort((one, other) => rank(one) - rank(other) || one.id - other.id);

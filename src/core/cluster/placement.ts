@@ -9,12 +9,14 @@
  *
  * The placement does not remember earlier positions, because they would have to be part of the replicated record.
  */
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
 import type { ClusterRecord, Member } from './cluster-record.js';
 import type { MakeRing } from './ring.js';
 import { spreadReplicas } from './spread-replicas.js';
+import { zoneOf } from './zones.js';
 
 /** The nodes that should hold a partition, in order of preference: the first one should lead. */
 export type PartitionPlacement = readonly string[];
@@ -24,7 +26,7 @@ export type Placement = readonly PartitionPlacement[];
 
 /** The target configuration of a group. */
 export interface WantedReplicas {
-  /** An odd number of nodes. The first should lead. */
+  /** As many nodes as `voterCountOf` allows. The first should lead. */
   readonly voters: readonly string[];
   readonly learners: readonly string[];
 }
@@ -48,7 +50,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
   const replicaCount = Math.min(record.replicationFactor, nodes.length);
   const partitionCount = record.partitions.length;
   const preferences = preferencesOf(record, nodes, makeRing);
-  const zones = zoneNumbers(nodes);
+  const zones = zoneNumbers(nodes, record.featureLevel);
   const replicas = assignReplicas({
     partitionCount,
     preferences,
@@ -86,7 +88,10 @@ function moved(nodeIds: readonly string[], partition: number, { moves, members }
  */
 function keptPlaces(record: ClusterRecord, activeCount: number): string[] {
   const dead = record.members.filter(({ status }) => status === 'dead').sort(byNodeId);
-  const voters = oddAtMost(Math.min(record.replicationFactor, activeCount + dead.length));
+  const voters = voterCountOf(
+    Math.min(record.replicationFactor, activeCount + dead.length),
+    record.featureLevel,
+  );
   return dead.slice(0, Math.max(0, voters - activeCount)).map(({ nodeId }) => nodeId);
 }
 
@@ -94,8 +99,13 @@ function byNodeId(one: Member, other: Member): number {
   return one.nodeId < other.nodeId ? -1 : 1;
 }
 
-export function oddAtMost(count: number): number {
-  return count % 2 === 1 ? count : Math.max(0, count - 1);
+/**
+ * Returns how many of a group's replicas vote. An even number of voters tolerates no more failures than one fewer, and
+ * spreads worse over zones. Two replicas both vote all the same, because one voter acknowledges from one disk.
+ */
+export function voterCountOf(replicaCount: number, featureLevel: number): number {
+  if (replicaCount === 2 && featureLevel >= FEATURE_LEVELS.twoDisks) return 2;
+  return replicaCount % 2 === 1 ? replicaCount : Math.max(0, replicaCount - 1);
 }
 
 /**
@@ -121,9 +131,8 @@ export function loadMax(total: number, nodeCount: number): number {
   return Math.ceil((total * LOAD_MAX) / nodeCount);
 }
 
-/** An even number of voters tolerates no more failures than one fewer, so the last of an even number is a learner. */
-export function votersOf(placement: PartitionPlacement): WantedReplicas {
-  const count = oddAtMost(placement.length);
+export function votersOf(placement: PartitionPlacement, featureLevel: number): WantedReplicas {
+  const count = voterCountOf(placement.length, featureLevel);
   return { voters: placement.slice(0, count), learners: placement.slice(count) };
 }
 
@@ -138,10 +147,10 @@ function preferencesOf(record: ClusterRecord, nodes: readonly Member[], makeRing
 }
 
 /** Returns the zone number of each node. */
-function zoneNumbers(nodes: readonly Member[]): number[] {
+function zoneNumbers(nodes: readonly Member[], featureLevel: number): number[] {
   const numbers = new Map<string, number>();
-  return nodes.map(({ nodeId, zone }) => {
-    const name = zone === '' ? `node ${nodeId}` : `zone ${zone}`;
+  return nodes.map((node) => {
+    const name = zoneOf(node, featureLevel);
     const number = numbers.get(name) ?? numbers.size;
     numbers.set(name, number);
     return number;

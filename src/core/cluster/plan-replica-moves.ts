@@ -1,4 +1,3 @@
-import { assert } from '../../lib/assert.js';
 import type { ConfigurationChange, Replica, ReplicaId } from '../raft/types.js';
 import { Group, type GroupView, quorumOf } from './group-view.js';
 
@@ -23,16 +22,15 @@ export const LEADERSHIP_SETTLE_MS = 5_000;
  * - A voter is therefore replaced by promoting the new one first. Three of four must then agree, which tolerates one
  * failure, as two of three did. Demoting first would leave two voters that must both be live.
  * - An even number of voters tolerates no more failures than one fewer. A step leads there only if the next step can
- * follow at once.
+ * follow at once. The exception is a second voter, without which a write would be acknowledged from one disk.
+ * - Two voters need each other, so a group that should have two gets there only while both are fit.
  * - The leader never removes its own vote. It hands over first.
  */
 export function nextStep(view: GroupView): Step | undefined {
   if (view.isChangePending || !view.hasCommittedInTerm) return undefined;
   const group = new Group(view);
-  const target = group.wanted.voters.length;
   // No member is active.
-  if (target === 0) return undefined;
-  assert(target % 2 === 1, 'a placement has an odd number of voters');
+  if (group.wanted.voters.length === 0) return undefined;
   // Without a live quorum nothing can commit, and a change could only do harm.
   if (group.liveCount(group.voters) < quorumOf(group.voters.length)) return undefined;
   return (
@@ -73,15 +71,22 @@ function dropQuarantinedVoter(group: Group): Step | undefined {
 
 function changeVoters(group: Group): Step | undefined {
   const [count, target] = [group.voters.length, group.wanted.voters.length];
-  if (count > target) return count % 2 === 0 || mayLoseTwo(group) ? dropLeaving(group) : undefined;
+  if (count > target) return mayShrink(group) ? dropLeaving(group) : undefined;
   const ready = group.readyLearners;
   if (count === target) {
     if (ready.length === 0 || group.leaving.length === 0) return undefined;
     return handOverEarly(group) ?? { kind: 'promote', replica: ready[0]!.id };
   }
-  // An odd number of voters grows by two, one directly after the other.
-  const enough = count % 2 === 0 ? 1 : 2;
+  // From three on, an odd number of voters grows by two, one directly after the other.
+  const enough = count === 1 || count % 2 === 0 ? 1 : 2;
   return ready.length < enough ? undefined : { kind: 'promote', replica: ready[0]!.id };
+}
+
+function mayShrink(group: Group): boolean {
+  const { voters, leaving, wanted } = group;
+  if (voters.length % 2 === 0) return true;
+  if (voters.length > 3 || wanted.voters.length !== 2) return mayLoseTwo(group);
+  return voters.every((voter) => voter === leaving[0] || group.isFit(voter));
 }
 
 /**
@@ -109,7 +114,7 @@ function dropLeaving(group: Group): Step | undefined {
 }
 
 /**
- * If only the leader is leaving and the preferred owner can lead, hands over while the number of voters is still odd.
+ * If only the leader is leaving and the preferred owner can lead, hands over before the group gets another voter.
  */
 function handOverEarly(group: Group): Step | undefined {
   const isLeaderAlone = group.leaving.length === 1 && group.leaving[0]!.id === group.leader;

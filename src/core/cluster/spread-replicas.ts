@@ -33,7 +33,7 @@ export function spreadReplicas({ replicas, preferences, zones, loadMax }: Replic
       held = [...held.filter((node) => node !== source), target];
     }
     if (held.length % 2 === 1) return held;
-    // The last of an even number does not vote, so it must come from the zone that can best spare a vote.
+    // The last of an even number may not vote, so it must come from the zone that can best spare a vote.
     const learner = mostCrowded(held, zones);
     return [...held.filter((node) => node !== learner), learner];
   });

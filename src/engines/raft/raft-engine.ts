@@ -91,6 +91,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly service: PeerService;
   private readonly reconciler: Reconciler;
   private readonly splitter: PartitionSplitter;
+  private readonly growth: AutomaticSplits;
   private readonly member: ClusterMembership;
   private readonly raise: StoreRaise;
   private readonly watch: MemberHealthMonitor;
@@ -232,13 +233,14 @@ export class RaftEngine implements Engine<LocalPartitions> {
       oldCopy,
       hurryClearing: () => this.eraseSchedule.hurry(),
       storage,
+      freeBytes: parts.freeBytes,
       gossip: membership,
       transport: peers,
       stopping: this.stopping.signal,
     });
 
     // Splits.
-    const growth = new AutomaticSplits({ ...common, groups, placement, commands, splitSizeBytes });
+    this.growth = new AutomaticSplits({ ...common, groups, placement, commands, splitSizeBytes });
     this.splitter = new PartitionSplitter({
       ...common,
       replicas,
@@ -273,7 +275,11 @@ export class RaftEngine implements Engine<LocalPartitions> {
 
     this.tickers = [
       new Ticker(clock, SPLIT_INTERVAL_MS, () => this.splitter.poll()),
-      new Ticker(clock, pollIntervalMs(identity.nodeId), () => void growth.poll(this.partitions.served())),
+      new Ticker(
+        clock,
+        pollIntervalMs(identity.nodeId),
+        () => void this.growth.poll(this.partitions.served()),
+      ),
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
         oldCopy.tick();
@@ -399,6 +405,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
     // Update this node's addresses in the record at once, because other nodes find it by them.
     this.checkCluster();
     member.askMembers();
+    // An upgrade follows a restart, and checks the nodes' room against these sizes.
+    void this.growth.poll(this.partitions.served(), false);
     for (const ticker of this.tickers) ticker.start();
     this.groups.spread.start();
     this.eraseSchedule.start();

@@ -6,9 +6,14 @@ import { assignReplicas } from '../../../src/core/cluster/assign-replicas.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
 import type { Member } from '../../../src/core/cluster/cluster-record.js';
 import { placementOf, votersOf } from '../../../src/core/cluster/placement.js';
-import { member, recordOf } from '../../support/cluster-records.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
+import { recordOf as anyRecordOf, member } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
 
+const recordOf: typeof anyRecordOf = (members, settings) => ({
+  ...anyRecordOf(members, settings),
+  featureLevel: FEATURE_LEVEL,
+});
 const placed = (members: readonly Member[], settings?: Parameters<typeof recordOf>[1]) =>
   placementOf(recordOf(members, settings), makeHashringRing);
 const nodesOf = (count: number, zone: (i: number) => string = () => '') =>
@@ -37,16 +42,18 @@ describe('placement', () => {
     ['add', 3, 3],
     ['aaaad', 5, 5],
     ['aaadd', 5, 5],
-    ['ad', 3, 1],
+    ['ad', 3, 2],
+    ['aa', 1, 1],
     ['aaad', 3, 3],
-    ['aal', 3, 1],
-    ['aar', 3, 1],
+    ['aal', 3, 2],
+    ['aar', 3, 2],
+    ['al', 3, 1],
   ])(
     'of %s with factor %i has %i voters: failure takes no votes, leaving does',
     (statuses, factor, count) => {
       const { record, placement } = dying(statuses, factor);
       for (const nodes of placement) {
-        const { voters, learners } = votersOf(nodes);
+        const { voters, learners } = votersOf(nodes, FEATURE_LEVEL);
         expect(voters).toHaveLength(count);
         expect(learners.some((id) => id.startsWith('d'))).toBe(false);
         const living = nodes.filter((id) => id.startsWith('a'));
@@ -56,7 +63,7 @@ describe('placement', () => {
       }
       const total = statuses.split(/[ad]/).length - 1;
       const { voters } = clusterGroupPlacement(record);
-      expect(voters).toHaveLength(total >= 5 ? 5 : total >= 3 ? 3 : 1);
+      expect(voters).toHaveLength(total >= 5 ? 5 : total >= 3 ? 3 : count);
     },
   );
 
@@ -102,6 +109,41 @@ describe('placement', () => {
     const [whole] = placementOf(record, makeHashringRing);
     const [first] = placementOf({ ...record, partitions: halves }, makeHashringRing);
     expect(first).toEqual(whole);
+  });
+});
+
+describe('nodes without a zone', () => {
+  /** The letter of each node is its host. Clients reach all of them through one published address. */
+  const onHosts = (hosts: string) =>
+    [...hosts].map((host, at) => {
+      const addresses = { client: `127.0.0.1:${at + 1}`, control: `${host}:2`, peer: `${host}:${at + 1}` };
+      return member(`${host.toLowerCase()}${at}`, { addresses, joinedAtIndex: at + 1 });
+    });
+  const hostsOf = (nodeIds: readonly string[]) =>
+    nodeIds
+      .map((nodeId) => nodeId[0])
+      .sort()
+      .join('');
+  const atPreviousLevel = (members: readonly Member[]) => ({
+    ...recordOf(members),
+    featureLevel: PREVIOUS_LEVEL,
+  });
+
+  it('are spread over their hosts', () => {
+    const members = onHosts('aAbbcc');
+    expect(new Set(placed(members).map(hostsOf))).toEqual(new Set(['abc']));
+    expect(hostsOf(clusterGroupPlacement(recordOf(members)).voters)).toBe('aabbc');
+  });
+
+  it('keep their places until the upgrade', () => {
+    const apart = onHosts('aabbcc').map((one) => ({ ...one, zone: one.nodeId }));
+    expect(placementOf(atPreviousLevel(onHosts('aabbcc')), makeHashringRing)).toEqual(placed(apart));
+  });
+
+  it.each(['aaa', 'aaaa', 'aaaaaaa', 'abcdefg'])('on the hosts %s are not moved by the upgrade', (hosts) => {
+    const members = onHosts(hosts);
+    expect(placed(members)).toEqual(placementOf(atPreviousLevel(members), makeHashringRing));
+    expect(clusterGroupPlacement(recordOf(members))).toEqual(clusterGroupPlacement(atPreviousLevel(members)));
   });
 });
 
@@ -186,18 +228,24 @@ describe('voters', () => {
   it.each([
     [[], [], []],
     [['a'], ['a'], []],
-    [['a', 'b'], ['a'], ['b']],
+    [['a', 'b'], ['a', 'b'], []],
     [['a', 'b', 'c'], ['a', 'b', 'c'], []],
     [['a', 'b', 'c', 'd'], ['a', 'b', 'c'], ['d']],
   ])('of %j are %j, and %j learn', (placement, voters, learners) => {
-    expect(votersOf(placement)).toEqual({ voters, learners });
+    expect(votersOf(placement, FEATURE_LEVEL)).toEqual({ voters, learners });
+  });
+
+  it('are one of two before the upgrade, as in the previous release', () => {
+    const record = { ...recordOf(nodesOf(2)), featureLevel: PREVIOUS_LEVEL };
+    expect(votersOf(['a', 'b'], PREVIOUS_LEVEL)).toEqual({ voters: ['a'], learners: ['b'] });
+    expect(clusterGroupPlacement(record)).toEqual({ voters: ['n0'], learners: ['n1'] });
   });
 });
 
 describe('the cluster group', () => {
   const sizes: readonly [number, number][] = [
     [1, 1],
-    [2, 1],
+    [2, 2],
     [3, 3],
     [4, 3],
     [5, 5],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { GroupView } from '../../../src/core/cluster/group-view.js';
+import { Group, type GroupView } from '../../../src/core/cluster/group-view.js';
 import { nextStep, type Step } from '../../../src/core/cluster/plan-replica-moves.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../support/seeds.js';
@@ -42,6 +42,9 @@ function take(group: PlannedGroup, step: Step): void {
     if (role === 'voter' && !isQuarantined) {
       expect(wanted.voters).not.toContain(nodeId);
       expect(before.length - 1).toBeGreaterThanOrEqual(wanted.voters.length);
+      const staying = before.filter(({ id }) => id !== step.replica);
+      if (staying.length === 2 && wanted.voters.length === 2)
+        expect(staying.every((voter) => group.isLive(voter) && group.isCaughtUp(voter))).toBe(true);
     }
     if (role === 'learner' && !isQuarantined)
       expect([...wanted.voters, ...wanted.learners]).not.toContain(nodeId);
@@ -55,7 +58,15 @@ function trouble(group: PlannedGroup, prng: Prng): void {
     if (prng.chance(0.35)) group.mishap();
     group.pass(prng.below(3000));
     if (group.leader === undefined) continue;
-    const step = stepOf(group.look(prng.chance(0.7)), prng);
+    const view = group.look(prng.chance(0.7));
+    const step = stepOf(view, prng);
+    // A single voter acknowledges from one disk, so it never waits while a second one is ready.
+    if (
+      group.voters.length === 1 &&
+      group.wanted.voters.length > 1 &&
+      new Group(view).readyLearners.length > 0
+    )
+      expect(step).toBeDefined();
     // The leader hands over or proposes while it still has its quorum.
     if (step !== undefined) take(group, step);
   }
@@ -71,7 +82,7 @@ function settle(group: PlannedGroup, prng: Prng): Step[] {
     quietLooks = step === undefined ? quietLooks + 1 : 0;
     if (step === undefined) continue;
     steps.push(step);
-    const isOdd = group.voters.length % 2 === 1;
+    const isOdd = group.voters.length % 2 === 1 && group.voters.length > 1;
     take(group, step);
     if (step.kind === 'promote' && isOdd) expectOddSoon(group, steps, prng);
     expect(steps.length).toBeLessThan(60);

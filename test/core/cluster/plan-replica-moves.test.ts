@@ -105,9 +105,20 @@ function after(view: GroupView, done: Step): GroupView {
 }
 
 describe('the steps', () => {
-  it('from one node to three: both learn before either votes', () => {
-    expect(story({ voters: 'a', wanted: 'a b c' })).toEqual(['add b', 'add c', 'promote b', 'promote c']);
-    expect(step({ voters: 'a', learners: 'b c', wanted: 'a b c', behind: 'c' })).toBe('nothing');
+  it('from one node to three: the second disk does not wait for the third', () => {
+    expect(story({ voters: 'a', wanted: 'a b c' })).toEqual(['add b', 'promote b', 'add c', 'promote c']);
+    expect(step({ voters: 'a', learners: 'b c', wanted: 'a b c', behind: 'c' })).toBe('promote b');
+  });
+
+  it('from three to two: only while both are fit', () => {
+    expect(story({ voters: 'a b c', wanted: 'a b' })).toEqual(['remove c']);
+    expect(step({ voters: 'a b c', wanted: 'a b', behind: 'b' })).toBe('nothing');
+    expect(step({ voters: 'a b c', wanted: 'a b', silent: 'b' })).toBe('nothing');
+    expect(step({ voters: 'a b c', wanted: 'a d', behind: 'c' })).toBe('remove c');
+  });
+
+  it('replacing one of two: the new one votes before the old one goes', () => {
+    expect(story({ voters: 'a b', wanted: 'a c' })).toEqual(['add c', 'promote c', 'remove b']);
   });
 
   it('from three to five', () => {

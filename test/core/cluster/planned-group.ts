@@ -59,11 +59,11 @@ export class PlannedGroup {
     return this.voters.filter((voter) => this.isLive(voter));
   }
 
-  /** Of the active nodes in order of their names as many as there should be, an odd number of them voters. */
+  /** Of the active nodes in order of their names as many as there should be, two or an odd number of them voters. */
   get wanted(): WantedReplicas {
     const active = this.nodes.filter(({ status }) => status === 'active').map(({ id }) => id);
     const held = active.slice(0, this.replicationFactor);
-    const voterCount = held.length - ((held.length + 1) % 2);
+    const voterCount = held.length === 2 ? 2 : held.length - ((held.length + 1) % 2);
     return { voters: held.slice(0, voterCount), learners: held.slice(voterCount) };
   }
 

@@ -33,6 +33,12 @@ export class CurrentPlacement {
     return record === undefined ? [] : this.placedBy(record).placement;
   }
 
+  /** Returns the placement of the partitions as it would be at another feature level. */
+  atLevel(featureLevel: number): Placement {
+    const { record } = this.cluster;
+    return record === undefined ? [] : placementOf({ ...record, featureLevel }, this.makeRing);
+  }
+
   /** Returns the replicas that a group should have, or undefined while that is unknown. */
   wantedOf(group: number): WantedReplicas | undefined {
     const { record } = this.cluster;
@@ -40,7 +46,7 @@ export class CurrentPlacement {
     const { placement, clusterGroup } = this.placedBy(record);
     if (group === CLUSTER_GROUP) return clusterGroup;
     const nodeIds = placement[partitionOf(group)];
-    return nodeIds === undefined ? undefined : votersOf(nodeIds);
+    return nodeIds === undefined ? undefined : votersOf(nodeIds, record.featureLevel);
   }
 
   /** Whether a recorded move has no effect, as can happen when the members or the replication factor have changed. */

@@ -1,4 +1,5 @@
 import { encodePeerRequest } from '../../../codec/peer-request.js';
+import type { Placement } from '../../../core/cluster/placement.js';
 import type {
   MemberView,
   MoveRequest,
@@ -48,6 +49,7 @@ export interface RaftAdminOptions {
   oldCopy: Pick<OldCopyGuard, 'rolledBackPartitions'>;
   hurryClearing: () => void;
   storage: Pick<Storage, 'overgrownManifestBytes'>;
+  freeBytes: (() => number) | undefined;
   stopping: AbortSignal;
 }
 
@@ -96,6 +98,17 @@ export class RaftAdmin implements EngineAdmin {
 
   get overgrownManifestBytes(): number | undefined {
     return this.options.storage.overgrownManifestBytes;
+  }
+
+  get freeBytes(): number | undefined {
+    return this.options.freeBytes?.();
+  }
+
+  placementAt(featureLevel: number): Placement | undefined {
+    const { placement } = this.options;
+    const next = placement.atLevel(featureLevel);
+    const isKept = next.every((nodeIds, at) => nodeIds.every((id) => placement.current[at]!.includes(id)));
+    return isKept ? undefined : next;
   }
 
   localCopies(): ReplicaStatus[] {

@@ -1,4 +1,4 @@
-import { oddAtMost } from '../../../core/cluster/placement.js';
+import { voterCountOf } from '../../../core/cluster/placement.js';
 import { shortId } from '../../../core/short-id.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Ownership } from '../../../ports/engine.js';
@@ -126,7 +126,10 @@ export class RaftReadiness {
   #partitionsLackingVoters(): number {
     const { cluster, ownership, groups } = this.#options;
     const memberCount = 1 + cluster.others().filter(({ status }) => status === 'active').length;
-    const wanted = oddAtMost(Math.min(cluster.record?.replicationFactor ?? 1, memberCount));
+    const wanted = voterCountOf(
+      Math.min(cluster.record?.replicationFactor ?? 1, memberCount),
+      cluster.featureLevel,
+    );
     if (wanted === 1) return 0;
     return ownership.map.inOrder.filter((partition) => {
       const replicas = groups.table.get(groupOf(partition))?.configuration.replicas ?? [];

@@ -57,13 +57,14 @@ export class AutomaticSplits {
   }
 
   /** Measures the partitions, and begins a split where one is due. Called periodically. */
-  async poll(partitions: readonly Partition[]): Promise<void> {
+  async poll(partitions: readonly Partition[], maySplit = true): Promise<void> {
     if (this.isPolling) return;
     this.isPolling = true;
     try {
       for (const partition of partitions) {
         partition.sizeBytes = await this.sizeOf(partition, partition.range);
-        if (await this.isToBeSplit(partition)) await this.options.commands.split(partition.number, undefined);
+        if (maySplit && (await this.isToBeSplit(partition)))
+          await this.options.commands.split(partition.number, undefined);
       }
     } catch (thrown) {
       const { code, message } = RingfoldError.from(thrown);

@@ -235,11 +235,27 @@ describe('a node on an old copy of its data directory', () => {
     expect(isOld(old)).toBe(true);
   });
 
-  it.each([
-    ['a cluster of two', 2, 3],
-    ['a replication factor of 1', 3, 1],
-  ])('serves and warns as the only voter, with %s', async (_, nodes, replicationFactor) => {
-    await using cluster = await start(nodes, { replicationFactor });
+  it('stops a cluster of two, whose other node keeps the later writes', async () => {
+    await using cluster = await start(2);
+    const [old, other] = cluster.nodes as [MemoryNode, MemoryNode];
+    const revert = await copyOf(old);
+    await order(other);
+    await sleep(cluster.clock, A_WHILE_MS);
+    await cluster.crash(old);
+    const current = await copyOf(old);
+    await revert();
+    await cluster.restart(old);
+    await cluster.until(() => isOld(old), 'the verdict');
+    await sleep(cluster.clock, A_WHILE_MS);
+    expect(findingsAt(other)).toMatchObject([{ kind: 'old_copies_block' }]);
+    await cluster.crash(old);
+    await current();
+    await cluster.restart(old);
+    expect(await statuses(old)).toEqual(FOUND);
+  });
+
+  it('serves and warns as the only voter, with a replication factor of 1', async () => {
+    await using cluster = await start(3, { replicationFactor: 1 });
     const voter = cluster.leaderOf(cluster.partitionOf('ada'))!;
     await order(voter);
     await cluster.stop(voter);
