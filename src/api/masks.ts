@@ -24,7 +24,9 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/upcast.js';
+import { storedChoices } from '../core/shop/destination-choices.js';
 import type { Person, PersonRequest } from '../core/shop/people.js';
+import { TRACKING_SOURCE } from '../core/shop/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
 
@@ -131,10 +133,6 @@ export function hideFoldFailures<Request, Page>(
   };
 }
 
-/**
- * Masks an event's data. It also drops the metadata, unless the masks name paths in it: metadata has no schema, and
- * corrections of imports copy data into it.
- */
 export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
   if (aggregate !== undefined && aggregate.masks === undefined) return event;
@@ -144,8 +142,23 @@ export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   return {
     ...event,
     data: paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA),
-    metadata: metadata === undefined ? NO_BYTES : maskedJson(event.metadata, metadata, NO_BYTES),
+    metadata: maskedMetadata(event.metadata, metadata),
   };
+}
+
+/**
+ * Drops the metadata, unless the masks name paths in it: metadata has no schema, and corrections of imports copy data
+ * into it. What a forwarder needs to obey a tracked message's refusals always stays, and holds no personal data.
+ */
+function maskedMetadata(json: Uint8Array, paths: readonly MaskPath[] | undefined): Uint8Array {
+  if (json.length === 0) return json;
+  const metadata = Object(parseJsonBytes(json));
+  const visible = {
+    ...(paths && Object(masked(metadata, paths))),
+    ...(metadata.source === TRACKING_SOURCE && { source: TRACKING_SOURCE, ...storedChoices(metadata) }),
+    ...(metadata.restated === true && { restated: true }),
+  };
+  return Object.keys(visible).length === 0 ? NO_BYTES : utf8Bytes(JSON.stringify(visible));
 }
 
 /** Runs `read`, and replaces the message of a FOLD_FAILED error, because the model's error may quote masked data. */

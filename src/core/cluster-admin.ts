@@ -233,6 +233,8 @@ export interface ConsumerProgress {
   readonly behindMs: number;
   readonly waitingCount: number;
   readonly parkedCount: number;
+  /** The options of `ringfold forward` for lack of which an event waits, as they are typed. */
+  readonly neededOptions?: string;
 }
 
 /** A consumer or view that retention waits for, in the partitions that the node leads. */

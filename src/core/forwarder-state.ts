@@ -14,3 +14,13 @@ export const SEGMENT_VALUE = 'forward-segment';
 export function stateCustomerId(forwarder: string): string {
   return `${FORWARDER_ID_PREFIX}${forwarder}`;
 }
+
+/** Why a forwarder holds an event back. `ringfold status` finds the options in it with `neededOptionsIn`. */
+export function undecidedReason(options: readonly ('--destination' | '--category')[]): string {
+  return `a tracked message refuses some receivers, so the forwarder needs ${options.join(' and ')}`;
+}
+
+/** Returns only the options, because other failures may quote customers' data, which a status must not hold. */
+export function neededOptionsIn(failure: string): string | undefined {
+  return /the forwarder needs (--destination and --category|--destination|--category)$/.exec(failure)?.[1];
+}

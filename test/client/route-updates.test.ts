@@ -162,7 +162,7 @@ function customerAt(hash: number): string {
 function engineWith(map: PartitionMap) {
   return {
     ownership: { map, owns: () => false, hasContact: () => true, hearsOwner: () => true },
-    catalog: { featureLevel: FEATURE_LEVEL },
+    catalog: { featureLevel: FEATURE_LEVEL, record: undefined },
     health: { isSick: false },
   };
 }

@@ -40,10 +40,10 @@ export function addForwardCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--type <eventType>', 'only events of this type; may be repeated', collect)
     .option('--aggregate <type>', 'events of this aggregate; may be repeated (default: customer)', collect)
-    .option('--destination <name>', 'skip tracked messages whose integrations exclude this name')
+    .option('--destination <name>', "the receiver's name in the integrations of tracked messages")
     .option(
       '--category <name>',
-      'skip tracked messages that refuse this consent category; may be repeated',
+      'a consent category that the receiver needs, or none; may be repeated',
       collect,
     )
     .option('--imported', 'also send imported events')
@@ -84,12 +84,13 @@ async function run(
   checkConsumerName(name);
   refuseOptionsIn(options.url);
   const selection = selectionOf(options);
-  const { destination, category: categories = [] } = options;
-  if ([destination, ...categories].some((one) => one?.trim() === ''))
+  const { destination, category = [] } = options;
+  if ([destination, ...category].some((one) => one?.trim() === ''))
     throw new RingfoldError(
       'INVALID_ARGUMENT',
       '--destination and --category need a name, as tracked messages spell it',
     );
+  const categories = categoriesOf(category);
   // Loaded lazily, because other commands do not need the libraries for proxies.
   const { Receiver } = await import('../../tools/forward/receiver.js');
   const receiver = new Receiver(options.url, session.terminal.environment);
@@ -113,6 +114,15 @@ async function run(
   } finally {
     receiver.close();
   }
+}
+
+function categoriesOf(given: readonly string[]): readonly string[] | undefined {
+  if (!given.includes('none')) return given.length > 0 ? given : undefined;
+  if (given.length === 1) return [];
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    '--category none says that the receiver needs no consent, so it cannot be used with another --category',
+  );
 }
 
 /** systemd reads an unclosed quote up to the end of the line. A filter that is lost in the URL would send all events. */

@@ -41,14 +41,19 @@ function merged(parts: readonly ConsumerProgress[]): ConsumerProgress {
     behindMs: Math.max(one.behindMs, other.behindMs),
     waitingCount: one.waitingCount + other.waitingCount,
     parkedCount: one.parkedCount + other.parkedCount,
+    neededOptions: one.neededOptions ?? other.neededOptions,
   }));
 }
 
 function findingsOfConsumer(consumer: ConsumerProgress): Finding[] {
-  const { name, processes, behindMs, waitingCount, parkedCount } = consumer;
+  const { name, processes, behindMs, waitingCount, parkedCount, neededOptions } = consumer;
   const findings: Finding[] = [];
   if (waitingCount > 0) {
-    const message = `the consumer ${name} is blocked by ${counted(waitingCount, 'failed event')}. See \`ringfold consumers\``;
+    const remedy =
+      neededOptions === undefined
+        ? 'See `ringfold consumers`'
+        : `A tracked message refuses some receivers: start \`ringfold forward ${name}\` with ${neededOptions}`;
+    const message = `the consumer ${name} is blocked by ${counted(waitingCount, 'failed event')}. ${remedy}`;
     findings.push({ severity: 'problem', kind: 'consumer_blocked', message });
   }
   if (processes > 0 && behindMs >= LAGGING_MS) {

@@ -19,6 +19,8 @@ const REPLICA = plain(v1.ReplicaStatus, { role: roles, isBeingRestored: (isSet) 
 
 const DERIVED = plain(v1.DerivedStatus, { kind: viewKindOf });
 
+const CONSUMERS = each(plain(v1.ConsumerProgress, { neededOptions: ABSENT_IF_EMPTY }));
+
 export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: boolean }, NodeView>(
   DESCRIBE_NODE_REQUEST,
   plain(v1.DescribeNodeResponse, {
@@ -26,7 +28,10 @@ export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: bool
     derived: each(DERIVED),
     builds: optional(nodeBuildsCoding),
     portsLack: ABSENT_IF_EMPTY,
-    consumers: ABSENT_IF_EMPTY,
+    consumers: {
+      toWire: (all: NodeView['consumers']) => CONSUMERS.toWire(all ?? []),
+      fromWire: (all) => (all.length === 0 ? undefined : CONSUMERS.fromWire(all)),
+    },
     retentionHolds: ABSENT_IF_EMPTY,
     stalledJobs: ABSENT_IF_EMPTY,
     sicknesses: ABSENT_IF_EMPTY,

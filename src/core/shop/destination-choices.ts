@@ -90,14 +90,24 @@ export function refusesCategory({ consent = {} }: DestinationChoices, category: 
   return includesInAnySpelling(deniedConsentIds, category);
 }
 
-export function excludesSomeDestination({ integrations = {} }: DestinationChoices): boolean {
-  return refusedIn(integrations).length > 0;
+/** How many of the possible receivers a message refuses. Only `some` depends on who the receiver is. */
+export type RefusalExtent = 'none' | 'some' | 'all';
+
+export function refusedDestinations({ integrations = {} }: DestinationChoices): RefusalExtent {
+  if (refusedIn(integrations).length === 0) return 'none';
+  return integrations.All === false && !Object.values(integrations).includes(true) ? 'all' : 'some';
 }
 
-export function refusesSomeCategory({ consent = {} }: DestinationChoices): boolean {
-  const { categoryPreferences: preferences, deniedConsentIds, allowedConsentIds } = consent;
-  if (deniedConsentIds !== undefined || allowedConsentIds?.length === 0) return true;
-  return preferences !== undefined && (refusedIn(preferences).length > 0 || isEmpty(preferences));
+/** A message that refuses every category that it names counts as refusing all. */
+export function refusedCategories(choices: DestinationChoices): RefusalExtent {
+  const { categoryPreferences: preferences, deniedConsentIds, allowedConsentIds } = choices.consent ?? {};
+  const refusesAny =
+    deniedConsentIds !== undefined ||
+    allowedConsentIds?.length === 0 ||
+    (preferences !== undefined && (refusedIn(preferences).length > 0 || isEmpty(preferences)));
+  if (!refusesAny) return 'none';
+  const named = [...Object.keys(preferences ?? {}), ...(allowedConsentIds ?? [])];
+  return named.every((category) => refusesCategory(choices, category)) ? 'all' : 'some';
 }
 
 function readIntegrations(given: unknown, faults: string[]): Flags | undefined {

@@ -32,6 +32,10 @@ export class FailedEvents {
     return { waitingCount: waitingCount + this.held.size, parkedCount };
   }
 
+  get neededOptions(): string | undefined {
+    return this.progress.tracked.neededOptions;
+  }
+
   /** Returns up to `countMax` events. Events that hold up the position come first. */
   async events(countMax: number): Promise<ListedFailure[]> {
     const { progress } = this;

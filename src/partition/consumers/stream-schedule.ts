@@ -1,3 +1,4 @@
+import { neededOptionsIn } from '../../core/forwarder-state.js';
 import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
 import { DueQueue } from '../../lib/collections/due-queue.js';
 import type { StreamName } from './stream-reads.js';
@@ -19,6 +20,7 @@ export class StreamSchedule {
   private readonly streams = new Map<string, StreamName & FailureCounts>();
   private readonly due = new DueQueue<string>();
   private readonly counts: FailureCounts = { waitingCount: 0, parkedCount: 0 };
+  private readonly neededOptionsByStream = new Map<string, string>();
   private readonly streamsMax: number;
 
   constructor(streamsMax: number) {
@@ -32,6 +34,11 @@ export class StreamSchedule {
 
   get failureCounts(): Readonly<FailureCounts> {
     return this.counts;
+  }
+
+  /** What a forwarder lacks to decide about one of its waiting events. */
+  get neededOptions(): string | undefined {
+    return this.neededOptionsByStream.values().next().value;
   }
 
   /** The streams with failed events. */
@@ -58,6 +65,8 @@ export class StreamSchedule {
     this.streams.set(id, { customerId, aggregateType, waitingCount, parkedCount: parked.length });
     this.counts.waitingCount += waitingCount;
     this.counts.parkedCount += parked.length;
+    const neededOptions = waiting && neededOptionsIn(waiting.message);
+    if (neededOptions !== undefined) this.neededOptionsByStream.set(id, neededOptions);
     if (Number.isFinite(dueAtMs)) this.due.set(id, dueAtMs);
   }
 
@@ -67,6 +76,7 @@ export class StreamSchedule {
     if (known === undefined) return;
     this.streams.delete(id);
     this.due.delete(id);
+    this.neededOptionsByStream.delete(id);
     this.counts.waitingCount -= known.waitingCount;
     this.counts.parkedCount -= known.parkedCount;
   }

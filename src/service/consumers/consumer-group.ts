@@ -222,6 +222,7 @@ export class ConsumerGroup implements Consumer {
     const all = this.consumptions;
     const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
     const failures = all.map((one) => one.failures.counts);
+    const neededOptions = all.map((one) => one.failures.neededOptions).find(Boolean);
     return {
       name: this.settings.name,
       processes: this.sessions.size,
@@ -229,6 +230,7 @@ export class ConsumerGroup implements Consumer {
       behindMs: Math.max(0, ...all.map(({ behindMs }) => behindMs)),
       waitingCount: sum(failures.map(({ waitingCount }) => waitingCount)),
       parkedCount: sum(failures.map(({ parkedCount }) => parkedCount)),
+      ...(neededOptions && { neededOptions }),
     };
   }
 
@@ -236,7 +238,7 @@ export class ConsumerGroup implements Consumer {
     const all = this.consumptions;
     const listed: ListedFailure[] = [];
     for (const { failures } of all) listed.push(...(await failures.events(limit - listed.length)));
-    const { processes: sessions, ...progress } = this.progress;
+    const { processes: sessions, neededOptions: _, ...progress } = this.progress;
     const filter = joinFilters(all.length === 0 ? [this.settings] : all.map((one) => one.filter));
     const events = await Promise.all(listed.map((failure) => this.withReason(failure, principal)));
     return { ...progress, ...filter, sessions, events };

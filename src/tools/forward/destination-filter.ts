@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RecordedEvent } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
-import { RingfoldError } from '../../core/errors.js';
+import { undecidedReason } from '../../core/forwarder-state.js';
 import {
   type DestinationChoices,
   excludesDestination,
-  excludesSomeDestination,
   NO_CHOICES,
+  refusedCategories,
+  refusedDestinations,
   refusesCategory,
-  refusesSomeCategory,
   storedChoices,
 } from '../../core/shop/destination-choices.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
@@ -18,90 +18,81 @@ import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
 const CAUSE_DISTANCE_MAX = 32;
 /** Earlier events that are searched for the original of a restated value. Past this limit, it is sent. */
 const ORIGINAL_DISTANCE_MAX = 1000;
-/** These warnings describe a lasting state, so they are repeated rarely. */
+/** Skipping is a lasting state, so its warning is repeated rarely. */
 const WARNING_INTERVAL_MS = 60 * 60_000;
 /** Consents and tags are not among these, because no tracked message changes them. */
 const ADDED_TYPES = [...PROFILE_TYPES, 'traits-changed'];
 
-/** Skips the events of tracked messages that exclude the receiver, and warns if it cannot tell. */
+/** Skips the events of tracked messages that exclude the receiver, and holds an event back if it cannot tell. */
 export class DestinationFilter {
   readonly #parts: ForwardParts;
   readonly #settings: ForwardSettings;
   #skippedCount = 0;
 
-  /** @throws INVALID_ARGUMENT if a mask hides the choices that the forwarder is to obey */
-  static async open(parts: ForwardParts, settings: ForwardSettings): Promise<DestinationFilter> {
-    const filter = new DestinationFilter(parts, settings);
-    if (settings.aggregates.includes(CUSTOMER)) await filter.#refuseMask(CUSTOMER);
-    return filter;
-  }
-
-  private constructor(parts: ForwardParts, settings: ForwardSettings) {
+  constructor(parts: ForwardParts, settings: ForwardSettings) {
     this.#parts = parts;
     this.#settings = settings;
   }
 
-  /** @throws INVALID_ARGUMENT if a mask hides the event's choices, or the cluster's error */
+  /** @throws an error that names the options which would decide, or the cluster's error */
   async allows(event: RecordedEvent): Promise<boolean> {
     const originals = isRestatedProfile(event) ? await this.#originalsOf(event) : [event];
-    for (const original of originals) if (!this.#obey(await this.#choicesOf(original))) return false;
-    return true;
-  }
-
-  /** Returns whether the choices allow the receiver. */
-  #obey(choices: DestinationChoices): boolean {
-    const { destination, categories } = this.#settings;
-    if (choices === NO_CHOICES) return true;
-    const excluding =
-      destination !== undefined && excludesDestination(choices, destination)
-        ? destination
-        : categories.find((category) => refusesCategory(choices, category));
-    if (excluding !== undefined) {
+    const all: DestinationChoices[] = [];
+    for (const original of originals) all.push(await this.#choicesOf(original));
+    const refused = all.map((choices) => this.#refusedBy(choices)).find((what) => what !== undefined);
+    if (refused !== undefined) {
       // A misspelt name or category would otherwise skip everything in silence.
-      const count = ++this.#skippedCount;
-      this.#warn('skip', `a tracked message does not allow '${excluding}', and is skipped (${count} so far)`);
+      const text = `a tracked message does not allow ${refused}, and is skipped (${++this.#skippedCount} so far)`;
+      this.#parts.log.warn('skip', text, WARNING_INTERVAL_MS);
       return false;
     }
-    if (destination === undefined && excludesSomeDestination(choices))
-      this.#warn(
-        'destination',
-        "a tracked message excludes destinations in its integrations, and is sent anyway. To obey that, give the receiver's name with --destination",
-      );
-    if (categories.length === 0 && refusesSomeCategory(choices))
-      this.#warn(
-        'category',
-        "a tracked message refuses consent categories, and is sent anyway. To obey that, give the receiver's category with --category",
-      );
+    const { destination, categories } = this.#settings;
+    const needed: ('--destination' | '--category')[] = [];
+    if (destination === undefined && all.map(refusedDestinations).includes('some'))
+      needed.push('--destination');
+    if (categories === undefined && all.map(refusedCategories).includes('some')) needed.push('--category');
+    if (needed.length > 0) throw new Error(undecidedReason(needed));
     return true;
   }
 
-  #warn(topic: 'skip' | 'destination' | 'category', text: string): void {
-    this.#parts.log.warn(topic, text, WARNING_INTERVAL_MS);
+  /** Returns what the choices refuse, in words, if that certainly includes the receiver. */
+  #refusedBy(choices: DestinationChoices): string | undefined {
+    const { destination, categories } = this.#settings;
+    if (destination !== undefined && excludesDestination(choices, destination)) return `'${destination}'`;
+    if (refusedDestinations(choices) === 'all') return 'any destination';
+    if (categories === undefined) return refusedCategories(choices) === 'all' ? 'any category' : undefined;
+    const category = categories.find((one) => refusesCategory(choices, one));
+    return category && `'${category}'`;
   }
 
   async #choicesOf(event: RecordedEvent): Promise<DestinationChoices> {
     const { aggregate, type, metadata, actor } = event;
-    if (metadata.source !== undefined || !actor?.startsWith('write-key:')) return storedChoices(metadata);
-    // The account may have been masked since the start, or a model's own `activity` may mask all metadata.
-    await this.#refuseMask(aggregate);
-    return aggregate === CUSTOMER && ADDED_TYPES.includes(type)
-      ? await this.#choicesOfCause(event)
-      : NO_CHOICES;
+    const isAdded =
+      metadata.source === undefined &&
+      actor?.startsWith('write-key:') &&
+      aggregate === CUSTOMER &&
+      ADDED_TYPES.includes(type);
+    return isAdded ? await this.#choicesOfCause(event) : storedChoices(metadata);
   }
 
   /**
    * Ringfold adds some profile events without a source, such as the address of a guest after the guest's order. They
-   * follow the last event that has a source.
+   * follow the write key's last event that has a source. A mask hides a webhook's source, so another key's events must
+   * not count.
    */
-  async #choicesOfCause({ customerId, aggregate, revision }: RecordedEvent): Promise<DestinationChoices> {
+  async #choicesOfCause(added: RecordedEvent): Promise<DestinationChoices> {
     const { client, callOptions } = this.#parts;
+    const { customerId, aggregate, revision } = added;
     const range = { direction: 'backwards', fromRevision: revision, limit: CAUSE_DISTANCE_MAX + 1 } as const;
-    for await (const { metadata } of client.read(customerId, { ...callOptions, aggregate, ...range }))
-      if (metadata.source !== undefined) return storedChoices(metadata);
+    for await (const { metadata, actor } of client.read(customerId, { ...callOptions, aggregate, ...range }))
+      if (metadata.source !== undefined && actor === added.actor) return storedChoices(metadata);
     return NO_CHOICES;
   }
 
-  /** Returns the events that stated the values of a restated event. Other messages may have come since. */
+  /**
+   * Returns the events that stated the values of a restated event. Other messages may have come since. If a mask hides
+   * the values, any earlier profile event may have stated them.
+   */
   async #originalsOf(restated: RecordedEvent): Promise<RecordedEvent[]> {
     const { client, callOptions } = this.#parts;
     const { customerId, aggregate, revision } = restated;
@@ -111,9 +102,11 @@ export class DestinationFilter {
       limit: ORIGINAL_DISTANCE_MAX + 1,
     } as const;
     const wanted = valuesIn(restated);
+    const isMasked = wanted.size === 0;
     const originals = new Map<string, RecordedEvent>();
     for await (const event of client.read(customerId, { ...callOptions, aggregate, ...range })) {
       if (!ADDED_TYPES.includes(event.type) || event.metadata.restated === true) continue;
+      if (isMasked) originals.set(String(event.revision), event);
       for (const [path, value] of valuesIn(event)) {
         if (!wanted.has(path)) continue;
         // The state may have the value in another form. Then the field's latest event counts.
@@ -121,21 +114,9 @@ export class DestinationFilter {
         if (isSame || !originals.has(path)) originals.set(path, event);
         if (isSame) wanted.delete(path);
       }
-      if (wanted.size === 0) break;
+      if (!isMasked && wanted.size === 0) break;
     }
     return [...new Set(originals.values())];
-  }
-
-  /** Call it for an aggregate whose metadata a masked account cannot see. */
-  async #refuseMask(aggregate: string): Promise<void> {
-    const { client, callOptions } = this.#parts;
-    const { destination, categories } = this.#settings;
-    if (destination === undefined && categories.length === 0) return;
-    if ((await client.readableModel(callOptions)).masked)
-      throw new RingfoldError(
-        'INVALID_ARGUMENT',
-        `a mask hides which destinations an event of '${aggregate}' allows: --destination and --category need an unmasked account for it`,
-      );
   }
 }
 

@@ -7,8 +7,8 @@ export interface ForwardSettings extends Selection {
   readonly name: string;
   /** The receiver's name in the `integrations` of tracked messages. */
   readonly destination: string | undefined;
-  /** The consent categories that a tracked message must allow. */
-  readonly categories: readonly string[];
+  /** The consent categories that a tracked message must allow. Undefined if the operator has not named them. */
+  readonly categories: readonly string[] | undefined;
   readonly from: 'now' | 'beginning';
   readonly imported: boolean;
   readonly concurrency: number | undefined;

@@ -3,16 +3,7 @@ import type { NoteWriter } from '../terminal/note-writer.js';
 
 const WARNING_INTERVAL_MS = 10_000;
 
-type Topic =
-  | 'event'
-  | 'parking'
-  | 'removal'
-  | 'checkpoint'
-  | 'throttle'
-  | 'pause'
-  | 'skip'
-  | 'destination'
-  | 'category';
+type Topic = 'event' | 'parking' | 'removal' | 'checkpoint' | 'throttle' | 'pause' | 'skip';
 
 /** A forwarder's remarks on stderr. */
 export class ForwardLog {

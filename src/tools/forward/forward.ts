@@ -46,7 +46,7 @@ export async function forward(
 
   // Look up any member to check that the segment exists. A misspelt one would look like one that nobody enters.
   if (segment !== undefined) await client.segments.member(segment, shared.customerId, callOptions);
-  const filter = await DestinationFilter.open(parts, settings);
+  const filter = new DestinationFilter(parts, settings);
   const removals = new RemovalFeed(parts, settings, shared);
   await removals.open();
   if (segment !== undefined && !(await shared.saveSegment(segment)))

@@ -27,15 +27,16 @@ async function start(options: StartNodeOptions = {}) {
     });
   const forward = (words: string[], token?: string) => {
     const interruption = new AbortController();
-    const log = { text: '' };
+    const stop = async () => {
+      interruption.abort();
+      await ended;
+    };
+    const log = { text: '', stop };
     const onOutput = (text: string) => {
       log.text += text;
     };
     const ended = command(words, token, { interrupted: interruption.signal, onOutput });
-    onTestFinished(async () => {
-      interruption.abort();
-      await ended;
-    });
+    onTestFinished(stop);
     return log;
   };
   const typesOf = (customerId: string) =>
@@ -102,7 +103,6 @@ it('sends only the messages that allow its destination and its categories, and a
   const log = forward(['--aggregate', 'activity', ...ADS, '--category', 'C2']);
   expect(await typesBefore('last')).toEqual([...Object.keys(allowing), 'despite the batch']);
   expect(log.text).toContain("does not allow 'Ads', and is skipped");
-  expect(log.text).not.toContain('sent anyway');
   const stored = await shop.activity('ida');
   expect(stored.find(({ type }) => type === 'with settings')!.metadata.integrations).toEqual({
     All: false,
@@ -128,81 +128,137 @@ it('takes a refusal in any spelling, and a permission only in the exact one', as
   expect(await typesBefore('last')).toEqual([]);
 });
 
-it.each([
-  [[], ['--destination', '--category']],
-  [['--destination', 'Ads'], ['--category']],
-  [['--category', 'C4'], ['--destination']],
-])('with %j, it sends what it cannot judge, and asks for %j', async (words, missing) => {
+const PARTLY = { integrations: { Crm: false }, ...preferences({ C4: true, C9: false }) };
+
+it('without options, skips the messages that refuse all, and sends those that refuse nothing', async () => {
   const { shop, forward, typesBefore } = await start();
-  const batch = [track('a', { integrations: { Crm: false } }), track('b', denied(['C9'])), track('last')];
+  const refusing = [
+    NOWHERE,
+    { integrations: { All: false, Crm: false } },
+    preferences({ C4: false, C9: false }),
+    preferences({}),
+    denied(['C9']),
+    allowed([]),
+    { ...PARTLY, ...NOWHERE },
+    { ...PARTLY, ...denied(['C9']) },
+  ];
+  const allowing = [{}, { integrations: { Crm: true } }, preferences({ C4: true }), allowed(['C4'])];
+  const batch = [
+    ...refusing.map((more) => track('refused', more)),
+    ...allowing.map((more) => track('allowed', more)),
+    track('last'),
+  ];
   await shop.post('batch', { batch });
-  const log = forward(['--aggregate', 'activity', ...words]);
-  expect(await typesBefore('last')).toEqual(['a', 'b']);
-  await expect.poll(() => log.text.match(/--\w+/g)).toEqual(missing);
-});
-
-it('skips the orders and profile changes of such a message, and the events that follow from them', async () => {
-  const { shop, forward, typesBefore } = await start();
-  const order = (event: string, properties: object, more: object = NOWHERE) =>
-    track(event, { properties: { currency: 'EUR', ...properties }, ...more });
-  const guest = {
-    userId: undefined,
-    anonymousId: 'till-7',
-    context: { traits: { email: 'gast@example.com' } },
-  };
-  for (const message of [
-    { type: 'identify', userId: 'ida', traits: { email: 'ida@example.com', plan: 'pro' }, ...denied(['C4']) },
-    order('Order Completed', { order_id: '1', total: 30 }),
-    order('Order Updated', { order_id: '1', total: 25 }, denied(['C4'])),
-    order('Order Refunded', { order_id: '1', total: 5 }),
-    order('Order Refunded', { order_id: '2' }),
-    order('Order Completed', { order_id: '2', total: 8 }, {}),
-    order('Order Completed', { order_id: '3', total: 9 }, { ...guest, ...NOWHERE }),
-  ])
-    expect((await shop.post('batch', { batch: [message] })).body).toEqual({ success: true });
-  const guestId = (await shop.client.person({ email: 'gast@example.com' }))!.id;
-  const storedTypes = async (id: string) => (await collect(shop.client.read(id))).map(({ type }) => type);
-  expect(await storedTypes(guestId)).toEqual(['order-placed', 'email-changed']);
-  expect((await storedTypes('ida')).filter((type) => type === 'payment-refunded')).toHaveLength(2);
-  for (const id of ['ida', guestId]) await shop.client.append(id, { type: 'tagged', data: { tag: 'last' } });
-
-  forward(ADS);
-  expect(await typesBefore('tagged')).toEqual(['order-placed']);
-  expect(await typesBefore('tagged', guestId)).toEqual([]);
+  const log = forward(['--aggregate', 'activity']);
+  expect(await typesBefore('last')).toEqual(allowing.map(() => 'allowed'));
+  expect(log.text).toContain('does not allow any destination, and is skipped (1 so far)');
 });
 
 it.each([
-  ['skips', NOWHERE, {}, []],
-  ['sends', {}, NOWHERE, ['name-changed', 'traits-changed']],
-])('%s restated values as the message that stated them', async (_, ofProfile, ofOrder, expected) => {
+  [[], '--destination and --category'],
+  [['--destination', 'Ads'], '--category'],
+  [['--category', 'C4'], '--destination'],
+])('with %j, a message that refuses some waits until it gets %s', async (words, missing) => {
   const { shop, receiver, forward, typesBefore } = await start();
-  const ago = (hours: number) => new Date(Date.now() - hours * 3_600_000);
-  // Ida's values are confirmed last, but Ulf's have the later events. So a link restates hers.
-  for (const [userId, hours] of [
-    ['ida', 3],
-    ['ulf', 2],
-    ['ida', 1],
-  ] as const) {
-    const traits = { name: userId, plan: userId };
-    await shop.post('identify', { userId, traits, timestamp: ago(hours), ...ofProfile });
-  }
-  const properties = { order_id: '1', total: 3, currency: 'EUR' };
-  await shop.post('track', track('Order Completed', { properties, ...ofOrder }));
-  await shop.client.link('ida', 'ulf');
-  await shop.client.unlink('ida', 'ulf');
-  const restated = (await collect(shop.client.read('ida'))).filter(({ metadata }) => metadata.restated);
-  expect(restated.map(({ type }) => type)).toEqual(['name-changed', 'traits-changed']);
-  const withdrawal = { type: 'consent-withdrawn', data: { purpose: 'ads' }, metadata: { restated: true } };
-  await shop.client.append('ida', [withdrawal, { type: 'tagged', data: { tag: 'last' } }]);
+  await shop.post('batch', { batch: [track('partly', PARTLY), track('last')] });
+  const findings = async () =>
+    (await run(['status', '--json', '--control', shop.node.controlAddress], { connectAdmin })).stdout;
+  const log = forward(['--aggregate', 'activity', ...words]);
+  await expect.poll(findings).toContain(`start \`ringfold forward out\` with ${missing}"`);
+  expect(log.text).toContain(`the forwarder needs ${missing}.`);
+  expect(receiver.requests).toEqual([]);
 
-  forward(ADS);
-  expect(await typesBefore('tagged')).toContain('consent-withdrawn');
-  const isRestated = ({ customerId, revision }: { customerId: string; revision: number }) =>
-    customerId === 'ida' && restated.some((event) => Number(event.revision) === Number(revision));
-  expect(receiver.accepted.filter(({ data }) => isRestated(data.event)).map(({ type }) => type)).toEqual(
-    expected,
-  );
+  await log.stop();
+  forward(['--aggregate', 'activity', ...ADS]);
+  expect(await typesBefore('last')).toEqual(['partly']);
+  await expect.poll(findings).not.toContain('ringfold forward');
 });
+
+it('with --category none, obeys destinations only', async () => {
+  const { shop, command, forward, typesBefore } = await start();
+  const batch = [track('a', denied(['C9'])), track('b', NOWHERE), track('c', PARTLY), track('last')];
+  await shop.post('batch', { batch });
+  expect((await command(['--category', 'none', '--category', 'C4'])).stderr).toContain('with another');
+  forward(['--aggregate', 'activity', '--destination', 'Archive', '--category', 'none']);
+  expect(await typesBefore('last')).toEqual(['a', 'c']);
+});
+
+it.each([false, true])(
+  'skips the orders and profile changes of such a message, and what follows from them; masked: %s',
+  async (isMasked) => {
+    const { shop, forward, typesBefore } = await start();
+    const order = (event: string, properties: object, more: object = NOWHERE) =>
+      track(event, { properties: { currency: 'EUR', ...properties }, ...more });
+    const guest = {
+      userId: undefined,
+      anonymousId: 'till-7',
+      context: { traits: { email: 'gast@example.com' } },
+    };
+    for (const message of [
+      {
+        type: 'identify',
+        userId: 'ida',
+        traits: { email: 'ida@example.com', plan: 'pro' },
+        ...denied(['C4']),
+      },
+      order('Order Completed', { order_id: '1', total: 30 }),
+      order('Order Updated', { order_id: '1', total: 25 }, denied(['C4'])),
+      order('Order Refunded', { order_id: '1', total: 5 }),
+      order('Order Refunded', { order_id: '2' }),
+      order('Order Completed', { order_id: '2', total: 8 }, {}),
+      order('Order Completed', { order_id: '3', total: 9 }, { ...guest, ...NOWHERE }),
+    ])
+      expect((await shop.post('batch', { batch: [message] })).body).toEqual({ success: true });
+    const guestId = (await shop.client.person({ email: 'gast@example.com' }))!.id;
+    const storedTypes = async (id: string) => (await collect(shop.client.read(id))).map(({ type }) => type);
+    expect(await storedTypes(guestId)).toEqual(['order-placed', 'email-changed']);
+    expect((await storedTypes('ida')).filter((type) => type === 'payment-refunded')).toHaveLength(2);
+    for (const id of ['ida', guestId])
+      await shop.client.append(id, { type: 'tagged', data: { tag: 'last' } });
+
+    forward(ADS, isMasked ? await maskedToken(shop) : undefined);
+    expect(await typesBefore('tagged')).toEqual(['order-placed']);
+    expect(await typesBefore('tagged', guestId)).toEqual([]);
+  },
+);
+
+it.each([
+  ['skips', NOWHERE, {}, [], false],
+  ['sends', {}, NOWHERE, ['name-changed', 'traits-changed'], false],
+  ['skips masked', NOWHERE, {}, [], true],
+  ['sends masked', {}, NOWHERE, ['name-changed', 'traits-changed'], true],
+])(
+  '%s restated values as the message that stated them',
+  async (_, ofProfile, ofOrder, expected, isMasked) => {
+    const { shop, receiver, forward, typesBefore } = await start();
+    const ago = (hours: number) => new Date(Date.now() - hours * 3_600_000);
+    // Ida's values are confirmed last, but Ulf's have the later events. So a link restates hers.
+    for (const [userId, hours] of [
+      ['ida', 3],
+      ['ulf', 2],
+      ['ida', 1],
+    ] as const) {
+      const traits = { name: userId, plan: userId };
+      await shop.post('identify', { userId, traits, timestamp: ago(hours), ...ofProfile });
+    }
+    const properties = { order_id: '1', total: 3, currency: 'EUR' };
+    await shop.post('track', track('Order Completed', { properties, ...ofOrder }));
+    await shop.client.link('ida', 'ulf');
+    await shop.client.unlink('ida', 'ulf');
+    const restated = (await collect(shop.client.read('ida'))).filter(({ metadata }) => metadata.restated);
+    expect(restated.map(({ type }) => type)).toEqual(['name-changed', 'traits-changed']);
+    const withdrawal = { type: 'consent-withdrawn', data: { purpose: 'ads' }, metadata: { restated: true } };
+    await shop.client.append('ida', [withdrawal, { type: 'tagged', data: { tag: 'last' } }]);
+
+    forward(ADS, isMasked ? await maskedToken(shop) : undefined);
+    expect(await typesBefore('tagged')).toContain('consent-withdrawn');
+    const isRestated = ({ customerId, revision }: { customerId: string; revision: number }) =>
+      customerId === 'ida' && restated.some((event) => Number(event.revision) === Number(revision));
+    expect(receiver.accepted.filter(({ data }) => isRestated(data.event)).map(({ type }) => type)).toEqual(
+      expected,
+    );
+  },
+);
 
 it("keeps a message's choices in the events that move its order to another buyer", async () => {
   const { shop } = await start();
@@ -253,25 +309,30 @@ async function maskedToken(shop: TrackedShop): Promise<string> {
   return (await admin.access.grant('out', { masked: true, ...rights })).token!;
 }
 
-it('obeys activity with a masked account, and refuses to start where it could not obey', async () => {
+it('obeys activity with a masked account, and refuses options that cannot apply', async () => {
   const { shop, command, forward, typesBefore } = await start();
   await shop.post('batch', { batch: [track('a', denied(['C4'])), track('b', NOWHERE), track('last')] });
   const token = await maskedToken(shop);
-  const refused = forward(ADS, token);
-  await expect.poll(() => refused.text).toContain('a mask hides which destinations');
-  expect(refused.text).not.toContain('Forwarding');
   expect((await command(['--segment', 'vip', ...ADS], token)).stderr).toContain('cannot be used with');
   expect((await command(['--destination', ''], token)).stderr).toContain('need a name');
   forward(['--aggregate', 'activity', ...ADS], token);
   expect(await typesBefore('last')).toEqual([]);
 });
 
-it("neither sends nor skips an event whose choices the mask of a model's own activity hides", async () => {
+it("sees the choices, and no other metadata, through the mask of a model's own activity", async () => {
   const events = { '*': { fold: (count: number) => count + 1 } };
   const own = defineAggregate({ type: 'activity', stateVersion: 1, initial: 0, mask: [], events });
-  const { shop, receiver, forward } = await start({ aggregates: [own] });
-  await shop.post('track', track('seen'));
-  const log = forward(['--aggregate', 'activity', ...ADS], await maskedToken(shop));
-  await expect.poll(() => log.text).toMatch(/will be retried: .*a mask hides which destinations/);
-  expect(receiver.accepted).toEqual([]);
+  const { shop, receiver, forward, typesBefore } = await start({ aggregates: [own] });
+  const last = track('last', {
+    messageId: 'm',
+    integrations: { Ads: { clientId: '7' } },
+    context: { ip: '::1' },
+  });
+  await shop.post('batch', { batch: [track('a', denied(['C4'])), track('b', NOWHERE), last] });
+  forward(['--aggregate', 'activity'], await maskedToken(shop));
+  expect(await typesBefore('last')).toEqual([]);
+  expect(Object(receiver.accepted[0]!.data.event).metadata).toEqual({
+    source: 'tracking',
+    integrations: { Ads: true },
+  });
 });
