@@ -5,6 +5,7 @@ import { frozenJson, integer, invalidModel, object, onlyFields } from './check-f
 import type { JsonObject } from './json-value.js';
 import { type KnownEvent, UNLISTED } from './known-events.js';
 import { ANY_FIELD, checkedMasks, type MaskPath, type Masks } from './mask.js';
+import { checkMaskedFields } from './mask-fields.js';
 
 /**
  * Field names that an extension may not use. Persons, lists and the console would take such a field for a contact
@@ -40,6 +41,13 @@ export function checkExtension(builtIn: CheckedDefinition, definition: unknown):
   });
   const masks = checkedMasks(where, fields.mask, definitions);
   const state = (masks?.state ?? []).flatMap((path) => ownPaths(where, path, Object.keys(initial)));
+  if (masks !== undefined)
+    checkMaskedFields(
+      where,
+      masks,
+      fields.initial,
+      new Map(events.map(({ type, schema }) => [type, schema])),
+    );
   return { stateVersion, initial, events, masks: { state, events: masks?.events ?? new Map() } };
 }
 
@@ -85,8 +93,7 @@ function addedEvent(extension: string, type: string, event: unknown, builtIn: Ch
 }
 
 /**
- * Limits a mask's path to the extension's own fields. A mistyped name would hide nothing, and a masked built-in field
- * would still show in the built-in events.
+ * Limits a mask's path to the extension's own fields. A masked built-in field would still show in the built-in events.
  */
 function ownPaths(where: string, path: MaskPath, fields: readonly string[]): MaskPath[] {
   const [first, ...rest] = path;

@@ -20,6 +20,7 @@ import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
 import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from './known-events.js';
 import type { KeepLiterals } from './literal-inference.js';
+import { checkMaskedFields } from './mask-fields.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states
@@ -50,6 +51,11 @@ export function defineAggregate<
     InferDefaultVersion<DefaultVersion>,
 ): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>, DefaultVersion> {
   const checked = checkDefinition(definition);
+  if (checked.masks !== undefined) {
+    const events = Object.entries<{ schema?: unknown }>(Object(definition.events));
+    const schemas = new Map(events.map(([type, { schema }]) => [type, schema]));
+    checkMaskedFields(`aggregate '${checked.type}'`, checked.masks, definition.initial, schemas);
+  }
   return aggregateOf(checked, new FoldGuard(), fingerprintsOfDefinition(checked));
 }
 

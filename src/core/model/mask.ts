@@ -20,13 +20,8 @@ export const ANY_FIELD = '*';
 /** Undefined if neither the state nor an event has a mask. @throws INVALID_MODEL */
 export function checkedMasks(where: string, stateMask: unknown, definitions: object): Masks | undefined {
   const events = new Map<string, readonly MaskPath[]>();
-  for (const [type, { mask, schema }] of Object.entries(definitions)) {
-    if (mask === undefined) continue;
-    const place = `${where}, event '${type}'`;
-    const paths = pathsOf(place, mask);
-    checkFields(place, paths, schema);
-    events.set(type, paths);
-  }
+  for (const [type, { mask }] of Object.entries(definitions))
+    if (mask !== undefined) events.set(type, pathsOf(`${where}, event '${type}'`, mask));
   if (stateMask === undefined && events.size === 0) return undefined;
   if (stateMask === undefined)
     throw invalidModel(
@@ -47,21 +42,6 @@ function pathsOf(where: string, mask: unknown): MaskPath[] {
   });
 }
 
-/**
- * Checks that each path begins with a field of the schema, because a mistyped name would hide nothing. A schema that
- * allows other fields is not checked.
- */
-function checkFields(where: string, paths: readonly MaskPath[], schema: unknown): void {
-  const { shape, catchall } = Object(Object(schema)._zod?.def);
-  if (shape === undefined || (catchall !== undefined && catchall._zod.def.type !== 'never')) return;
-  const unknown = paths.find(([first]) => first !== ANY_FIELD && !Object.hasOwn(shape, first!));
-  if (unknown === undefined) return;
-  throw invalidModel(
-    where,
-    `mask has '${unknown.join('.')}', but the data has only ${Object.keys(shape).join(', ')}`,
-  );
-}
-
 /** Returns the masked paths in an event's data. Undefined if all of it is hidden. */
 export function eventMask(
   { events, otherEvents }: Pick<Masks, 'events' | 'otherEvents'>,
@@ -74,16 +54,21 @@ export function eventMask(
 
 /** Returns the rest of the paths inside a field or a list item. An empty path hides all of it. */
 export function pathsWithin(paths: readonly MaskPath[], field: string): MaskPath[] {
-  const mayBeIndex = !Number.isNaN(Number(field));
+  const isIndex = mayBeIndex(field);
   const within = paths.flatMap((path) => {
     const rest =
       path[0] === field || path[0] === ANY_FIELD || isInClass(path[0], field) ? [path.slice(1)] : [];
-    return mayBeIndex || path.length === 0 ? [path, ...rest] : rest;
+    return isIndex || path.length === 0 ? [path, ...rest] : rest;
   });
   if (within.length <= paths.length) return within;
   // Drop duplicates. At a list index, a path that begins with `*` is kept both with and without that step, so the paths
   // would multiply along a deep path that a caller chooses.
   return [...new Map(within.map((path) => [path.join('.'), path])).values()];
+}
+
+/** A path passes through such a field without naming it. */
+export function mayBeIndex(field: string): boolean {
+  return !Number.isNaN(Number(field));
 }
 
 export function hidesAll(paths: readonly MaskPath[]): boolean {

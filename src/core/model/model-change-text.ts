@@ -34,8 +34,6 @@ export function changeText(change: ModelChange): string {
       return `${subject} may keep fewer events (${Object.entries(change.retain).flat().join(': ')})`;
     case 'merge-changed':
       return `${subject} is ${change.merge ? 'now' : 'no longer'} merged for a person`;
-    case 'masked-field-missing':
-      return `${aggregate} masks ${change.path}, which its initial state no longer has`;
     case 'masks-removed':
       return `${aggregate} no longer masks ${masksText(change)}`;
     case 'event-version-raised':

@@ -1,6 +1,5 @@
 import type { Retain } from './aggregate.js';
 import { authorStateVersion, BUILT_IN_STATE_VERSIONS_FROM, hasBuiltInFields } from './built-in-versions.js';
-import { valueAt } from './json-value.js';
 import { UNLISTED } from './known-events.js';
 import { type LostMasks, lostMasks } from './lost-masks.js';
 import type { AggregateOutline, EventOutline, ModelOutline, ViewOutline } from './model-outline.js';
@@ -18,7 +17,6 @@ type Change =
   | { readonly kind: 'upgrade-state-missing' }
   | { readonly kind: 'retention-shortened'; readonly retain: Retain }
   | { readonly kind: 'merge-changed'; readonly merge: boolean }
-  | { readonly kind: 'masked-field-missing'; readonly path: string }
   | ({ readonly kind: 'masks-removed' } & LostMasks)
   | { readonly kind: 'event-added' | 'event-removed' | 'schema-changed'; readonly event: string }
   | ({ readonly kind: 'event-version-raised' | 'event-version-lowered'; readonly event: string } & Versions)
@@ -80,9 +78,6 @@ function* stateChanges(before: AggregateOutline, after: AggregateOutline): Gener
   if (merge !== before.merge) yield { kind: 'merge-changed', merge };
   const lost = lostMasks(before, after);
   if (lost !== undefined) yield { kind: 'masks-removed', ...lost };
-  for (const path of after.masks?.state ?? [])
-    if (valueAt(before.initial, path) !== undefined && valueAt(after.initial, path) === undefined)
-      yield { kind: 'masked-field-missing', path: path.join('.') };
 }
 
 function mayKeepLess(retain: Retain, before: Retain | undefined): boolean {

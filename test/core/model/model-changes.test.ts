@@ -47,12 +47,6 @@ describe('the comparison of two models', () => {
     ['stage-removed stage-added', 'one-step', { stages: ['a', 'b'] }, { stages: ['b', 'c'] }],
     ['masks-removed', 'one-step', { mask: ['home'] }, { mask: ['home.city'] }],
     ['masks-removed', 'one-step', { mask: [] }, { mask: [], ...withEvent({ mask: [] }) }],
-    [
-      'masked-field-missing',
-      'one-step',
-      { mask: ['home.city'] },
-      { mask: ['home.city'], initial: { home: { town: '' } } },
-    ],
   ])('finds %s: %s', (kinds, deployment, before, after) => {
     const found = compare(before, after);
     expect([found.changes.map(({ kind }) => kind).join(' '), found.deployment]).toEqual([kinds, deployment]);

@@ -40,7 +40,7 @@ const model = createModel([
   defineAggregate({
     type: 'cards',
     stateVersion: 1,
-    initial: { list: [], total: 0 },
+    initial: { list: [{ number: 0 }], total: 0 },
     events: {
       ...events,
       picked: { ...events.seen, schema: z.strictObject({ sizes: z.array(z.number()) }) },

@@ -59,7 +59,7 @@ describe('a masked account', () => {
   const diary = defineAggregate({
     type: 'diary',
     stateVersion: 1,
-    initial: {},
+    initial: { text: undefined as string | undefined },
     mask: ['text'],
     events: {
       written: { schema: z.string(), fold: (_, { data }) => ({ text: data }) },

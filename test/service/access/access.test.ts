@@ -159,7 +159,7 @@ describe('masks', () => {
   it.each([
     [['cards[0].number'], undefined, 'without indexes'],
     [['cards.0'], undefined, 'without indexes'],
-    [[], ['emial'], 'the data has only email'],
+    [[], ['emial'], 'the schema has no such field'],
     [undefined, ['email'], 'the state needs one too'],
   ])('are refused where they would hide nothing: %j, %j', (mask, eventMask, message) => {
     const set = { schema: z.strictObject({ email: z.string() }), mask: eventMask, fold: () => 0 };
