@@ -44,10 +44,18 @@ export interface SqlSnapshot extends SqlQueries {
 export const READ_CONNECTIONS = 4;
 
 /**
- * A column to select in statements whose success must mean durability. It turns warnings on, because only a warning
- * reveals that somebody has cancelled a commit's wait for the standby.
+ * A column for every statement that writes. It makes the commit wait for the disk, and keeps any other level than `off`.
+ * The setting lasts for the transaction only, so it holds behind a pooler, and costs no round trip. The statement must
+ * return a row whenever it has changed something.
  */
-export const SHOW_WARNINGS = "set_config('client_min_messages', 'warning', true)";
+export const SYNCHRONOUS_COMMIT =
+  "set_config('synchronous_commit',replace(current_setting('synchronous_commit'),'off','on'),true)";
+
+/**
+ * Takes the place of `SYNCHRONOUS_COMMIT` in statements whose success must outlast a failover. It also turns warnings on,
+ * because only a warning reveals that somebody has cancelled a commit's wait for the standby.
+ */
+export const REPLICATED_COMMIT = `${SYNCHRONOUS_COMMIT} || set_config('client_min_messages', 'warning', true)`;
 
 export interface DatabaseFailure {
   /** PostgreSQL's SQLSTATE; empty if the server has not answered. */

@@ -1,5 +1,5 @@
 import { indexOfCommit } from '../../codec/rows.js';
-import { SHOW_WARNINGS } from '../../ports/sql-database.js';
+import { REPLICATED_COMMIT } from '../../ports/sql-database.js';
 import { SqlRows } from './sql-arrays.js';
 import {
   commitColumns,
@@ -61,7 +61,10 @@ export function batchWriteSql(
     where stored.partition = given.partition and stored.mark = given.mark and stored.batch = given.batch
     returning stored.partition)`;
   const steps = [fence, ...changes.toSql(schema, values)];
-  return { text: `with ${steps.join(', ')} select partition, (select ${SHOW_WARNINGS}) from fenced`, values };
+  return {
+    text: `with ${steps.join(', ')} select partition, (select ${REPLICATED_COMMIT}) from fenced`,
+    values,
+  };
 }
 
 const IS_FENCED = 'given.partition = any (array(table fenced))';

@@ -3,7 +3,12 @@ import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
-import { SHOW_WARNINGS, type SqlDatabase, type SqlQueries } from '../../ports/sql-database.js';
+import {
+  REPLICATED_COMMIT,
+  type SqlDatabase,
+  type SqlQueries,
+  SYNCHRONOUS_COMMIT,
+} from '../../ports/sql-database.js';
 import type { Fence } from './read-queries.js';
 import type { SchemaLayout } from './schema.js';
 
@@ -92,7 +97,8 @@ export class ClusterTables {
     const { queries, schema } = this;
     await queries.query(
       `with founded as (
-         insert into ${schema}.cluster (mark, record, peer_key) values ($1, $2, $3) on conflict do nothing returning 1)
+         insert into ${schema}.cluster (mark, record, peer_key) values ($1, $2, $3) on conflict do nothing
+         returning ${SYNCHRONOUS_COMMIT})
        insert into ${schema}.partitions (partition) select generate_series(0, $4 - 1) from founded`,
       [proposed.mark, encodeClusterRecord(proposed.record), proposedKey, proposed.record.partitions.length],
     );
@@ -106,7 +112,7 @@ export class ClusterTables {
   async replaceRecord(seenMark: number, { mark, record }: StoredRecord): Promise<boolean> {
     // Use a connection for reads. On the connection for leases, this update could delay a renewal.
     const rows = await this.database.reads.query(
-      `update ${this.schema}.cluster set mark = $2, record = $3 where mark = $1 returning 1`,
+      `update ${this.schema}.cluster set mark = $2, record = $3 where mark = $1 returning ${REPLICATED_COMMIT}`,
       [seenMark, mark, encodeClusterRecord(record)],
     );
     return rows.length > 0;
@@ -121,7 +127,8 @@ export class ClusterTables {
 
   async register(profile: NodeProfile): Promise<void> {
     await this.queries.query(
-      `insert into ${this.schema}.nodes (node_id, profile) values ($1, $2) on conflict do nothing`,
+      `insert into ${this.schema}.nodes (node_id, profile) values ($1, $2) on conflict do nothing
+       returning ${SYNCHRONOUS_COMMIT}`,
       [profile.nodeId, JSON.stringify(profile)],
     );
   }
@@ -143,7 +150,7 @@ export class ClusterTables {
            select json_agg(json_build_object('profile', profile, 'isLeaving', is_leaving, 'beat', beat,
              'ageMs', extract(epoch from clock_timestamp() - renewed_at) * 1000))
            from ${schema}.nodes),
-         mark, record, ${SHOW_WARNINGS}
+         mark, record, ${REPLICATED_COMMIT}
        from renewed left join ${schema}.cluster on mark <> $3`,
       [profile.nodeId, isLeaving, knownMark, beat, JSON.stringify(profile)],
     );
@@ -174,7 +181,8 @@ export class ClusterTables {
     const [row] = await this.queries.query<[string[]]>(
       `update ${schema}.nodes set beat=$2,renewed_at=now() where node_id=$1 and ` +
         `$3=(select sum(mark*(batch+1.)) from ${schema}.partitions where owner>'')+(select mark from ${schema}.cluster) ` +
-        `returning array(select right(node_id,${SHORT_ID_LENGTH})||beat from ${schema}.nodes where not is_leaving)`,
+        `returning array(select right(node_id,${SHORT_ID_LENGTH})||beat from ${schema}.nodes where not is_leaving),` +
+        SYNCHRONOUS_COMMIT,
       [nodeId, beat, String(checksum)],
     );
     if (row?.[0].length !== known.nodes.length) return undefined;
@@ -195,7 +203,8 @@ export class ClusterTables {
   async expire(nodeId: string, beat: number): Promise<boolean> {
     const rows = await this.queries.query(
       `delete from ${this.schema}.nodes where node_id = $1 and beat = $2
-       and exists (select from ${this.schema}.nodes where node_id = $1 for update skip locked) returning 1`,
+       and exists (select from ${this.schema}.nodes where node_id = $1 for update skip locked)
+       returning ${SYNCHRONOUS_COMMIT}`,
       [nodeId, beat],
     );
     return rows.length > 0;
@@ -203,7 +212,10 @@ export class ClusterTables {
 
   /** Ends the node's own lease, which frees all of its partitions. */
   async leave(nodeId: string): Promise<void> {
-    await this.queries.query(`delete from ${this.schema}.nodes where node_id = $1`, [nodeId]);
+    await this.queries.query(
+      `delete from ${this.schema}.nodes where node_id = $1 returning ${SYNCHRONOUS_COMMIT}`,
+      [nodeId],
+    );
   }
 
   async partitions(): Promise<Map<number, PartitionRow>> {
@@ -245,7 +257,7 @@ export class ClusterTables {
        marked as (
          insert into ${schema}.rows (partition, key, value)
          select partition, substring(int4send(${ROW_KINDS.mark}) from 4) || int8send(head), mark_row from taken)
-       select partition, term, mark, batch, head, append_ids_until_ms, ${SHOW_WARNINGS} from taken`,
+       select partition, term, mark, batch, head, append_ids_until_ms, ${REPLICATED_COMMIT} from taken`,
       [nodeId, column('partition'), column('seenMark'), column('mark'), column('markRow')],
     );
     return rows.map(([partition, term, mark, batchCount, head, appendIdsUntilMs]) => ({
@@ -265,12 +277,14 @@ export class ClusterTables {
   async release(partitions: readonly PartitionRow[]): Promise<number[]> {
     const { schema } = this;
     const rows = await this.queries.query<[number]>(
-      `update ${schema}.partitions set owner = null
-       where partition in (
-         select partition from ${schema}.partitions
-         where (partition, mark) in (select * from unnest($1::integer[], $2::bigint[]))
-         ${this.skipLocked})
-       returning partition`,
+      `with released as (
+         update ${schema}.partitions set owner = null
+         where partition in (
+           select partition from ${schema}.partitions
+           where (partition, mark) in (select * from unnest($1::integer[], $2::bigint[]))
+           ${this.skipLocked})
+         returning partition)
+       select partition, ${SYNCHRONOUS_COMMIT} from released`,
       [partitions.map(({ partition }) => partition), partitions.map(({ mark }) => mark)],
     );
     return rows.map(([partition]) => partition);

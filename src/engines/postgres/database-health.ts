@@ -30,7 +30,6 @@ export async function readHealth(
   for (const [name, value] of Object.entries({
     fsync,
     full_page_writes: fullPageWrites,
-    synchronous_commit: synchronousCommit,
   }))
     if (value === 'off') warnings.push(`${name} is off, so a crash can lose acknowledged writes. Turn it on`);
   if (hasStandby && (synchronousStandbys === '' || synchronousCommit === 'local')) {

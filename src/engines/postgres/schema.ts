@@ -1,7 +1,7 @@
 /** The tables, and the view that people read. docs/internals/decisions/0042 gives the reasons. */
 import { RingfoldError } from '../../core/errors.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
-import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
+import { DatabaseError, type SqlDatabase, SYNCHRONOUS_COMMIT } from '../../ports/sql-database.js';
 import { EVENT_LAYOUT_BYTES } from './stored-rows.js';
 
 /** A schema's name, quoted for SQL. The option allows no quotes in it. */
@@ -184,7 +184,8 @@ export async function prepareSchema(database: SqlDatabase, name: string): Promis
   let found = await inspect(database, name);
   while (found.version < SCHEMA_VERSION) {
     const creation = found.hasSchema ? '' : `create schema ${schema};`;
-    const failure = await database.writes.query(creation + MIGRATIONS[found.version]!(layout)).then(
+    const migration = `select ${SYNCHRONOUS_COMMIT};${creation}${MIGRATIONS[found.version]!(layout)}`;
+    const failure = await database.writes.query(migration).then(
       () => undefined,
       (thrown: unknown) => thrown,
     );

@@ -209,10 +209,7 @@ describe.runIf(programs)('a database that can lose commits', () => {
       return stdout.replace(/\s+/g, ' ').match(/(?<=warning: PostgreSQL: )[^,]*/g) ?? [];
     };
     expect(await warningsWith({})).toEqual([]);
-    expect(await warningsWith({ fsync: 'off', synchronous_commit: 'off' })).toEqual([
-      'fsync is off',
-      'synchronous_commit is off',
-    ]);
+    expect(await warningsWith({ fsync: 'off', synchronous_commit: 'off' })).toEqual(['fsync is off']);
 
     await copyOf(primary, standby);
     await standby.resume();
