@@ -6,7 +6,7 @@ import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
-import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
+import { simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
 import {
   button,
@@ -51,9 +51,10 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
   }
 
   it('tells another machine how to create the first account', async () => {
-    simulateOtherMachine();
-    await using far = await startRealNode({ partitions: 1, httpListen: `${FAR_HOST}:0` });
-    const page = await open('', { url: far.httpUrl!, expectedError: /401/ });
+    await using far = await startRealNode({ partitions: 1 });
+    const url = far.httpUrl!;
+    simulateOtherMachine(({ localPort }) => url.endsWith(`:${localPort}`));
+    const page = await open('', { url, expectedError: /401/ });
     await page.getByRole('alert').getByText('ringfold access grant ops --operate').waitFor();
   });
 

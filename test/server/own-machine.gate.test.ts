@@ -42,7 +42,7 @@ function statusOf(address: string, path: string): Promise<status> {
   });
 }
 
-beforeEach(simulateOtherMachine);
+beforeEach(() => simulateOtherMachine());
 
 // Other systems have no second address on loopback.
 describe.runIf(process.platform === 'linux')('without accounts', () => {

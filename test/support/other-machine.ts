@@ -14,14 +14,14 @@ interface NamedSocket extends Socket {
 /**
  * Gives `FAR_HOST` its meaning until the test ends. A real second machine needs root, so this replaces the one thing
  * that would differ: the remote address that the system reports for an accepted socket.
+ * @param isFar chooses other connections than those to `FAR_HOST`
  */
-export function simulateOtherMachine(): void {
+export function simulateOtherMachine(isFar = (socket: Socket) => socket.localAddress === FAR_HOST): void {
   const prototype = Socket.prototype as NamedSocket;
   const real = prototype._getpeername;
   prototype._getpeername = function () {
     const peer = real.call(this);
-    const isFar = this.localAddress === FAR_HOST && peer.address !== undefined;
-    return isFar ? { ...peer, address: OTHER_MACHINE } : peer;
+    return peer.address !== undefined && isFar(this) ? { ...peer, address: OTHER_MACHINE } : peer;
   };
   onTestFinished(() => {
     prototype._getpeername = real;

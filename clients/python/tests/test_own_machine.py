@@ -1,4 +1,4 @@
-"""With two nodes without accounts, one on another machine; test/clients/python.process.test.ts starts them."""
+"""With two nodes on two machines, without accounts; test/clients/python.process.test.ts starts them."""
 
 import asyncio
 import os
