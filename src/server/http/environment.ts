@@ -49,7 +49,10 @@ export interface ControlPlane {
 
 /** What `ringfold status` finds out. */
 export interface Diagnosis
-  extends Pick<ClusterView, 'clusterId' | 'nodeId' | 'replicationFactor' | 'partitions' | 'lastBackup'> {
+  extends Pick<
+    ClusterView,
+    'clusterId' | 'nodeId' | 'replicationFactor' | 'featureLevel' | 'partitions' | 'lastBackup'
+  > {
   readonly members: readonly DiagnosedMember[];
   readonly findings: Cluster['findings'];
 }
