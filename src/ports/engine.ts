@@ -195,6 +195,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   readonly rolledBackPartitions?: readonly number[];
   /** This node's files may have rows outside its open copies: of a replica that is arriving, has left, or cannot be opened. */
   readonly hasUnservedRows: boolean;
+  /** The paths of the copies that a recovery has left, which only an operator deletes. Absent if nodes have no files. */
+  recoveryCopies?(): Promise<readonly string[]>;
   /** Whether the rows of a copy that was given up are still in the files. Absent if the engine leaves no such rows. */
   isClearing?(slot: number): boolean;
   /** Clears such rows now, and not in the next round. */

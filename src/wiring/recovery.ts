@@ -6,6 +6,7 @@ import { directoryError, missingStore } from '../adapters/data-directory/directo
 import { lockDirectory } from '../adapters/data-directory/directory-lock.js';
 import { raiseFormat, readOrUndefined, requireIdentity } from '../adapters/data-directory/identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from '../adapters/data-directory/layout.js';
+import { SALVAGE_FILE_PREFIX } from '../adapters/data-directory/recovery-copies.js';
 import {
   exists,
   finishStoreReplacement,
@@ -86,7 +87,8 @@ class DirectoryRecovery {
   constructor(layout: DataDirectoryLayout, options: Options) {
     this.layout = layout;
     this.options = options;
-    this.salvage = new SalvageFile(join(layout.root, `salvaged-${timestampText(this.startedAtMs)}.jsonl`));
+    const name = `${SALVAGE_FILE_PREFIX}${timestampText(this.startedAtMs)}.jsonl`;
+    this.salvage = new SalvageFile(join(layout.root, name));
   }
 
   async run(): Promise<RecoveryReport> {
@@ -162,7 +164,10 @@ class DirectoryRecovery {
     await raiseFormat(this.layout, PREVIOUS_LEVEL);
     this.isTakingOver = true;
     const damagedStore = await replaceStore(this.layout, this.startedAtMs);
-    this.log.note(damagedStore, 'the damaged store is kept here; delete it when you are sure not to need it');
+    this.log.note(
+      damagedStore,
+      'the damaged store is kept here; no receipt of an erasure is complete until you delete it',
+    );
     const { path, lineCount } = this.salvage;
     const salvaged = lineCount === 0 ? {} : { salvageFile: path };
     if (lineCount > 0) {

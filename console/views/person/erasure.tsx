@@ -39,7 +39,9 @@ function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
     };
   if (receipt?.complete)
     return { text: `${done} Every node has confirmed it. Backups and exports may still have a copy.` };
-  const nodes = receipt?.nodes.filter(({ cleared }) => !cleared).map(({ address }) => address) ?? [];
+  const nodes =
+    receipt?.nodes.filter(({ cleared }) => !cleared).map(({ address, reason }) => `${address} (${reason})`) ??
+    [];
   return {
     text: `${done} Not every node has confirmed yet that its files are clear${nodes.length > 0 ? `: ${nodes.join(', ')}` : ''}.`,
     isPartial: true,

@@ -30,6 +30,7 @@ import { lockDirectory } from './directory-lock.js';
 import { HeldFiles } from './held-files.js';
 import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
+import { recoveryCopiesIn } from './recovery-copies.js';
 import { finishStoreReplacement } from './replace-store.js';
 import { SegmentFiles, segmentFileName } from './segment-files.js';
 
@@ -43,6 +44,8 @@ export interface OpenDataDirectory {
   freeBytes?: () => number;
   /** Throws STORAGE_FAILED if the store's files are no longer in their place. Absent for a store in memory. */
   checkFiles?: () => void;
+  /** Lists the copies of data that a recovery has left beside the store. Absent for a store in memory. */
+  recoveryCopies?: () => Promise<string[]>;
   /** Records a disk failure or a loss of files, so that the next start does not trust the store. */
   markSuspect: (failure: RingfoldError) => Promise<void>;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
@@ -94,6 +97,8 @@ async function open(
   const release = await lockDirectory(layout.lock, root);
   try {
     await finishStoreReplacement(layout, Date.now());
+    // The working copy of a recovery that was killed would keep data that the node erases later.
+    await rm(layout.recovering, { recursive: true, force: true });
     await refuseSuspect(layout);
     await shrinkManifest(layout.store, listener?.onProgress);
     const [damage] = await verifyFiles(layout.store, listener?.onProgress);
@@ -119,6 +124,7 @@ async function open(
         ),
       hasRoom,
       freeBytes,
+      recoveryCopies: () => recoveryCopiesIn(layout.root),
       markSuspect,
       keepOlderSoftwareOut,
       release,

@@ -2,6 +2,7 @@ import { access, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../lib/system/directories.js';
 import type { DataDirectoryLayout } from './layout.js';
+import { DAMAGED_STORE_PREFIX } from './recovery-copies.js';
 
 /**
  * Replaces the store with the recovered copy. The first rename is the commit point: after a crash, the next
@@ -23,7 +24,7 @@ export async function replaceStore(layout: DataDirectoryLayout, nowMs: number): 
  * @returns the path of the damaged store, if this call has moved it
  */
 export async function finishStoreReplacement(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
-  const damagedStore = join(layout.root, `store-damaged-${timestampText(nowMs)}`);
+  const damagedStore = join(layout.root, DAMAGED_STORE_PREFIX + timestampText(nowMs));
   if (!(await exists(layout.recovered))) return damagedStore;
   if (await exists(layout.store)) await rename(layout.store, damagedStore);
   await rm(layout.suspectFile, { force: true });

@@ -45,6 +45,8 @@ export interface RaftParts {
   freeBytes?: () => number;
   /** Throws if the store's files are no longer in their place. Absent for a store in memory. */
   checkFiles?: () => void;
+  /** Lists the copies of data that a recovery has left beside the store. Absent for a store in memory. */
+  recoveryCopies?: () => Promise<string[]>;
   /** Marks the data directory so that software without this feature level refuses it. Absent for a store in memory. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
   model: Model;

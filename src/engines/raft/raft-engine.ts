@@ -234,6 +234,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       hurryClearing: () => this.eraseSchedule.hurry(),
       storage,
       freeBytes: parts.freeBytes,
+      recoveryCopies: parts.recoveryCopies,
       gossip: membership,
       transport: peers,
       stopping: this.stopping.signal,

@@ -8,6 +8,9 @@ import type { PartitionScope } from '../../partition/partition-scope.js';
 import type { Engine } from '../../ports/engine.js';
 import type { LocalMoments } from '../backup/local-moments.js';
 
+/** Paths that an obstacle names. It counts the others. */
+const NAMED_PATHS_MAX = 4;
+
 /** One node's answers to the question whether its files still hold removed data of some customers. */
 export class LocalErasure {
   private readonly engine: Pick<Engine, 'admin'>;
@@ -34,6 +37,7 @@ export class LocalErasure {
 
   /** Checks this node's copies, and hurries any erasure that is still pending. */
   async check({ customerHashes, marks, isOfAll }: ErasureQuestion): Promise<ErasureAnswer> {
+    const recoveryCopies = (await this.engine.admin.recoveryCopies?.()) ?? [];
     const { map } = this.partitions;
     if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };
     const hashes = new Set(customerHashes);
@@ -66,6 +70,8 @@ export class LocalErasure {
       this.engine.admin.hurryClearing?.();
       obstacles.push('it is copying replicas, or clearing old ones');
     }
+    // This obstacle comes first, because waiting does not end it.
+    if (recoveryCopies.length > 0) return { copies, obstacle: recoveryObstacle(recoveryCopies) };
     return { copies, obstacle: obstacles.length === 0 ? '' : obstacles[0] + this.backupNote() };
   }
 
@@ -75,6 +81,11 @@ export class LocalErasure {
     if (beganAtMs === undefined || this.engine.admin.database !== undefined) return '';
     return `; erasure waits for the backup that began at ${new Date(beganAtMs).toISOString()}`;
   }
+}
+
+function recoveryObstacle(paths: readonly string[]): string {
+  const more = paths.length > NAMED_PATHS_MAX ? ` and ${paths.length - NAMED_PATHS_MAX} more` : '';
+  return `erasure does not reach what a recovery has left; delete ${paths.slice(0, NAMED_PATHS_MAX).join(', ')}${more}`;
 }
 
 async function obstacleIn(

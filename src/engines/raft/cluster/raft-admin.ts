@@ -50,6 +50,7 @@ export interface RaftAdminOptions {
   hurryClearing: () => void;
   storage: Pick<Storage, 'overgrownManifestBytes'>;
   freeBytes: (() => number) | undefined;
+  recoveryCopies: (() => Promise<string[]>) | undefined;
   stopping: AbortSignal;
 }
 
@@ -78,6 +79,10 @@ export class RaftAdmin implements EngineAdmin {
 
   get rolledBackPartitions(): number[] {
     return this.options.oldCopy.rolledBackPartitions;
+  }
+
+  async recoveryCopies(): Promise<readonly string[]> {
+    return (await this.options.recoveryCopies?.()) ?? [];
   }
 
   get hasUnservedRows(): boolean {

@@ -1,4 +1,4 @@
-import { cp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { layoutOf } from '../../../../src/adapters/data-directory/layout.js';
@@ -8,9 +8,11 @@ import {
 } from '../../../../src/adapters/data-directory/replace-store.js';
 import { SalvageFile } from '../../../../src/adapters/data-directory/salvage-file.js';
 import { LevelDbStore } from '../../../../src/adapters/leveldb/leveldb-store.js';
+import { connect } from '../../../../src/client/index.js';
 import { startNode } from '../../../../src/embedded.js';
 import { recover } from '../../../../src/wiring/recovery.js';
 import { anyCall, silentLogger } from '../../../support/open-node.js';
+import { runAt, startRealNode } from '../../../support/real-node.js';
 import { anAppend, anOrder, eventsOf, orderIdsOf } from '../../../support/store-requests.js';
 import { temporaryDirectory } from '../../../support/temporary-directory.js';
 
@@ -108,6 +110,39 @@ describe('a recovery of a data directory', () => {
     expect(looked.findings[0]?.what).toContain('fsync failed');
     expect(await recoverQuietly(true)).toMatchObject({ healthy: true });
     expect(await orderIds()).toEqual(['1', '2']);
+  });
+
+  it('keeps every receipt incomplete until the copies that it has left are deleted', async () => {
+    await markSuspect();
+    const damagedStore = (await recoverQuietly(true)).findings.at(-1)!.where;
+    const salvageFile = join(root, `salvaged-${timestampText(0)}.jsonl`);
+    await writeFile(salvageFile, '{"customerId":"ada"}\n');
+    await using node = await startRealNode({ dataDir: root, ephemeral: false });
+    await using client = connect(node.address);
+    for (const id of ['bo', 'cy']) await client.append(id, { type: 'note-added', data: { text: 'secret' } });
+    const refusal = `NOT cleared: erasure does not reach what a recovery has left; delete ${salvageFile}, ${damagedStore}`;
+    for (const words of [
+      ['remove', 'ada', '--yes', '--receipt'],
+      ['remove', '--person', 'bo', '--yes', '--receipt'],
+      ['redact', 'cy', '0', 'text'],
+    ]) {
+      const { exitCode, stdout, stderr } = await runAt(node, [...words, '--deadline', '1s']);
+      expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 5, stdout: expect.stringContaining(refusal) });
+    }
+
+    await rm(damagedStore, { recursive: true });
+    expect(await client.awaitErasure(['ada'], { waitMs: 0 })).toMatchObject({
+      complete: false,
+      nodes: [{ cleared: false, reason: expect.stringMatching(`delete ${salvageFile}$`) }],
+    });
+    await rm(salvageFile);
+    expect(await client.awaitErasure(['ada', 'bo', 'cy'])).toMatchObject({ complete: true });
+  });
+
+  it('that was killed has its working copy deleted by the next start', async () => {
+    await mkdir(layoutOf(root).recovering);
+    await orderIds();
+    expect(await names()).not.toContain('recovering');
   });
 
   it('is for a directory that no node is using, and that is one of ours', async () => {
