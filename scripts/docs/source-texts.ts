@@ -75,7 +75,7 @@ export function tableOf({ file, node }: Placed): Map<string, Placed> {
 /** Chooses the text for a lookup such as `TEXTS[code]`. */
 export type Lookup = (table: ReadonlyMap<string, Placed>) => string;
 
-/** Returns the text that an expression or a function produces. A count is written as `N`. */
+/** Returns the text that an expression or a function produces. */
 export function textOf({ file, node }: Placed, lookUp: Lookup = () => UNKNOWN): string {
   const inner = (part?: ESTree.Node | null) => (part ? textOf({ file, node: part }, lookUp) : UNKNOWN);
   const found = (placed?: Placed) => (placed ? textOf(placed) : UNKNOWN);
@@ -87,8 +87,6 @@ export function textOf({ file, node }: Placed, lookUp: Lookup = () => UNKNOWN): 
         .map(({ value, tail }, at) => `${value.cooked}${tail ? '' : inner(node.expressions[at])}`)
         .join('');
     case 'BinaryExpression':
-      if (node.operator === '*')
-        return String(Number(inner(node.left)) * Number(inner(node.right)) || UNKNOWN);
       return node.operator === '+' ? inner(node.left) + inner(node.right) : UNKNOWN;
     case 'ArrowFunctionExpression':
     case 'FunctionExpression':
@@ -104,14 +102,10 @@ export function textOf({ file, node }: Placed, lookUp: Lookup = () => UNKNOWN): 
       if (node.computed) return table.size > 0 ? lookUp(table) : UNKNOWN;
       return found(table.get(node.property.name));
     }
-    case 'CallExpression': {
-      const [first, second] = node.arguments;
-      const name = node.callee.type === 'Identifier' ? node.callee.name : '';
-      if (name === 'counted') return `${inner(first).replace(UNKNOWN, 'N')} ${inner(second)}s`;
-      if (name === 'paymentsOrRefunds') return 'N payments or refunds';
-      if (name === 'sentenceOf') return `${inner(first)}: ${UNKNOWN}`;
-      return UNKNOWN;
-    }
+    case 'CallExpression':
+      return node.callee.type === 'Identifier' && node.callee.name === 'sentenceOf'
+        ? `${inner(node.arguments[0])}: ${UNKNOWN}`
+        : UNKNOWN;
     default:
       return UNKNOWN;
   }

@@ -1,12 +1,13 @@
 /**
- * Lists the warnings of reports, profiles, tracking, webhooks and imports, with their messages. A warning is an object
+ * Finds the codes of the warnings of reports, profiles, tracking, webhooks and imports. A warning is an object
  * with a `code` and a `message` or `text`. In tracking, it has a `reason` and a `detail`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { groupBy } from '../../src/lib/collections/group-by.js';
-import { code, fromPlainText, type Regions, table } from './markdown.js';
+import { code, type Regions } from './markdown.js';
 import { type Placed, SourceFile, tableOf, textOf, UNKNOWN } from './source-texts.js';
+import { WARNING_MEANINGS } from './warning-meanings.js';
 
 /** The region of the page for each part of the source. The first path that fits decides. */
 const REGIONS: readonly (readonly [path: string, region: string])[] = [
@@ -42,46 +43,27 @@ const FORWARDERS = [
 /** The ledger returns only codes, so no object names its table of messages. */
 const LEDGER = 'src/core/shop/sales/warnings.ts';
 
-/** Replaces the texts of these warnings, whose messages are put together at run time. */
-const DESCRIPTIONS: Readonly<Record<string, string>> = {
-  'bad-field':
-    'The message counts, but the named [field](tracking.md#bad-fields) or trait was repaired or left out. Correct it in your code.',
-  'bad-products':
-    'The message counts, but without its unreadable products. A list of over 5,000 products is left out entirely. Send the corrected products in an Order Updated.',
-  'only-activity':
-    'The message is stored as activity, and changes no order. The warning names the cause, such as a missing `order_id`. Correct that, and send it with a new `messageId`.',
-  postponed:
-    'The request was answered with status 503, so it is not stored yet. Remove the cause that the warning names before the sender stops retrying.',
-  'site-unchecked':
-    'The webhook was stored without a check of its [site](webhooks.md#sites). If it lacked the header, check that no proxy drops headers.',
-  'topic-unread':
-    'Ringfold does not read this topic, which is about money, consent or identity. Subscribe to the [topics that it reads](webhook-vendors.md), and unsubscribe from this one.',
-};
-
-export interface DocumentedWarning {
+export interface Warning {
   /** The file that has the message. */
   readonly path: string;
   readonly code: string;
-  readonly message: string;
 }
 
 /** @throws if the code of a warning cannot be read from the source */
-export function warningsIn(file: SourceFile): DocumentedWarning[] {
+export function warningsIn(file: SourceFile): Warning[] {
   const isTracking = file.path.startsWith('src/features/tracking/');
   return file.objects.flatMap((fields) => {
     const name = fields.get(isTracking ? 'reason' : 'code');
     const text = isTracking ? fields.get('detail') : (fields.get('message') ?? fields.get('text'));
     if (name === undefined || text === undefined || name.type === 'FunctionExpression') return [];
     const pattern = textOf({ file, node: name });
-    const placed = { file, node: text };
-    const variants = pattern.endsWith(UNKNOWN) ? lookedUpIn(placed) : [];
+    const variants = pattern.endsWith(UNKNOWN) ? lookedUpIn({ file, node: text }) : [];
     if (variants.length > 0)
       return variants.map(([key, entry]) => ({
         path: entry.file.path.split(sep).join('/'),
         code: pattern.replace(UNKNOWN, key),
-        message: textOf(placed, () => textOf(entry)),
       }));
-    if (pattern !== UNKNOWN) return [{ path: file.path, code: pattern, message: textOf(placed) }];
+    if (pattern !== UNKNOWN) return [{ path: file.path, code: pattern }];
     if (FORWARDERS.includes(file.path)) return [];
     throw new Error(
       `${file.path}: a warning has no literal code. Give it one, or add the file to FORWARDERS in scripts/docs/warnings.ts`,
@@ -99,16 +81,16 @@ function lookedUpIn(message: Placed): [string, Placed][] {
   return entries;
 }
 
-function ledgerWarnings(): DocumentedWarning[] {
+function ledgerWarnings(): Warning[] {
   const messages = tableOf(new SourceFile(LEDGER).definitionOf({ name: 'WARNINGS', start: 0 })!);
-  return [...messages].map(([name, text]) => ({ path: LEDGER, code: name, message: textOf(text) }));
+  return [...messages.keys()].map((name) => ({ path: LEDGER, code: name }));
 }
 
 function regionOf(path: string): string | undefined {
   return REGIONS.find(([start]) => path.startsWith(start))?.[1];
 }
 
-function allWarnings(): DocumentedWarning[] {
+function allWarnings(): Warning[] {
   const found = readdirSync('src', { recursive: true, encoding: 'utf8' })
     .map((path) => join('src', path).split(sep).join('/'))
     .filter((path) => /(?<!\.test)\.ts$/.test(path) && regionOf(path) !== undefined)
@@ -120,39 +102,20 @@ function allWarnings(): DocumentedWarning[] {
   return [...ledgerWarnings(), ...found];
 }
 
-/** @throws if a warning has neither a readable message nor a description */
-export function documented(warnings: readonly DocumentedWarning[]): DocumentedWarning[] {
-  const described = warnings.map((one) => ({
-    ...one,
-    message: DESCRIPTIONS[one.code] ?? markdownOf(one.message),
-  }));
-  // A message that only repeats another one, as a dry run does, has no words of its own.
-  const readable = described.filter(({ message }) => /\w/.test(message));
-  const codes = new Set(readable.map((one) => one.code));
-  const missing = warnings.find((one) => !codes.has(one.code));
-  if (missing === undefined) return readable;
-  throw new Error(
-    `${missing.path}: the message of '${missing.code}' cannot be read. Add it to DESCRIPTIONS in scripts/docs/warnings.ts`,
-  );
-}
+/** @throws if a warning has no meaning, or a meaning has no warning in its region */
+export function warningRegions(warnings = allWarnings(), meanings = WARNING_MEANINGS): Regions {
+  const fault = (text: string) => new Error(`scripts/docs/warning-meanings.ts ${text}`);
+  const byRegion = groupBy(warnings, ({ path }) => regionOf(path)!);
+  // Any region will do, because some code repeats another part's warning, as a dry run does.
+  const known = new Set(Object.values(meanings).flatMap(Object.keys));
+  const lacking = warnings.find((one) => !known.has(one.code));
+  if (lacking) throw fault(`lacks '${lacking.code}' of ${lacking.path} under '${regionOf(lacking.path)}'`);
 
-function markdownOf(message: string): string {
-  return fromPlainText(message)
-    .replace(/(`--on-[a-z]+)` (correct|skip|restore|merge)\b/g, '$1 $2`')
-    .replace('__proto__', '`$&`')
-    .replace(/\.(?: …)+\.?$/, '.');
-}
-
-export function warningRegions(): Regions {
-  const regions = groupBy(documented(allWarnings()), ({ path }) => regionOf(path)!);
-  return Object.fromEntries([...regions].map(([region, warnings]) => [region, tableFor(warnings)]));
-}
-
-function tableFor(warnings: readonly DocumentedWarning[]): string {
-  const byCode = groupBy(warnings, (warning) => warning.code);
-  const rows = [...byCode.keys()].sort().map((name) => {
-    const messages = new Set(byCode.get(name)!.map(({ message }) => message));
-    return [code(name), [...messages].join('<br>Or: ')];
+  const regions = Object.entries(meanings).map(([region, texts]) => {
+    const names = Object.keys(texts).sort();
+    const unused = names.find((name) => !byRegion.get(region)?.some((one) => one.code === name));
+    if (unused) throw fault(`has '${unused}' under '${region}', but the source has no such warning`);
+    return [region, names.map((name) => `- ${code(name)}: ${texts[name]}`).join('\n')];
   });
-  return table(['code', 'message'], rows);
+  return Object.fromEntries(regions);
 }

@@ -2,45 +2,47 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { fillRegions } from '../../scripts/docs/markdown.js';
 import { SourceFile } from '../../scripts/docs/source-texts.js';
-import { documented, warningRegions, warningsIn } from '../../scripts/docs/warnings.js';
+import { warningRegions, warningsIn } from '../../scripts/docs/warnings.js';
 import { SALE_WARNINGS } from '../../src/features/reports/warnings.js';
 
 const PAGE = 'docs/reference/warnings.md';
 
 /** In `source`, `#{` stands for the start of a template's placeholder. */
 const read = (source: string) =>
-  documented(warningsIn(new SourceFile('src/sources/new.ts', source.replaceAll('#{', '${')))).map(
-    ({ code, message }) => [code, message],
-  );
+  warningsIn(new SourceFile('src/sources/new.ts', source.replaceAll('#{', '${')));
+const codesIn = (source: string) => read(source).map(({ code }) => code);
 
 describe('the page of warnings', () => {
   const page = readFileSync(PAGE, 'utf8');
 
-  it('has every warning in the source, with its current message', () => {
+  it('has every warning in the source, with its meaning', () => {
     expect(page, 'run: node scripts/generate-docs.mjs').toBe(fillRegions(PAGE, page, warningRegions()));
   });
 
   it('has the codes that a node knows at run time', () => {
-    expect(Object.keys(SALE_WARNINGS).filter((code) => !page.includes(`| \`${code}\` |`))).toEqual([]);
+    expect(Object.keys(SALE_WARNINGS).filter((code) => !page.includes(`- \`${code}\`: `))).toEqual([]);
   });
 
-  it('shows counts and limits, and marks what depends on the data', () => {
-    const source =
-      'const MAX = 2 * 4; const a = { code: `long:#{column}`, text: (n) => `#{counted(n, "row")} of #{column} over #{MAX}` + "." };';
-    expect(read(source)).toEqual([['long:…', 'N rows of … over 8.']]);
+  it('marks the part of a code that depends on the data', () => {
+    expect(codesIn('const a = { code: `long:#{column}`, text: () => "Text." };')).toEqual(['long:…']);
   });
 
   it('has an entry for each key of a table of messages', () => {
     const source =
       'const TEXTS = { a: "One.", "b-c": "Two." }; const of = (code) => ({ code, message: TEXTS[code] });';
-    expect(read(source)).toEqual([
-      ['a', 'One.'],
-      ['b-c', 'Two.'],
-    ]);
+    expect(codesIn(source)).toEqual(['a', 'b-c']);
   });
 
-  it('is not generated if the code or the message of a warning cannot be read', () => {
+  it('is not generated if the code of a warning cannot be read', () => {
     expect(() => read('const a = { code: codeOf(), message: "Text." };')).toThrow('no literal code');
-    expect(() => read('const a = { code: "new", message: textOf() };')).toThrow("message of 'new'");
+  });
+
+  it('is not generated if a warning has no meaning, or a meaning has no warning', () => {
+    const warnings = read('const a = { code: "new", message: textOf() };');
+    const pageWith = (meanings: Record<string, string>) =>
+      warningRegions(warnings, { 'import-files': meanings });
+    expect(pageWith({ new: 'New.' })).toEqual({ 'import-files': '- `new`: New.' });
+    expect(() => pageWith({})).toThrow("lacks 'new'");
+    expect(() => pageWith({ new: 'New.', old: 'Old.' })).toThrow("has 'old'");
   });
 });
