@@ -9,8 +9,8 @@ export const LIMITS = {
   /** @limit common Size of a request. `REQUEST_TOO_LARGE`. An event or a value must fit into one request. */
   requestBytesMax: 1024 * 1024,
   /**
-   * Leaves room for the largest append plus the stored fields of each event.
-   * @limit grpc Size of a `Restore` request. `REQUEST_TOO_LARGE`. `ringfold import` splits histories by itself.
+   * Size of a `Restore` request. Past this limit, the call fails with `REQUEST_TOO_LARGE`. `ringfold import` splits
+   * histories by itself. Leaves room for the largest append plus the stored fields of each event.
    */
   restoreBytesMax: 3 * 1024 * 1024,
   /** Commits of a history proposed at a time, so that other requests still fit into the partition's mailbox. */
@@ -73,9 +73,9 @@ export const LIMITS = {
   /** Size of the replacement in a redaction, as JSON. Past this limit, the error is `REQUEST_TOO_LARGE`. */
   replacementBytesMax: 16 * 1024,
   /**
-   * Redactions are stored in the customer's tombstone, which is read and written whole.
-   * @limit write Total size of the paths and replacements in a customer's redactions (enough for about 1,000 short
-   * ones). `REQUEST_TOO_LARGE`.
+   * Total size of the paths and replacements in a customer's redactions (enough for about 1,000 short ones). Past this
+   * limit, the call fails with `REQUEST_TOO_LARGE`. Redactions are stored in the customer's tombstone, which is read
+   * and written whole.
    */
   redactionsBytesMax: 256 * 1024,
   /** Customers in one `awaitErasure`. Past this limit, the error is `REQUEST_TOO_LARGE`. Ask for several receipts. */

@@ -11,7 +11,10 @@ import type { Report } from '../core/shop/sales/report.js';
 import { type SearchKeys, searchKeysOf } from '../core/shop/sales/search-keys.js';
 import type { FeatureCalls } from './reserved-streams.js';
 
-/** @limit shop Other customers with a report's order number or payment id that are compared with it. The answer has the warning `common-id`. */
+/**
+ * Other customers with a report's order number or payment id that are compared with it. Past this limit, the answer has
+ * the warning `common-id`.
+ */
 const HOLDERS_PER_KEY_MAX = 32;
 
 interface SearchParts {

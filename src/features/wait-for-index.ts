@@ -2,7 +2,10 @@ import { RingfoldError } from '../core/errors.js';
 import { type Clock, sleep } from '../ports/clock.js';
 import type { FeatureCalls } from './reserved-streams.js';
 
-/** @limit people Time for which the removal of a person waits for an index that is being built, unless its deadline is sooner. `UNAVAILABLE`. Repeat the removal. */
+/**
+ * Time for which the removal of a person waits for an index that is being built, unless its deadline is sooner. Past
+ * this limit, the call fails with `UNAVAILABLE`. Repeat the removal.
+ */
 const INDEX_WAIT_MS_MAX = 60_000;
 const RETRY_MS = 500;
 

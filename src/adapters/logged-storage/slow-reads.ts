@@ -20,7 +20,10 @@ export const SLOW_READS_MIN = 8;
 export const FAST_READS_PER_SLOW_READ = 32;
 /** Preloading ends this long after the last slow read. If the disk is still slow, the next miss or two begin it again. */
 export const PRELOAD_PERIOD_MS = 1000;
-/** @limit node Rows that wait to be read from a slow disk. Further ones are read on the main thread, which delays all calls. */
+/**
+ * Rows that wait to be read from a slow disk. Past this limit, further ones are read on the main thread, which delays
+ * all calls.
+ */
 export const WAITING_ROWS_MAX = 8192;
 /** A long queue is read in batches, because each task of the thread pool costs CPU time. */
 const ROWS_PER_TASK_MAX = 4;

@@ -24,7 +24,7 @@ import type { Session } from './session.js';
 import { SessionPool } from './session-pool.js';
 import { SessionWatchdog, SUSPECT_AFTER_MS } from './session-watchdog.js';
 
-/** @limit postgres Time for the database to renew a lease. The node reports that it cannot use the database. */
+/** Time for the database to renew a lease. Past this limit, the node reports that it cannot use the database. */
 const LEASE_QUERY_MS_MAX = 3000;
 /** @limit postgres Time for the database to answer a read or a write. `UNAVAILABLE`. */
 const QUERY_MS_MAX = 15_000;

@@ -4,7 +4,7 @@
 export const ALL = '*';
 
 export const ACCESS_LIMITS = {
-  /** @limit access Accounts. `INVALID_ARGUMENT`. Revoke one first. */
+  /** Accounts in a cluster. A further grant fails with `INVALID_ARGUMENT`. */
   accountsMax: 256,
   /** Size of an account name. Past this limit, the error is `INVALID_ARGUMENT`. */
   accountNameBytesMax: 64,

@@ -102,7 +102,10 @@ export const CUSTOMER_STATE_LIMITS = {
    * @limit common Tags of a person. A further tag is left out, with the warning `too-many-tags`. The earlier tags stay.
    */
   tagsMax: 256,
-  /** @limit shop Removed tags whose times a state keeps. An older appended event can restore a tag, with the warning `maybe-removed`. */
+  /**
+   * Removed tags whose times a state keeps. Past this limit, an older appended event can restore a tag, with the
+   * warning `maybe-removed`.
+   */
   removedTagsMax: 256,
   /** How many of the times at which a tag was set are kept. */
   tagTimesMax: 8,

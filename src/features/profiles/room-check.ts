@@ -23,7 +23,10 @@ import type { StoredWrite, WriteCheck } from './checked-writes.js';
 import type { ProfileWriter } from './profile-writer.js';
 import { fieldWarning, overfullWarning, surplusWarnings } from './warnings.js';
 
-/** @limit shop Time that an appended tag, consent or trait waits for linked customers, to check the person's room. The append succeeds, and the node logs a warning. */
+/**
+ * Time that an appended tag, consent or trait waits for linked customers, to check the person's room. Past this limit,
+ * the append succeeds, and the node logs a warning.
+ */
 const LINKED_WAIT_MS_MAX = 500;
 
 /** So many events always fit an empty part. One event can fill the traits. */

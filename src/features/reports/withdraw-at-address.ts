@@ -24,7 +24,10 @@ import { currentCustomer } from '../read-built-in-customer.js';
 import type { SalesParts } from './dependencies.js';
 import type { SaleWarning } from './warnings.js';
 
-/** @limit shop Customers with one email address or phone number that an opt-out reaches. The answer has the warning `address-not-searched`. */
+/**
+ * Customers with one email address or phone number that an opt-out reaches. Past this limit, the answer has the warning
+ * `address-not-searched`.
+ */
 const REACHED_CUSTOMERS_MAX = 5000;
 /** Customers with one address whose consents are read for a warning. */
 const CHECKED_CUSTOMERS_MAX = 1000;

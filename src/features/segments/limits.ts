@@ -3,7 +3,10 @@ export const SEGMENT_LIMITS = {
   segmentsMax: 100,
   /** Length of a segment's name. Past this limit, the error is `INVALID_ARGUMENT`. */
   nameLengthMax: 64,
-  /** @limit segments Size of a condition as JSON. `REQUEST_TOO_LARGE`. Tag the customers instead of listing values. */
+  /**
+   * Size of a condition as JSON. Past this limit, the call fails with `REQUEST_TOO_LARGE`. Tag the customers instead of
+   * listing values.
+   */
   conditionBytesMax: 16 * 1024,
   /** Levels of `all`, `any` and `not` in a condition. Past this limit, the error is `INVALID_ARGUMENT`. */
   depthMax: 16,

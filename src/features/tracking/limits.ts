@@ -5,12 +5,12 @@ export const TRACKING_LIMITS = {
    */
   messageBytesMax: 32 * 1024,
   /**
-   * @limit tracking Size of the `integrations` and consent categories of a message or a batch, as they are stored. The
+   * Size of the `integrations` and consent categories of a message or a batch, as they are stored. Past this limit, the
    * message allows no destination, and the write key lists a warning.
    */
   choicesBytesMax: 8 * 1024,
   /**
-   * @limit tracking Size of a batch's `integrations` and consent categories, times its messages. They allow no
+   * Size of a batch's `integrations` and consent categories, times its messages. Past this limit, they allow no
    * destination, and the write key lists a warning.
    */
   sharedChoicesBytesMax: 5 * 1024 * 1024,
@@ -50,7 +50,7 @@ export const TRACKING_LIMITS = {
   /** Memory for the cache of customers by `userId` and `anonymousId`. The least recently used entries are dropped. */
   sendersBytesMax: 32 * 1024 * 1024,
   /**
-   * @limit tracking Recent anonymous events of a device that tracking searches to recognise a retry after a login. The
+   * Recent anonymous events of a device that tracking searches to recognise a retry after a login. Past this limit, the
    * retried message is stored a second time, with the warning `maybe-repeated`.
    */
   deviceEventsMax: 100,

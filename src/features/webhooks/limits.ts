@@ -42,7 +42,10 @@ export const WEBHOOK_LIMITS = {
   secretAgeMsMax: 1000,
   /** @limit tracking Open requests of vendors to delete a customer. Further ones are reported as lost. WooCommerce gets status 200, and other vendors 503. */
   deletionRequestsMax: 2000,
-  /** @limit tracking Deletion requests that are listed with what was deleted and what remains. Newer ones get these details when older ones are closed. */
+  /**
+   * Deletion requests that are listed with what was deleted and what remains. Past this limit, newer ones get these
+   * details when older ones are closed.
+   */
   detailedRequestsMax: 200,
   /** @limit tracking Deleted records that one deletion request names. It names the customers, and the orders that were anonymised last. */
   deletedRecordsMax: 20,

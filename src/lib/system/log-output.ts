@@ -9,7 +9,10 @@
 import { writeSync } from 'node:fs';
 import { Queue } from '../collections/queue.js';
 
-/** @limit node Log lines that wait for a stopped reader or a full disk. The oldest are dropped, and the log later says how many. */
+/**
+ * Log lines that wait for a stopped reader or a full disk. Past this limit, the oldest are dropped, and the log later
+ * says how many.
+ */
 const WAITING_BYTES_MAX = 1024 * 1024;
 const RETRY_MS = 50;
 /** A process that ends waits this long for its reader to take anything, and `EXIT_MS_MAX` for all of it. */

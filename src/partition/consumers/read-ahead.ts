@@ -1,14 +1,14 @@
-/** @limit consumer Unfinished events that a consumer reads ahead in one partition. Reading pauses. */
+/** Unfinished events that a consumer reads ahead in one partition. Past this limit, reading pauses. */
 const WINDOW_EVENTS_MAX = 2000;
-/** @limit consumer Size of the unfinished events that a consumer reads ahead in one partition. Reading pauses. */
+/** Size of the unfinished events that a consumer reads ahead in one partition. Past this limit, reading pauses. */
 const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * @limit consumer Unfinished events that all consumers read ahead on one node. Reading pauses in each partition that has
- * its share of them.
+ * Unfinished events that all consumers read ahead on one node. Past this limit, reading pauses in each partition that
+ * has its share of them.
  */
 const NODE_EVENTS_MAX = 8000;
 /**
- * @limit consumer Size of the unfinished events that all consumers read ahead on one node. Reading pauses in each
+ * Size of the unfinished events that all consumers read ahead on one node. Past this limit, reading pauses in each
  * partition that has its share of it.
  */
 const NODE_BYTES_MAX = 32 * 1024 * 1024;

@@ -2,7 +2,8 @@ import type { LogEntry } from '../../core/stream/log-entry.js';
 import { type Clock, within } from '../../ports/clock.js';
 
 /**
- * @limit node Writes by which a partition's built-in indexes may lag. Past this limit, the answers to writes that change those indexes are delayed.
+ * Writes by which a partition's built-in indexes may lag. Past this limit, the answers to writes that change those
+ * indexes are delayed.
  */
 const INDEX_LAG_MAX = 512;
 /** Each waiting write allows this much delay, which is many times the work that it causes for the indexes. */

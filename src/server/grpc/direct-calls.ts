@@ -39,8 +39,8 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   n: 1e-6,
 };
 /**
- * grpc-js and Node.js's timers keep a timeout in 32 bits, which overflow at 24.8 days and end the call early.
- * @limit grpc Time until a call's deadline. The call runs without a deadline.
+ * Time until a call's deadline. Past this limit, the call runs without a deadline. grpc-js and Node.js's timers keep a
+ * timeout in 32 bits, which overflow at 24.8 days and end the call early.
  */
 const TIMEOUT_MS_MAX = 24 * 86_400_000;
 

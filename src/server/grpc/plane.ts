@@ -147,7 +147,7 @@ async function lastCalls(port: OpenPort, calls: OpenCalls, clock: Clock, graceMs
   cancel();
 }
 
-/** @limit grpc Calls in progress on one connection. Further calls wait in the client. */
+/** Calls in progress on one connection. Past this limit, further calls wait in the client. */
 const STREAMS_PER_CONNECTION_MAX = 1_000;
 const KEEPALIVE_TIME_MS = 30_000;
 const KEEPALIVE_TIMEOUT_MS = 10_000;

@@ -55,7 +55,7 @@ const ANSWER_BYTES_MAX = 1024 * 1024;
 const REFUSAL_MS = 2_000;
 /** The deadline of one attempt at a handler's write. */
 const WRITE_DEADLINE_MS = 10_000;
-/** @limit consumer Processes per consumer. Further processes wait until others have exited. */
+/** Processes per consumer. Past this limit, further processes wait until others have exited. */
 const SESSIONS_MAX = 1000;
 const ENDED_SESSIONS_MAX = 1000;
 /** A delivery's id has 32 bits in a call, which a busy process uses up in days. The ids then begin again at 1. */

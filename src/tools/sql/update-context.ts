@@ -5,8 +5,8 @@ import type { DuckDBModule } from './database.js';
 /** Rows that are looked up in the cluster together. */
 const PAGE_ROWS = 2000;
 /**
- * A lookup may have to fold a very long stream first.
- * @limit command Time that `ringfold sql` waits for a lookup, or for the next events. Exit code 5. `--deadline` changes it.
+ * Time that `ringfold sql` waits for a lookup, or for the next events. Past this limit, it exits with code 5.
+ * `--deadline` changes it. A lookup may have to fold a very long stream first.
  */
 const LOOKUP_DEADLINE_MS = 120_000;
 /** Matches an escaped backslash or lone surrogate in JSON. Old events may have the latter, which DuckDB refuses. */

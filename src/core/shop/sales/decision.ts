@@ -7,8 +7,8 @@ import type { NewSaleEvent } from './report.js';
 import type { WarningCode } from './warnings.js';
 
 /**
- * @limit shop Payments, refunds and tracked messages of one order. `REQUEST_TOO_LARGE` for a report or an import of a
- * shop's file. An append is not limited.
+ * Payments, refunds and tracked messages of one order. Past this limit, the call fails with `REQUEST_TOO_LARGE` for a
+ * report or an import of a shop's file. An append is not limited.
  */
 export const ENTRIES_PER_SALE_MAX = 1000;
 

@@ -21,7 +21,10 @@ const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
  */
 export const SAME_PAYMENT_WITHIN_MS = 27 * DAY_MS;
 
-/** @limit shop Orders of a customer with one internal id. Only the latest are compared, with the warning `not-compared`. */
+/**
+ * Orders of a customer with one internal id. Past this limit, only the latest are compared, with the warning
+ * `not-compared`.
+ */
 export const ORDERS_PER_ID_MAX = 16;
 
 export interface Order {

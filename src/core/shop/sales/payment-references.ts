@@ -15,9 +15,8 @@ const INTERNAL_ID = 'id:';
 /** Excel keeps six digits of a number that has twelve or more. */
 const ROUNDED_ID = /^id:\d{6}0{6,}$/;
 /**
- * This limit and the next keep the keys of any event within what an index accepts.
- * @limit shop References, or order numbers, that are read from one payment. The others match nothing, with the
- * warning `not-compared`.
+ * References, or order numbers, that are read from one payment. Past this limit, the others match nothing, with the
+ * warning `not-compared`. This limit and the next keep the keys of any event within what an index accepts.
  */
 export const IDS_MAX = 100;
 const KEY_LENGTH_MAX = 160;

@@ -1,5 +1,5 @@
 /**
- * @limit shop Orders with one number, or payments of one amount, that a report is compared with. Only the nearest
+ * Orders with one number, or payments of one amount, that a report is compared with. Past this limit, only the nearest
  * in time are compared, with the warning `not-compared`.
  */
 export const NEAREST_MAX = 32;

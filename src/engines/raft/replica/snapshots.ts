@@ -33,7 +33,7 @@ export interface SnapshotsOptions {
 const FETCHED_AT_ONCE_MAX = 4;
 /** Replicas that a node sends at a time. Past this limit, further copies wait. */
 const SENT_AT_ONCE_MAX = 4;
-/** @limit cluster Time to copy a replica. The copy starts again. */
+/** Time to copy a replica. Past this limit, the copy starts again. */
 const FETCH_TIMEOUT_MS = 3_600_000;
 /** Time for which the entries after a sent snapshot are kept, unless they grow too large. */
 const HOLD_AFTER_SENT_MS = 10_000;

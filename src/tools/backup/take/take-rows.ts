@@ -30,8 +30,8 @@ export interface BackupRun {
 }
 
 /**
- * @limit backup Attempts to back up a partition. The backup fails. If the cluster has consumers, each attempt repeats
- * the whole backup.
+ * Attempts to back up a partition. Past this limit, the backup fails. If the cluster has consumers, each attempt
+ * repeats the whole backup.
  */
 const ATTEMPTS_MAX = 5;
 

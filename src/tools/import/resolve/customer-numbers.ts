@@ -9,12 +9,12 @@ import { readStoredFeed } from '../compare/stored-feed.js';
 import type { KnownCustomer } from './known-customer.js';
 
 /**
- * @limit import Stored customer numbers per shop that an import loads. The remaining customers are not recognised by
+ * Stored customer numbers per shop that an import loads. Past this limit, the remaining customers are not recognised by
  * their number after a change of email address. The import warns with `people-not-checked`.
  */
 const NUMBERS_MAX = 2_000_000;
 /**
- * @limit import Stored customers with one local number that an import compares. The others are not recognised by
+ * Stored customers with one local number that an import compares. Past this limit, the others are not recognised by
  * their number after a change of email address. The import warns with `people-not-checked`.
  */
 const CUSTOMERS_PER_LOCAL_NUMBER_MAX = 8;

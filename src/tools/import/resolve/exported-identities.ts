@@ -8,8 +8,8 @@ import { type Identities, isUsable } from './identity-calls.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
 
 /**
- * @limit import Customers with identifiers in an export, if the export is partial or the cluster already has
- * identifiers. The remaining customers do not get their identifiers, and the import says so. Split the file.
+ * Customers with identifiers in an export, if the export is partial or the cluster already has identifiers. Past this
+ * limit, the remaining customers do not get their identifiers, and the import says so. Split the file.
  */
 const CUSTOMERS_MAX = 2_000_000;
 const CUSTOMERS_AT_ONCE_MAX = 1000;

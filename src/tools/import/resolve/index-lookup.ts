@@ -8,7 +8,7 @@ const ENTRIES_PER_KEY = 50;
 const ENTRIES_MAX = 500_000;
 const LOOKUPS_AT_ONCE_MAX = 64;
 /**
- * @limit import Stored customers with one order number, payment id, email address or phone number. Only some are
+ * Stored customers with one order number, payment id, email address or phone number. Past this limit, only some are
  * compared with a record, and the import warns with `common-id`.
  */
 const CUSTOMERS_PER_KEY_MAX = 20;

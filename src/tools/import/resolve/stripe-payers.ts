@@ -7,7 +7,7 @@ import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 
 /**
- * @limit import Ids of Stripe's charges and payment intents that an import remembers. A payment can count twice if
+ * Ids of Stripe's charges and payment intents that an import remembers. Past this limit, a payment can count twice if
  * it recurs after that many, under another customer. The import warns with `too-many-charges`.
  */
 const CHARGE_IDS_MAX = 200_000;

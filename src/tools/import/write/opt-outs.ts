@@ -54,8 +54,8 @@ const CALLS_AT_ONCE_MAX = 32;
 /** Opt-outs that wait for one search of the index. */
 const UNSEARCHED_MAX = 100_000;
 /**
- * @limit import Customers with consents in an export that are compared with the opt-outs of their addresses. The import
- * warns with `address-not-searched`. Split the file.
+ * Customers with consents in an export that are compared with the opt-outs of their addresses. Past this limit, the
+ * import warns with `address-not-searched`. Split the file.
  */
 const RESTORED_CUSTOMERS_MAX = 2_000_000;
 

@@ -17,7 +17,7 @@ import { readStoredFeed } from '../stored-feed.js';
 import { saleEventOf } from './planned-ledger.js';
 
 /**
- * @limit import Stored payment ids that an import loads if the cluster lacks the index `payment`. Further payments
+ * Stored payment ids that an import loads if the cluster lacks the index `payment`. Past this limit, further payments
  * are not recognised if they are stored under another customer. The import warns with `payments-not-searched`.
  */
 const PAYMENT_IDS_MAX = 2_000_000;

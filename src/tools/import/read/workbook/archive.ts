@@ -2,7 +2,7 @@ import { unzipSync } from 'fflate';
 import { RingfoldError } from '../../../../core/errors.js';
 import { asBuffer } from '../../../../lib/binary/bytes.js';
 
-/** @limit import Size of an Excel workbook, packed or unpacked. The file is refused. Save the sheet as CSV. */
+/** Size of an Excel workbook, packed or unpacked. Past this limit, the file is refused. Save the sheet as CSV. */
 const WORKBOOK_BYTES_MAX = 256 * 1024 * 1024;
 /** Real workbooks unpack to less than 50 times their size, and a zip bomb to a thousand times. */
 const UNPACKED_FACTOR_MAX = 100;
