@@ -24,8 +24,8 @@ import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 
 /**
- * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets at most
- * half of what the others leave.
+ * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets only
+ * a part of it.
  */
 export const CALLER_BYTES_MAX = 96 * 1024 * 1024;
 /**

@@ -18,7 +18,7 @@ const CHECKERS = [
 const CHANGELOG = 'CHANGELOG.md';
 const UPGRADE_GUIDE = 'docs/guides/upgrade.md';
 /** They record which version was decided on, measured or stored. */
-const RECORDS = /^(?:docs\/internals\/(?:decisions\/|performance\.md)|bench\/RESULTS\.md|test\/)/;
+const RECORDS = /^(?:docs\/internals\/decisions\/|bench\/RESULTS\.md|test\/)/;
 const LEVEL_NUMBER = /\b(?:formats?|levels?)(?:\]\([^)]*\))?\s+\d{1,2}\b/gi;
 /** The ids of nodes look the same, but stand in commands and their output. */
 const COMMIT_HASH = /(?<=`|commit )(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{7,40}(?![\w-])/g;

@@ -250,7 +250,7 @@ describe('no call reads more rows in a larger store', { timeout: 300_000 }, () =
   });
 
   it('except for those that "Sizing" lists', () => {
-    const page = readFileSync(join(ROOT, 'docs/reference/operations.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'docs/reference/sizing.md'), 'utf8');
     const section = page.split('### What reads the whole store\n')[1]!.split('\n#')[0]!;
     expect([...section.matchAll(/^\| (.+?) \|/gm)].slice(2).map(([, call]) => call)).toEqual(SCANS);
   });

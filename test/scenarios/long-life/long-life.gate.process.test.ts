@@ -1,5 +1,5 @@
 /**
- * Only what the manual lists grows with age (docs/reference/operations.md#what-grows-with-age). A cluster is measured at
+ * Only what the manual lists grows with age (docs/reference/sizing.md#what-grows-with-age). A cluster is measured at
  * two ages with the same live data: all rows, all that its nodes keep in memory, their timers and their metrics.
  *
  * The file has a process of its own, because a snapshot of the heap takes longer after other tests.

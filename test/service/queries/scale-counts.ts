@@ -1,4 +1,4 @@
-/** The counts behind "Sizing" in docs/reference/operations.md. They depend on no machine, because time is simulated. */
+/** The counts behind "What more nodes give" in docs/reference/sizing.md. They depend on no machine, because time is simulated. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
