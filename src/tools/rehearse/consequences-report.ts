@@ -54,8 +54,7 @@ export function consequencesJson(consequences: Consequences): object {
 
 /** Whether a segment would fail, or masked accounts would see more. */
 export function isHarmful({ failingSegments, changes }: Consequences): boolean {
-  const unmasks = ({ kind }: ModelChange) => kind === 'masks-removed' || kind === 'masked-field-missing';
-  return failingSegments.length > 0 || changes.some(unmasks);
+  return failingSegments.length > 0 || changes.some(({ kind }) => kind === 'masks-removed');
 }
 
 /** Whether the rehearsal has found something to warn of. What it could not check does not count. */
@@ -115,7 +114,6 @@ function changeLine(change: ModelChange, all: readonly ModelChange[]): Line | un
         'appends',
         `${text}. Give the event \`defaultVersion: ${change.from}\`, unless every program names its version`,
       ];
-    case 'masked-field-missing':
     case 'upgrade-state-missing':
     case 'state-version-lowered':
       return ['mistakes', text];
