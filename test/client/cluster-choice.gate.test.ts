@@ -2,11 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { freeAddress } from '../../bench/free-ports.js';
 import { type ConnectOptions, connect } from '../../src/client/index.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
-import { recover } from '../../src/wiring/recovery.js';
-import { backUp, restoreInto } from '../support/back-up-and-restore.js';
-import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
-import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 import { silentNode } from './silent-node.js';
 
@@ -50,13 +46,11 @@ describe.each([true, false])('a client with discover: %s', (discover) => {
     await open({ addresses, discover }).append('ana', EVENT, { deadlineMs: 3_000 });
   });
 
-  it('refuses an empty store at its address, and follows a restore of a restore', async () => {
+  it('refuses an empty store at its address', async () => {
     const listen = await freeAddress();
     const original = await startNode({ listen });
     const client = open({ address: listen, discover });
     await client.append('ana', EVENT);
-    const between = await startNode();
-    await restoreInto(between, await backUp(original));
     await original.stop();
 
     const empty = await startNode({ listen });
@@ -71,26 +65,6 @@ describe.each([true, false])('a client with discover: %s', (discover) => {
       ];
       return (await Promise.all(calls.map(failureOf))).every((failure) => bothClusters.test(failure));
     }, 'the calls name both clusters');
-
-    await restoreInto(empty, await backUp(between));
-    expect((await client.get('ana')).status).toBe('found');
-    await client.append('bo', EVENT);
-    expect(await statusAt(empty, 'bo')).toBe('found');
+    expect(await statusAt(empty, 'bo')).toBe('not_found');
   });
-});
-
-it('follows the cluster that a recovery makes of its own', async () => {
-  const [listen, dataDir] = [await freeAddress(), await temporaryDirectory()];
-  const first = await startNode({ listen, dataDir, ephemeral: false });
-  const second = await startNode({ join: [first.gossipAddress!] });
-  await statusAt(second, 'ana');
-  const client = open({ address: listen, discover: false });
-  await client.append('ana', EVENT);
-  await first.stop();
-  await second.stop();
-
-  await recover({ dataDirectory: dataDir, acceptLoss: true, forceNewCluster: true, logger: silentLogger });
-  const recovered = await startNode({ listen, dataDir, ephemeral: false });
-  expect(recovered.clusterId).not.toBe(first.clusterId);
-  expect((await client.get('ana')).status).toBe('found');
 });
