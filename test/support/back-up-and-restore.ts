@@ -1,4 +1,5 @@
 /** The commands `backup` and `restore`, for tests of what happens around them. */
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
@@ -12,7 +13,7 @@ async function succeed({ address }: RunningNode, words: string[]): Promise<void>
 
 /** Returns the directory of the backup. */
 export async function backUp(node: RunningNode): Promise<string> {
-  const directory = await temporaryDirectory();
+  const directory = join(await temporaryDirectory(), 'backup');
   await succeed(node, ['backup', directory, '--control', node.controlAddress]);
   return directory;
 }

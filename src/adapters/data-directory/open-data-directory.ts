@@ -30,6 +30,7 @@ import { lockDirectory } from './directory-lock.js';
 import { HeldFiles } from './held-files.js';
 import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
+import { makeStoresPrivate } from './private-stores.js';
 import { recoveryCopiesIn } from './recovery-copies.js';
 import { finishStoreReplacement } from './replace-store.js';
 import { SegmentFiles, segmentFileName } from './segment-files.js';
@@ -80,17 +81,14 @@ export async function openDataDirectory(
   logger?: Logger,
 ): Promise<OpenDataDirectory> {
   try {
-    return await open(root, storeCacheBytes, logger && loggedCheck(logger, systemClock, root));
+    return await open(root, storeCacheBytes, logger);
   } catch (thrown) {
     throw directoryError(root, thrown);
   }
 }
 
-async function open(
-  root: string,
-  storeCacheBytes: number,
-  listener?: RepairListener,
-): Promise<OpenDataDirectory> {
+async function open(root: string, storeCacheBytes: number, logger?: Logger): Promise<OpenDataDirectory> {
+  const listener = logger && loggedCheck(logger, systemClock, root);
   // A program that embeds the node may change its working directory.
   const layout = layoutOf(resolve(root));
   await ensureIdentity(layout);
@@ -99,6 +97,7 @@ async function open(
     await finishStoreReplacement(layout, Date.now());
     // The working copy of a recovery that was killed would keep data that the node erases later.
     await rm(layout.recovering, { recursive: true, force: true });
+    await makeStoresPrivate(layout, logger);
     await refuseSuspect(layout);
     await shrinkManifest(layout.store, listener?.onProgress);
     const [damage] = await verifyFiles(layout.store, listener?.onProgress);

@@ -1,5 +1,6 @@
 import { link, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { PRIVATE_DIRECTORY_MODE } from '../../lib/system/directories.js';
 import { NativeLevel } from './native-level.js';
 import { dataFiles } from './verify/file-names.js';
 import type { LiveFiles } from './verify/manifest.js';
@@ -32,7 +33,7 @@ export class StandIn {
 
   /** Links the tables that are not linked yet, and returns the files that it then has in full. */
   async linkTables(liveFiles: () => Promise<LiveFiles>): Promise<LiveFiles> {
-    await mkdir(this.#directory, { recursive: true });
+    await mkdir(this.#directory, { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
     let missing: number | undefined;
     for (;;) {
       const live = await liveFiles();

@@ -15,7 +15,8 @@ export function processLauncher(main: string): LaunchNode {
     for (const child of children) child.kill('SIGKILL');
   });
   return async ({ words, environment, logFile }) => {
-    const log = await open(logFile, 'a');
+    // The log can hold customer ids, and its directory may be open to others.
+    const log = await open(logFile, 'a', 0o600);
     try {
       // Each node gets its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes.
       const child = spawn(process.execPath, [main, ...words, '--json', '--until-stdin-ends'], {

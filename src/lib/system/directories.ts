@@ -2,6 +2,12 @@ import { statfsSync } from 'node:fs';
 import { mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 
+/**
+ * Only the owner may enter. That protects the files inside whatever their modes are, and the umask can stay as it is for
+ * a program that embeds a node.
+ */
+export const PRIVATE_DIRECTORY_MODE = 0o700;
+
 /** Entries that file systems, storage appliances and file managers create by themselves, and git's placeholders. */
 const SYSTEM_ENTRIES = new Set([
   'lost+found',
@@ -42,16 +48,17 @@ export async function syncDirectory(path: string): Promise<void> {
 }
 
 /**
- * Creates a directory and its missing parents, so that a power loss keeps them. Returns whether the directory is new.
+ * Creates a private directory and its missing parents, so that a power loss keeps them. Returns whether the directory is
+ * new. An existing one keeps its mode, because a volume may belong to another user.
  * It works level by level, also because Node's recursive mkdir never ends under a parent such as /proc.
  */
 export async function makeDirectoryDurably(path: string): Promise<boolean> {
   const parent = dirname(resolve(path));
   try {
-    await mkdir(path).catch(async (error: NodeJS.ErrnoException) => {
+    await mkdir(path, PRIVATE_DIRECTORY_MODE).catch(async (error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT' || parent === resolve(path)) throw error;
       await makeDirectoryDurably(parent);
-      await mkdir(path);
+      await mkdir(path, PRIVATE_DIRECTORY_MODE);
     });
   } catch (error) {
     // Some systems report a read-only disk or a missing right even for a directory that exists.

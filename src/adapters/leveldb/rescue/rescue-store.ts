@@ -8,7 +8,7 @@
 
 import { link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeDurably } from '../../../lib/system/directories.js';
+import { PRIVATE_DIRECTORY_MODE, writeDurably } from '../../../lib/system/directories.js';
 import { NativeLevel } from '../native-level.js';
 import { isMarkedRepaired, markRepaired } from '../repair/repair-mark.js';
 import { dataFiles } from '../verify/file-names.js';
@@ -40,7 +40,7 @@ export async function rescueStore(from: string, to: string): Promise<RescuedStor
   const findings = await verifyLiveFiles(from, read);
   const damaged = new Set(findings.map(({ file }) => file));
   await rm(to, { recursive: true, force: true });
-  await mkdir(to);
+  await mkdir(to, PRIVATE_DIRECTORY_MODE);
   const files = dataFiles(await readdir(from));
   const live = read === undefined || 'what' in read ? undefined : read;
   for (const name of live === undefined ? files.logs.values() : liveLogNames(files.logs, live)) {
