@@ -31,7 +31,7 @@ USER node
 ENV NODE_ENV=production \
     RINGFOLD_DATA_DIR=/data \
     RINGFOLD_LISTEN=0.0.0.0:7400
-# Makes glibc return large buffers to the system when they are freed (docs/reference/operations.md, "Sizing").
+# Makes glibc return large buffers to the system when they are freed (docs/reference/sizing.md).
 ENV MALLOC_MMAP_THRESHOLD_=65536
 VOLUME /data
 # Clients, operators, other nodes, gossip, monitoring, HTTP for clients, HTTP for operators, and tracking if

@@ -6,7 +6,7 @@ import { RingfoldError } from '../core/errors.js';
 import { shortId } from '../core/short-id.js';
 import { sizeText } from '../lib/numbers/byte-size.js';
 
-/** The space that a node needs besides its data (docs/reference/operations.md, "Sizing"). */
+/** The space that a node needs besides its data (docs/reference/sizing.md). */
 const RESERVE_BYTES = 100 * 1024 * 1024;
 
 /** @throws UNAVAILABLE if an active member does not answer */
