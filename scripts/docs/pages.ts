@@ -15,7 +15,7 @@ const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/configuration.md': configurationRegions,
   'docs/reference/customer-model.md': customerModelRegions,
   'docs/reference/errors.md': errorRegions,
-  'docs/reference/http-routes.md': httpRouteRegions,
+  'docs/reference/http.md': httpRouteRegions,
   'docs/reference/limits.md': limitRegions,
   'docs/reference/metrics.md': metricRegions,
   'docs/reference/sql.md': sqlRegions,
