@@ -5,21 +5,12 @@
  * All scans are opened between the same two batches, so the part shows one applied index. Its digests cover all live
  * rows, even in an incremental part, and ignore log indexes, so they can verify a whole chain and its restore.
  *
- * An incremental part therefore reads every row. Two cheaper ways were tried, and neither was four times cheaper. The
- * table has the node's CPU seconds for 50,000 customers with one append each, as medians of five runs. The command adds
- * 1.1 s to each, mostly for its start.
- *
- * | rows read | 100 customers changed | 2,500 changed |
- * | --- | --- | --- |
- * | all | 1.9 | 2.0 |
- * | those of the customers in the journal | 0.15 | 0.75 |
- * | those, and all other rows except commits and append ids | 0.6 | 1.1 |
- *
- * The journal alone saves more in a larger store, but its chain cannot be verified: digests that are derived from the
- * base still match if the journal has missed a change. It does miss value writes and truncations, and the merge takes
- * a customer that an incremental part leaves out to have no values. The last way would notice missed events by the
- * customer's row, but its cost still grows with the store. To avoid both faults, every write, erasure, split and
- * recovery would have to keep a stored digest up to date.
+ * An incremental part therefore reads every row. Reading only the customers in the journal would be cheaper, but such a
+ * chain cannot be verified: digests that are derived from the base still match if the journal has missed a change. It
+ * does miss value writes and truncations, and the merge takes a customer that an incremental part leaves out to have no
+ * values. Also reading all rows except commits and append ids would notice missed events, but that cost still grows
+ * with the store. To avoid both faults, every write, erasure, split and recovery would have to keep a stored digest up
+ * to date.
  */
 
 import { decodeRange } from '../../codec/replica-rows.js';

@@ -5,8 +5,8 @@ import { insertAfter, type Mutant, type Patch } from '../mutant.js';
 /**
  * A bug of a kind that replicated stores have shipped with. The simulator must find each one.
  *
- * These bugs were tried and not found within 150 seeds, because a second defence covers them or the simulator is too
- * mild: replaced entries stay on disk; a learner counts for a majority; a replica confirms leaders of any term; a read
+ * The following bugs are not planted, because a second defence hides them or the simulator is too mild to show
+ * them: replaced entries stay on disk; a learner counts for a majority; a replica confirms leaders of any term; a read
  * joins a round that has already begun; decisions rest on rows of a failed batch; a slot is cleared after it was
  * switched on.
  */
