@@ -1,6 +1,5 @@
 import { invalidConfiguration } from '../core/errors.js';
 import { isLoopback, parseHostPort } from '../lib/network/host-port.js';
-import type { Logger } from '../ports/logger.js';
 import { NodeTls, type TlsPaths } from './node-tls.js';
 import { systemClock } from './system-clock.js';
 
@@ -34,17 +33,6 @@ export async function readSecurity(
     refuseUnprotected('the node-to-node port', open.peer, keys.length > 0 || tls?.isMutual === true);
   }
   return { keys, tls };
-}
-
-/**
- * Warns if a certificate is set but traffic between nodes stays unencrypted. The peer port supports only mutual TLS.
- */
-export function warnOfPlainPeerPort({ tls }: Security, address: string, logger: Logger): void {
-  if (tls === undefined || tls.isMutual || isLocal(address)) return;
-  logger.warn(
-    { address },
-    'traffic between nodes is not encrypted, although --tls-cert is set. To encrypt it, set --tls-ca on all nodes',
-  );
 }
 
 function isLocal(address: string): boolean {

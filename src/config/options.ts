@@ -110,7 +110,7 @@ export const OPTIONS = {
   ),
   gossipKey: list(
     'key',
-    'Cluster key: 32 bytes in base64 (openssl rand -base64 32), the same on all nodes. With several keys, the node sends with the first and accepts all. Prefer the environment variable, because other users can see flags.',
+    'Cluster key: 32 bytes in base64 (openssl rand -base64 32), the same on all nodes. It encrypts the traffic between them. With several keys, the node sends with the first and accepts all. Prefer the environment variable, because other users can see flags.',
   ),
   tlsCert: optionalText(
     'path',
@@ -119,7 +119,7 @@ export const OPTIONS = {
   tlsKey: optionalText('path', 'Private key of --tls-cert (PEM).'),
   tlsCa: optionalText(
     'path',
-    'Certificate authorities (PEM). Clients, operators and other nodes must then present a certificate from one of them. Without it, traffic between nodes is not encrypted.',
+    'Certificate authorities (PEM). Clients, operators and other nodes must then present a certificate from one of them.',
   ),
   insecure: toggle(
     'Serve other machines while there are no accounts, and open the gossip and peer ports without a key. Anyone who reaches such a port can read and change everything.',

@@ -7,7 +7,7 @@
  * so accepted calls can finish.
  */
 
-import { readSecurity, type Security, warnOfPlainPeerPort } from '../adapters/cluster-security.js';
+import { readSecurity, type Security } from '../adapters/cluster-security.js';
 import { directoryError } from '../adapters/data-directory/directory-error.js';
 import { isDataDirectory, openDataDirectory } from '../adapters/data-directory/open-data-directory.js';
 import { openMemoryStorage } from '../adapters/memory/memory-store.js';
@@ -83,7 +83,6 @@ export async function runNode(
   const isOnPostgres = config.postgres !== '';
   const { control, peer, gossip, metrics } = addresses;
   const security = await readSecurity(config, isOnPostgres ? undefined : { gossip, peer });
-  warnOfPlainPeerPort(security, peer, logger);
   if (isOnPostgres) checkReachable(config, addresses);
   else await ownAddress(gossip, config.advertise || undefined);
   if (isOnPostgres || (!config.ephemeral && !isDataDirectory(config.dataDir))) {

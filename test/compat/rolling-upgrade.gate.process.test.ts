@@ -14,6 +14,8 @@ import { ToldEvents } from '../support/told-events.js';
 import { waitUntil } from '../support/wait-until.js';
 import { turnTakingClient } from './turn-taking-client.js';
 
+/** With a key, the links between the two releases are plain, and all others are encrypted. */
+const KEY = Buffer.alloc(32, 7).toString('base64');
 const CUSTOMERS = 40;
 const CALLERS = 8;
 const DEADLINE_MS = 10_000;
@@ -36,7 +38,7 @@ describe.runIf(release)(
   'a cluster of the previous release rolls under load, and loses no write',
   { timeout: TIMEOUT_MS },
   () => {
-    it('on the embedded engine', () => rollNodes([], `says format ${FEATURE_LEVEL}`));
+    it('on the embedded engine', () => rollNodes(['--gossip-key', KEY], `says format ${FEATURE_LEVEL}`));
 
     it.runIf(postgres)('on PostgreSQL', async () => {
       const server = await PostgresServer.start(postgres!);

@@ -87,6 +87,11 @@ export const OTHER_PROMISES: Guards = {
     ['engines/postgres/tenures', 'appends nothing behind the gap'],
     ['engines/postgres/lost-commits', 'refuse positions from the lost part'],
   ],
+  'The cluster key encrypts the traffic between nodes': [
+    ['adapters/grpc-peer/encryption', "shows no customer's text"],
+    ['adapters/grpc-peer/encryption', 'refuses a plain opener'],
+    ['adapters/grpc-peer/encryption', 'says nothing to a plain listener'],
+  ],
   'An account can do only what it was granted': [
     ['server/grpc/access-table', 'it.each(Object.keys({ ...DATA_CALLS, ...DATA }))'],
     ['server/grpc/access-table', 'has a row for every operation of the HTTP API'],

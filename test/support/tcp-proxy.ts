@@ -11,6 +11,8 @@ export class TcpProxy {
   openedCount = 0;
   /** Bytes that it has received so far, in both directions. */
   receivedBytes = 0;
+  /** Called with all bytes, in both directions. */
+  onBytes: ((bytes: Buffer) => void) | undefined;
   private silencing: { text: string; lostBytes: number; onGivenUp: () => void } | undefined;
   private readonly server: Server;
   private readonly wires = new Set<Wire>();
@@ -115,6 +117,7 @@ export class TcpProxy {
     const delayMs = () => this.delayMs();
     const far = connect({ host, port });
     this.openedCount++;
+    for (const socket of [near, far]) socket.on('data', (bytes) => this.onBytes?.(bytes));
     far.on('data', (bytes) => {
       this.receivedBytes += bytes.length;
     });

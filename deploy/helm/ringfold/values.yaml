@@ -27,7 +27,7 @@ tls:
   # On PostgreSQL, the second name is *.NAMESPACE.pod.cluster.local, and the cluster's DNS must have such records.
   # Nodes and forwarders use a renewed Secret without a restart.
   existingSecret: ""
-  # Clients and nodes must show a certificate from ca.crt. Without this, traffic between nodes is not encrypted.
+  # Clients and nodes must show a certificate from ca.crt.
   mutual: true
 
 model:

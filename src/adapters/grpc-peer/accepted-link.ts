@@ -4,7 +4,8 @@ import { shortId } from '../../core/short-id.js';
 import type { PeerHandlers } from '../../ports/peer-transport.js';
 import { IncomingCalls } from './calls/incoming-calls.js';
 import { AcceptorHandshake } from './handshake/acceptor-handshake.js';
-import { type Established, mayTalk } from './handshake/identity.js';
+import { type Established, mayTalk, type Wire } from './handshake/identity.js';
+import { checkWire } from './handshake/plain-links.js';
 import { HandshakeRefusal, PROTOCOL } from './handshake/refusal.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { type LinkFailure, linkFailureOf } from './link-failure.js';
@@ -26,6 +27,7 @@ export class AcceptedLink {
   /** `host:port` of the other side's socket. */
   readonly remote: string;
   private readonly stream: Stream;
+  private readonly wire: Wire;
   private readonly environment: LinkEnvironment;
   private readonly handlers: PeerHandlers;
   private readonly events: AcceptedLinkEvents;
@@ -40,20 +42,28 @@ export class AcceptedLink {
 
   constructor(
     stream: Stream,
+    wire: Wire,
     environment: LinkEnvironment,
     handlers: PeerHandlers,
     events: AcceptedLinkEvents,
   ) {
     this.stream = stream;
+    this.wire = wire;
     this.remote = stream.getPeer();
     this.environment = environment;
     this.handlers = handlers;
     this.events = events;
     this.queue = new PacketQueue(environment.bounds);
     this.writer = new LinkWriter(this.queue, environment.clock, (message, onTaken) => {
+      try {
+        this.checkWire();
+      } catch (thrown) {
+        this.fail(thrown);
+        return;
+      }
       this.stream.write(message, onTaken);
     });
-    this.handshake = new AcceptorHandshake(environment.identity, (greeting) =>
+    this.handshake = new AcceptorHandshake(environment.identity, wire, (greeting) =>
       handlers.onForeignGreeting?.(greeting),
     );
     stream.on('data', (bytes: Buffer) => this.receive(bytes));
@@ -86,10 +96,14 @@ export class AcceptedLink {
       if (this.reader === undefined) this.continueHandshake(bytes);
       else this.continueWith(this.reader, bytes);
     } catch (thrown) {
-      const failure = linkFailureOf(thrown);
-      this.warn(failure);
-      this.endWith(failure);
+      this.fail(thrown);
     }
+  }
+
+  private fail(thrown: unknown): void {
+    const failure = linkFailureOf(thrown);
+    this.warn(failure);
+    this.endWith(failure);
   }
 
   private continueHandshake(bytes: Buffer): void {
@@ -121,7 +135,12 @@ export class AcceptedLink {
 
   private continueWith(reader: LinkReader, bytes: Buffer): void {
     this.checkCluster();
+    this.checkWire();
     reader.read(bytes, this.take);
+  }
+
+  private checkWire(): void {
+    if (this.other !== undefined) checkWire(this.environment.identity, this.wire, this.other);
   }
 
   /** Throws if this node has joined a cluster since the handshake, and the other node belongs to a different one. */

@@ -25,7 +25,7 @@ import type {
 import type { Random } from '../../ports/random.js';
 import { AddressLinks } from './address-links.js';
 import { ClusterKeys } from './handshake/cluster-keys.js';
-import type { LinkIdentity } from './handshake/identity.js';
+import type { LinkIdentity, Wire } from './handshake/identity.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { PEER_BOUNDS, type PeerBounds } from './link-limits.js';
 import { LinkListener } from './link-listener.js';
@@ -36,9 +36,10 @@ import { ThrottledWarnings } from './throttled-warnings.js';
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
-  self: Pick<LinkIdentity, 'nodeId' | 'clusterId' | 'admitsPreviousRelease'>;
+  self: Pick<LinkIdentity, 'nodeId' | 'clusterId' | 'featureLevel' | 'admitsPreviousRelease'>;
   /**
-   * The cluster's keys, 32 bytes each. The first is used, and all are accepted. Without keys, every caller is trusted.
+   * The cluster's keys, 32 bytes each. The first is used, and all are accepted. They encrypt the links, unless `tls`
+   * does. Without either, links are plain and every caller is trusted.
    */
   keys: readonly Uint8Array[];
   /** Encrypts, and authenticates both sides by certificates. It can replace the keys or add to them. */
@@ -68,7 +69,7 @@ class GrpcPeerTransport implements PeerTransport {
   private closing: Promise<void> | undefined;
 
   constructor(options: GrpcPeerTransportOptions) {
-    this.isAuthenticated = options.keys.length > 0 || options.tls !== undefined;
+    this.isAuthenticated = wireOf(options) !== 'plain';
     this.listenAddress = options.listen;
     this.environment = environmentOf(options);
     this.peers = new PeerLinks(this.environment);
@@ -141,6 +142,7 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     identity: {
       nodeId: self.nodeId,
       clusterId: self.clusterId,
+      featureLevel: self.featureLevel,
       admitsPreviousRelease: self.admitsPreviousRelease,
       keys: new ClusterKeys(keys),
       random,
@@ -149,10 +151,16 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     clock,
     logger,
     warnings: new ThrottledWarnings(logger, clock),
+    wire: wireOf(options),
     tls,
     ...linkCredentials(tls),
     traffic: { framesSent: 0, framesReceived: 0, framesDropped: 0, sentBytes: 0, receivedBytes: 0 },
   };
+}
+
+function wireOf({ keys, tls }: GrpcPeerTransportOptions): Wire {
+  if (tls !== undefined) return 'certificates';
+  return keys.length > 0 ? 'key' : 'plain';
 }
 
 interface LinkCredentials {

@@ -3,7 +3,7 @@ import type { TlsSource } from '../../lib/network/tls-watcher.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { PeerTraffic } from '../../ports/peer-transport.js';
-import type { LinkIdentity } from './handshake/identity.js';
+import type { LinkIdentity, Wire } from './handshake/identity.js';
 import type { PeerBounds } from './link-limits.js';
 import type { ThrottledWarnings } from './throttled-warnings.js';
 
@@ -14,7 +14,10 @@ export interface LinkEnvironment {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly warnings: ThrottledWarnings;
+  /** What this node's links run over. With `key`, a link to the previous release is plain. */
+  readonly wire: Wire;
   readonly tls?: TlsSource;
+  /** These two serve every wire but `key`. */
   readonly channelCredentials: ChannelCredentials;
   readonly serverCredentials: ServerCredentials;
   readonly traffic: PeerTraffic;

@@ -4,22 +4,29 @@ import type { TLSSocket } from 'node:tls';
 import { Server, type ServerDuplexStream } from '@grpc/grpc-js';
 import { RingfoldError } from '../../core/errors.js';
 import { shortId } from '../../core/short-id.js';
-import { onHttp2Server } from '../../lib/network/grpc-http2-server.js';
+import { addHttp2Options, onHttp2Server } from '../../lib/network/grpc-http2-server.js';
 import { formatHostPort, parseHostPort } from '../../lib/network/host-port.js';
 import { badListenAddress, type ListenFailure, listenFailureOf } from '../../lib/network/listen-failure.js';
 import { whyClientIsRefused } from '../../lib/network/trial-handshake.js';
 import type { PeerHandlers } from '../../ports/peer-transport.js';
 import { AcceptedLink } from './accepted-link.js';
 import { PEER_SERVER_OPTIONS, PEER_SERVICE } from './grpc-options.js';
-import type { Established } from './handshake/identity.js';
+import type { Established, Wire } from './handshake/identity.js';
 import { IncomingConnections } from './incoming-connections.js';
+import { keyTlsAcceptor, MIXED_TLS_ADVICE, namesClusterKey } from './key-tls.js';
 import type { LinkEnvironment } from './link-environment.js';
+
+/** The first byte of a TLS handshake. HTTP/2 begins with the letter P. */
+const TLS_FIRST_BYTE = 0x16;
+
+type TakeSocket = (socket: Socket) => void;
 
 /** The node's own port for other nodes, and the links that they have opened here. */
 export class LinkListener {
   private readonly environment: LinkEnvironment;
   private readonly handlers: PeerHandlers;
-  private readonly server: Server;
+  /** Each wire has its own server, so that a plain stream can never pass for an encrypted one. */
+  private readonly servers: Server[] = [];
   private readonly connections: IncomingConnections;
   private readonly links = new Set<AcceptedLink>();
   /** The authenticated links of each node, oldest first. */
@@ -32,20 +39,14 @@ export class LinkListener {
     this.handlers = handlers;
     const { clock, bounds } = environment;
     this.connections = new IncomingConnections(clock, bounds.strangersMax, bounds.handshakeMs);
-    this.server = new Server(PEER_SERVER_OPTIONS);
-    onHttp2Server(this.server, (http2) =>
-      http2.on('tlsClientError', (_: Error, socket: TLSSocket) => this.logRefusedCertificate(socket)),
-    );
-    this.server.addService(PEER_SERVICE, {
-      link: (stream: ServerDuplexStream<Buffer, Buffer>) => this.accept(stream),
-    });
   }
 
   /** @returns `host:port` with the real port. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
   async listen(address: string): Promise<string> {
-    const injector = this.server.createConnectionInjector(this.environment.serverCredentials);
+    const take =
+      this.environment.wire === 'certificates' ? this.serveCertificates() : this.serveByFirstByte();
     this.socket = await listenForSockets(address, (socket) => {
-      if (this.connections.add(socket)) injector.injectConnection(socket);
+      if (this.connections.add(socket)) take(socket);
     });
     return this.socket.address;
   }
@@ -57,8 +58,66 @@ export class LinkListener {
     // Wait one turn of the event loop, so that the links can send their last messages.
     await new Promise<void>((resolve) => this.environment.clock.defer(resolve));
     this.connections.destroyAll();
-    this.server.forceShutdown();
+    for (const server of this.servers) server.forceShutdown();
     await closed;
+  }
+
+  private serve(wire: Wire, prepare?: (server: Server) => void): TakeSocket {
+    const server = new Server(PEER_SERVER_OPTIONS);
+    this.servers.push(server);
+    prepare?.(server);
+    server.addService(PEER_SERVICE, {
+      link: (stream: ServerDuplexStream<Buffer, Buffer>) => this.accept(stream, wire),
+    });
+    return server.createConnectionInjector(this.environment.serverCredentials).injectConnection;
+  }
+
+  private serveCertificates(): TakeSocket {
+    // This callback accepts no key. It only shows why such a caller is about to hang up.
+    const pskCallback = ({ remoteAddress }: TLSSocket, identity: string) => {
+      const message = `it encrypts with the cluster key, and this node with certificates. ${MIXED_TLS_ADVICE}`;
+      if (namesClusterKey(identity)) this.logRefusedKey(remoteAddress, message);
+      return null;
+    };
+    return this.serve('certificates', (server) => {
+      addHttp2Options(server, { pskCallback });
+      onHttp2Server(server, (http2) =>
+        http2.on('tlsClientError', (_: Error, socket: TLSSocket) => this.logRefusedCertificate(socket)),
+      );
+    });
+  }
+
+  /** A plain connection is read even where it can get no link, so that the handshake can say why. */
+  private serveByFirstByte(): TakeSocket {
+    const takePlain = this.serve('plain');
+    const takeTls = this.environment.wire === 'key' ? this.serveKey() : this.refuseTls;
+    return (socket) => {
+      socket.once('data', (first: Buffer) => {
+        socket.pause().unshift(first);
+        if (first[0] === TLS_FIRST_BYTE) takeTls(socket);
+        else takePlain(socket);
+      });
+    };
+  }
+
+  private serveKey(): TakeSocket {
+    return keyTlsAcceptor(this.environment.identity.keys, {
+      onSecure: this.serve('key'),
+      onRefused: (host, message) => this.logRefusedKey(host, message),
+    });
+  }
+
+  private readonly refuseTls: TakeSocket = (socket) => {
+    const message =
+      'it uses TLS, and this node has no cluster key. Set the same --gossip-key and --tls-ca on all nodes';
+    this.logRefusedKey(socket.remoteAddress, message);
+    socket.destroy();
+  };
+
+  private logRefusedKey(host: string | undefined, message: string): void {
+    const from = host ?? 'an unknown host';
+    const fields = { from, reason: 'key' };
+    this.environment.warnings.warn(`from ${from} key`, fields, `refused a link from ${from}: ${message}`);
   }
 
   /** Only this side knows the reason, because Node.js closes the connection without a TLS alert. */
@@ -72,8 +131,8 @@ export class LinkListener {
       );
   }
 
-  private accept(stream: ServerDuplexStream<Buffer, Buffer>): void {
-    const link = new AcceptedLink(stream, this.environment, this.handlers, {
+  private accept(stream: ServerDuplexStream<Buffer, Buffer>, wire: Wire): void {
+    const link = new AcceptedLink(stream, wire, this.environment, this.handlers, {
       onEstablished: (established, other) => this.established(established, other),
       onOver: (over) => this.over(over),
     });

@@ -54,7 +54,10 @@ export interface PostgresParts {
   random: Random;
   logger: Logger;
   /** Creates the transport between nodes. `key` is the cluster's key, which all nodes read from the database. */
-  peers(self: { nodeId: string; clusterId: () => string }, key: Uint8Array): PeerTransport;
+  peers(
+    self: { nodeId: string; clusterId: () => string; featureLevel: () => number },
+    key: Uint8Array,
+  ): PeerTransport;
   /** Turns an address that is listened on into the one that others use. */
   advertised(bound: string): string;
   makeRing: MakeRing;
@@ -138,7 +141,8 @@ export class PostgresEngine implements Engine<LocalPartitions> {
     const { database, clock, random } = parts;
     const { clusterId, partitions, foundedPartitionCount } = stored.record;
     const nodeId = uuidText(random.uuid());
-    const transport = parts.peers({ nodeId, clusterId: () => clusterId }, peerKey);
+    const self = { nodeId, clusterId: () => clusterId, featureLevel: () => this.catalog.featureLevel };
+    const transport = parts.peers(self, peerKey);
     const members = new Members(nodeId, transport, clock, () => this.coordinator?.pollSoon());
     const storage = new PostgresStorage(database, layout, clock, settings.storeCacheBytes);
     const failure = () => this.judge?.databaseFailure;

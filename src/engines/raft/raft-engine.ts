@@ -114,6 +114,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const self: NodeSelf = {
       nodeId,
       clusterId: () => cluster.clusterId,
+      // After a crash or a recovery, the stored record can be older than the directory's mark, or missing.
+      featureLevel: () => Math.max(cluster.featureLevel, parts.markedLevel ?? 0),
       admitsPreviousRelease: (otherNodeId) => cluster.admitsPreviousRelease(otherNodeId),
       zone: settings.zone,
     };

@@ -9,9 +9,14 @@ export function connectionFailure(details: string): string {
 const CLOSED_AT_ONCE =
   /^(Failed to connect|Connection closed before starting HTTP|(read|write) (ECONNRESET|EPIPE) \()/;
 
-/** Like `connectionFailure`, with the likely TLS cause. @param tls undefined if this node's links do not use TLS */
+/** What a node without `--tls-ca` causes: an alert if it has a cluster key, and otherwise a closed connection. */
+const NO_CERTIFICATE = /alert handshake failure|disconnected before secure TLS connection/;
+
+/** Like `connectionFailure`, with the likely TLS cause. @param tls undefined if this node's links use no certificates */
 export function peerConnectionFailure(details: string, tls: { readonly doubt?: string } | undefined): string {
   const failure = connectionFailure(details);
+  if (tls !== undefined && NO_CERTIFICATE.test(failure))
+    return 'it shows no certificate. Set --tls-ca on all nodes or on none';
   if (!CLOSED_AT_ONCE.test(failure)) return failure;
   if (tls === undefined)
     return 'it closed the connection at once. If it has --tls-ca, this node needs that too';

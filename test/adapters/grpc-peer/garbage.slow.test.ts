@@ -4,6 +4,7 @@ import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-j
 import { afterEach, describe, expect, test } from 'vitest';
 import { PEER_SERVICE } from '../../../src/adapters/grpc-peer/grpc-options.js';
 import { encodePacket, type LinkPart, PART } from '../../../src/codec/peer-link.js';
+import { PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { parseHostPort } from '../../../src/lib/network/host-port.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
 import { seededPrng } from '../../support/seeds.js';
@@ -23,6 +24,8 @@ const nodes = peerNodes(() => ({
     grpcPeer({
       nodeId,
       listen: at ?? '127.0.0.1:0',
+      // At this level a node accepts plain links too, on which messages can be changed.
+      featureLevel: () => PREVIOUS_LEVEL,
       // So that what hangs ends soon.
       bounds: { handshakeMs: 2_000, linksPerPeerMax: AT_ONCE },
     }),
@@ -157,13 +160,14 @@ describe('a node goes on serving good ones while others send it', () => {
 
   test('bytes that are not gRPC', async () => {
     const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+    const tlsRecordHead = Buffer.from([0x16, 3, 1, 0, 100]);
     await attack(RAW_CONNECTIONS, async (address, seed) => {
       const prng = seededPrng(5, seed);
       const { host, port } = parseHostPort(address)!;
       const socket = connectTcp({ host, port });
       socket.on('error', () => {});
       socket.resume();
-      if (prng.chance(0.5)) socket.write(preface);
+      if (prng.chance(0.7)) socket.write(prng.chance(0.5) ? preface : tlsRecordHead);
       socket.end(prng.bytes(prng.between(1, 2_000)));
       await once(socket, 'close');
     });

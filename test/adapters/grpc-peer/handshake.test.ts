@@ -13,10 +13,13 @@ import {
   NotALinkMessage,
   PART,
 } from '../../../src/codec/peer-link.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { seededPrng } from '../../support/seeds.js';
 
 const KEY = new Uint8Array(32).fill(1);
 const NEW_KEY = new Uint8Array(32).fill(2);
+/** This wire has the whole handshake, with its seals. */
+const WIRE = 'certificates';
 const random = seededPrng(11);
 
 interface Said {
@@ -32,7 +35,14 @@ function identity({
   keys = [KEY],
   admitsPreviousRelease,
 }: Said): LinkIdentity {
-  return { nodeId, clusterId: () => clusterId, keys: new ClusterKeys(keys), random, admitsPreviousRelease };
+  return {
+    nodeId,
+    clusterId: () => clusterId,
+    featureLevel: () => FEATURE_LEVEL,
+    keys: new ClusterKeys(keys),
+    random,
+    admitsPreviousRelease,
+  };
 }
 
 interface Ends {
@@ -51,8 +61,8 @@ function shakeHands(
   expectedNodeId = 'n2',
   change: Change = (same) => same,
 ): Ends {
-  const opener = new OpenerHandshake(identity(opening), expectedNodeId, true);
-  const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2', ...accepting }));
+  const opener = new OpenerHandshake(identity(opening), WIRE, expectedNodeId, true);
+  const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2', ...accepting }), WIRE);
   const ends: Ends = { opener: undefined, acceptor: undefined, messages: [] };
   const pass = (message: Buffer): Buffer => {
     ends.messages.push(message);
@@ -170,9 +180,9 @@ describe('a handshake is refused', () => {
 
   test('other protocols, with what the other side speaks', () => {
     const refused = (protocolMin: number, protocolMax: number) => {
-      const opener = new OpenerHandshake(identity({}), 'n2', true);
+      const opener = new OpenerHandshake(identity({}), WIRE, 'n2', true);
       const hello = decodeLinkMessage(opener.hello) as { hello: LinkHello };
-      const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }));
+      const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }), WIRE);
       return refusalOf(() => acceptor.receive(encodeHello({ ...hello.hello, protocolMin, protocolMax })));
     };
     const newer = refused(3, 4);
@@ -184,10 +194,10 @@ describe('a handshake is refused', () => {
 
   test('a node of an older release that is not admitted, whichever side opens the link', () => {
     const helloOf = (said: Said) =>
-      (decodeLinkMessage(new OpenerHandshake(identity(said), 'n2', true).hello) as { hello: LinkHello })
+      (decodeLinkMessage(new OpenerHandshake(identity(said), WIRE, 'n2', true).hello) as { hello: LinkHello })
         .hello;
     const acceptor = (admitted: string) =>
-      new AcceptorHandshake(identity({ nodeId: 'n2', admitsPreviousRelease: (id) => id === admitted }));
+      new AcceptorHandshake(identity({ nodeId: 'n2', admitsPreviousRelease: (id) => id === admitted }), WIRE);
     const older = encodeHello({ ...helloOf({}), protocolMax: 1 });
     expect(acceptor('n1').receive(older).replies).toHaveLength(2);
     expect(refusalOf(() => acceptor('n3').receive(older)).message).toContain('Stop all nodes of the older');
@@ -212,7 +222,7 @@ describe('a handshake is refused', () => {
   });
 
   test('the opener believes a refusal, cut to a bounded length', () => {
-    const opener = new OpenerHandshake(identity({}), 'n2', true);
+    const opener = new OpenerHandshake(identity({}), WIRE, 'n2', true);
     const message = 'x'.repeat(10_000);
     const told = encodeRefusal({ reason: 'brand new', message, protocolMin: 4, protocolMax: 5 });
     const refusal = refusalOf(() => opener.receive(told));
@@ -267,7 +277,7 @@ describe('somebody in between', () => {
       const ends = tryToShake((message, which) => (which === number ? heard[number]! : message));
       expect(ends?.acceptor, `message ${number}`).toBeUndefined();
     }
-    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }));
+    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }), WIRE);
     acceptor.receive(heard[0]!);
     expect(refusalOf(() => acceptor.receive(heard[3]!)).reason).toBe('proof');
   });
@@ -275,17 +285,17 @@ describe('somebody in between', () => {
   test('cannot give a side its own proof back', () => {
     const { messages } = shakeHands({}, {});
     const [hello, , acceptorsProof] = messages;
-    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }));
+    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }), WIRE);
     const { replies } = acceptor.receive(hello!);
     expect(refusalOf(() => acceptor.receive(replies[1]!)).reason).toBe('proof');
     expect(refusalOf(() => acceptor.receive(acceptorsProof!)).reason).toBe('proof');
   });
 
   test('cannot leave the proofs out', () => {
-    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }));
+    const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }), WIRE);
     acceptor.receive(shakeHands({}, {}).messages[0]!);
     expect(refusalOf(() => acceptor.receive(packet())).message).toContain('a packet came');
-    const opener = new OpenerHandshake(identity({}), 'n2', true);
+    const opener = new OpenerHandshake(identity({}), WIRE, 'n2', true);
     expect(refusalOf(() => opener.receive(packet())).message).toContain('a packet came');
   });
 });

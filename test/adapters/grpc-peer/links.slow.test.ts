@@ -10,6 +10,7 @@ import {
 import { afterEach, describe, expect, test } from 'vitest';
 import type { PeerBounds } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { encodeHello, PART } from '../../../src/codec/peer-link.js';
+import { PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { collect, take } from '../../support/collect.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
@@ -65,9 +66,7 @@ const bounds = (given: Partial<PeerBounds>): Options => ({ bounds: given });
 
 describe('who does not belong is refused, and both logs say why', () => {
   test.each<[string, Options, Options, string, RegExp]>([
-    ['another key', { keys: [OTHER_KEY] }, {}, 'key', /uses a cluster key that node n2 does not accept/],
     ['no key', { keys: [] }, {}, 'key', /node n2 demands a cluster key, node n1 uses none/],
-    ['a key where there is none', {}, { keys: [] }, 'key', /uses a cluster key, node n2 has none/],
     [
       'another cluster',
       { clusterId: () => 'b' },
@@ -262,7 +261,7 @@ describe('links', () => {
   });
 
   test('to one that accepts and is silent end at the deadline of the handshake', async () => {
-    optionsOf = { n1: bounds({ handshakeMs: 100 }) };
+    optionsOf = { n1: { ...bounds({ handshakeMs: 100 }), featureLevel: () => PREVIOUS_LEVEL } };
     const one = await nodes.start('n1');
     const silent = await serverAddress(createTcpServer());
     const http2 = createHttp2Server();
@@ -295,7 +294,7 @@ describe('links', () => {
   });
 
   test('of one node: the newest carries its frames, and those beyond the bound end, oldest first', async () => {
-    optionsOf = { n2: bounds({ linksPerPeerMax: 2 }) };
+    optionsOf = { n2: { ...bounds({ linksPerPeerMax: 2 }), featureLevel: () => PREVIOUS_LEVEL } };
     const other = await nodes.start('n2');
     const links = [];
     for (let count = 0; count < 3; count++) {
@@ -406,7 +405,9 @@ describe('strangers', () => {
     await one.transport.call(N2, numbered(0), UNHURRIED);
     const socket = await silentConnection(other.transport.address);
     const link = rawLink(other.transport.address);
-    await once(socket, 'close');
+    const halfTls = await silentConnection(other.transport.address);
+    halfTls.write(Buffer.from([0x16, 3, 1]));
+    await Promise.all([once(socket, 'close'), once(halfTls, 'close')]);
     await waitUntil(() => link.isOver, 'the end of a link without a handshake');
     expect(numberOf(await one.transport.call(N2, numbered(6), UNHURRIED))).toBe(6);
   });

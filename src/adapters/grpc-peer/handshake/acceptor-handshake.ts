@@ -16,7 +16,9 @@ import {
   nonceFrom,
   protocolMinFor,
   sealPair,
+  type Wire,
 } from './identity.js';
+import { checkWire } from './plain-links.js';
 import { isProofOf, isSigned, proofOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL } from './refusal.js';
 
@@ -39,12 +41,14 @@ interface Pending {
  */
 export class AcceptorHandshake {
   private readonly identity: LinkIdentity;
+  private readonly wire: Wire;
   private readonly onForeignGreeting: ((greeting: ForeignGreeting) => void) | undefined;
   private pending: Pending | undefined;
 
-  constructor(identity: LinkIdentity, onForeignGreeting?: (greeting: ForeignGreeting) => void) {
+  constructor(identity: LinkIdentity, wire: Wire, onForeignGreeting?: (greeting: ForeignGreeting) => void) {
     this.onForeignGreeting = onForeignGreeting;
     this.identity = identity;
+    this.wire = wire;
   }
 
   /** @throws HandshakeRefusal, NotALinkMessage */
@@ -60,9 +64,10 @@ export class AcceptorHandshake {
     const ownClusterId = this.identity.clusterId();
     const key = this.check(message.hello, ownClusterId);
     const { nodeId, clusterId, carriesFrames } = message.hello;
-    const established = { nodeId, clusterId, ownClusterId, carriesFrames, seals: undefined };
+    const protocol = Math.min(PROTOCOL.max, message.hello.protocolMax);
+    const established = { nodeId, clusterId, protocol, ownClusterId, carriesFrames, seals: undefined };
     const welcome = encodeWelcome({
-      protocol: Math.min(PROTOCOL.max, message.hello.protocolMax),
+      protocol,
       clusterId: ownClusterId,
       nodeId: this.identity.nodeId,
       nonce: nonceFrom(this.identity.random),
@@ -98,6 +103,8 @@ export class AcceptorHandshake {
       );
     }
     checkCluster({ nodeId: own, clusterId: ownClusterId }, { nodeId, clusterId });
+    // This must precede the welcome, because the opener sends its queued messages right behind its proof.
+    checkWire(this.identity, this.wire, { nodeId, protocol: hello.protocolMax });
     return key;
   }
 
@@ -134,7 +141,7 @@ export class AcceptorHandshake {
     }
     return {
       replies: [],
-      established: { ...established, seals: sealPair('acceptor', key, transcript) },
+      established: { ...established, seals: sealPair('acceptor', this.wire, key, transcript) },
     };
   }
 }

@@ -4,11 +4,16 @@ import type { ClusterKey, ClusterKeys } from './cluster-keys.js';
 import { type Side, sessionSecrets } from './proofs.js';
 import { PROTOCOL } from './refusal.js';
 
+/** What a link runs over: bare TCP, or TLS with the cluster key or with certificates. */
+export type Wire = 'plain' | 'key' | 'certificates';
+
 /** How this node introduces itself on a link. */
 export interface LinkIdentity {
   readonly nodeId: string;
   /** Returns this node's cluster id, which is empty until the node belongs to a cluster. */
   readonly clusterId: () => string;
+  /** Returns the highest feature level that this node knows its cluster to have. */
+  readonly featureLevel: () => number;
   /** Whether that node gets a link if it runs older software. By default it does. */
   readonly admitsPreviousRelease?: ((nodeId: string) => boolean) | undefined;
   readonly keys: ClusterKeys;
@@ -19,10 +24,12 @@ export interface LinkIdentity {
 export interface Established {
   readonly nodeId: string;
   readonly clusterId: string;
+  /** The protocol version that the two sides have agreed on. */
+  readonly protocol: number;
   /** The cluster id that this node sent. */
   readonly ownClusterId: string;
   readonly carriesFrames: boolean;
-  /** Authenticate the link's packets, in each direction. Undefined if the nodes use no cluster key. */
+  /** Authenticate the link's packets, in each direction. Undefined without a cluster key, or if TLS uses it. */
   readonly seals: SealPair | undefined;
 }
 
@@ -31,7 +38,9 @@ export interface SealPair {
   readonly received: Seals;
 }
 
-export function sealPair(own: Side, key: ClusterKey, transcript: Buffer): SealPair {
+/** TLS with certificates does not replace the seals, because a holder of a certificate need not have the key. */
+export function sealPair(own: Side, wire: Wire, key: ClusterKey, transcript: Buffer): SealPair | undefined {
+  if (wire === 'key') return undefined;
   const secrets = sessionSecrets(key, transcript);
   const other = own === 'opener' ? 'acceptor' : 'opener';
   return { sent: new Seals(secrets[own]), received: new Seals(secrets[other]) };

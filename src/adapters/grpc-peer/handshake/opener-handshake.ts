@@ -4,7 +4,8 @@
  * class does any I/O.
  *
  * The key itself is never sent. Each proof covers a fresh nonce from both sides and names its role, so it can be
- * neither replayed nor reflected. The same exchange yields the keys that authenticate the link's later packets.
+ * neither replayed nor reflected. The same exchange yields the keys that authenticate the link's later packets,
+ * unless TLS with the cluster key does that.
  */
 
 import {
@@ -19,7 +20,15 @@ import { shortId } from '../../../core/short-id.js';
 import { assert } from '../../../lib/assert.js';
 import { shorten } from '../../../lib/text/shorten.js';
 import { checkCluster, checkNodeId, checkNonce } from './checks.js';
-import { type Established, type LinkIdentity, nonceFrom, protocolMinFor, sealPair } from './identity.js';
+import {
+  type Established,
+  type LinkIdentity,
+  nonceFrom,
+  protocolMinFor,
+  sealPair,
+  type Wire,
+} from './identity.js';
+import { checkWire } from './plain-links.js';
 import { isProofOf, proofOf, signatureOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL, refusalReasonOf } from './refusal.js';
 
@@ -37,6 +46,7 @@ const REFUSAL_MESSAGE_LENGTH_MAX = 400;
  */
 export class OpenerHandshake {
   private readonly identity: LinkIdentity;
+  private readonly wire: Wire;
   private readonly expectedNodeId: string;
   private readonly carriesFrames: boolean;
   private readonly ownClusterId: string;
@@ -45,8 +55,9 @@ export class OpenerHandshake {
   private welcome: { readonly content: LinkWelcome; readonly transcript: Buffer } | undefined;
 
   /** @param expectedNodeId empty to accept any node */
-  constructor(identity: LinkIdentity, expectedNodeId: string, carriesFrames: boolean) {
+  constructor(identity: LinkIdentity, wire: Wire, expectedNodeId: string, carriesFrames: boolean) {
     this.identity = identity;
+    this.wire = wire;
     this.expectedNodeId = expectedNodeId;
     this.carriesFrames = carriesFrames;
     this.ownClusterId = identity.clusterId();
@@ -102,6 +113,7 @@ export class OpenerHandshake {
     }
     const own = { nodeId: this.identity.nodeId, clusterId: this.ownClusterId };
     checkCluster(own, { nodeId, clusterId });
+    checkWire(this.identity, this.wire, { nodeId, protocol });
   }
 
   private receiveProof(
@@ -120,13 +132,13 @@ export class OpenerHandshake {
     const proof = encodeProof(proofOf('opener', key, transcript));
     return {
       replies: [proof],
-      established: { ...this.establish(content), seals: sealPair('opener', key, transcript) },
+      established: { ...this.establish(content), seals: sealPair('opener', this.wire, key, transcript) },
     };
   }
 
-  private establish({ nodeId, clusterId }: LinkWelcome): Established {
+  private establish({ nodeId, clusterId, protocol }: LinkWelcome): Established {
     const { ownClusterId, carriesFrames } = this;
-    return { nodeId, clusterId, ownClusterId, carriesFrames, seals: undefined };
+    return { nodeId, clusterId, protocol, ownClusterId, carriesFrames, seals: undefined };
   }
 }
 

@@ -15,7 +15,7 @@ export interface ProtocolRange {
   readonly max: number;
 }
 
-/** The protocol versions that this software speaks on a link. Version 2 only differs in that earlier releases lack it. */
+/** The protocol versions that this software speaks on a link. Earlier releases lack version 2, and TLS with the key. */
 export const PROTOCOL: ProtocolRange = { min: 1, max: 2 };
 
 /** One of the two sides refuses the link. */

@@ -56,7 +56,8 @@ export class KnownCluster {
 
   /**
    * Whether this node may link to a node whose software is older than its own. Until the record has the previous level,
-   * that node would behave as at a lower one. Afterwards it needs the link to learn that it must stop.
+   * that node would behave as at a lower one. Afterwards it needs the link to learn that it must stop. If the cluster
+   * key encrypts the links, it gets none after the upgrade, and the refusal says what to do.
    * @param nodeId empty for a question to whichever node is at an address
    */
   admitsPreviousRelease(nodeId: string): boolean {

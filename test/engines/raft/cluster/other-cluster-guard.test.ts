@@ -66,12 +66,18 @@ it.each([
   [{ clusterId: 'changed' }, []],
 ])('counts a greeting only with its signature: %o', (change, expected) => {
   const keys = new ClusterKeys([Buffer.alloc(32, 1)]);
-  const nodeOf = (name: string) => ({ nodeId: name, clusterId: () => name, keys, random: systemRandom });
-  const { hello } = decodeLinkMessage(new OpenerHandshake(nodeOf('old'), 'lost', true).hello) as {
+  const nodeOf = (name: string) => ({
+    nodeId: name,
+    clusterId: () => name,
+    featureLevel: () => 0,
+    keys,
+    random: systemRandom,
+  });
+  const { hello } = decodeLinkMessage(new OpenerHandshake(nodeOf('old'), 'key', 'lost', true).hello) as {
     hello: LinkHello;
   };
   const greetings: unknown[] = [];
-  const acceptor = new AcceptorHandshake(nodeOf('new'), (greeting) => greetings.push(greeting));
+  const acceptor = new AcceptorHandshake(nodeOf('new'), 'key', (greeting) => greetings.push(greeting));
   expect(() => acceptor.receive(encodeHello({ ...hello, ...change }))).toThrow('expected lost');
   expect(greetings).toEqual(expected);
 });

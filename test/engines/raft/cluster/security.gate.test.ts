@@ -102,28 +102,6 @@ describe('certificates', () => {
     },
   );
 
-  it.each([
-    { files: CERTIFICATE, peerListen: '0.0.0.0:0', warnings: 1 },
-    { files: CERTIFICATE, peerListen: '127.0.0.1:0', warnings: 0 },
-    { files: MUTUAL, peerListen: '0.0.0.0:0', warnings: 0 },
-  ])(
-    'cause a warning if they leave an open peer port unencrypted: %#',
-    async ({ files, peerListen, warnings }) => {
-      const logger = new RecordingLogger();
-      const node = await startRealNode({
-        ...files,
-        peerListen,
-        advertise: '127.0.0.1',
-        gossipKey: [KEY],
-        logger,
-      });
-      await node.stop();
-      expect(logger.lines.filter((line) => /^warn: .*not encrypted.*--tls-ca/.test(line))).toHaveLength(
-        warnings,
-      );
-    },
-  );
-
   it('that are not there are told by their option and path', async () => {
     const message = await refused({ ...CERTIFICATE, tlsKey: '/no/such/key.pem' });
     expect(message).toMatch(/^--tls-key cannot be read: ENOENT.*\/no\/such\/key\.pem/);
