@@ -35,6 +35,8 @@ export interface MemberStatusView extends AskedMember {
   readonly modelLacks: readonly ModelGap[] | undefined;
   /** What its model lacks, compared with members in the first step of a rollout. They do not write such data yet. */
   readonly modelAwaits?: readonly ModelGap[] | undefined;
+  /** It is cut off from the others, and knows a lower feature level than the cluster's. */
+  readonly hasMissedUpgrade?: boolean;
 }
 
 export interface ClusterStatus {
@@ -68,6 +70,36 @@ export interface StatusSource {
  * @throws RingfoldError if the first node does not answer, or the call is cancelled
  */
 export async function askClusterStatus(source: StatusSource): Promise<ClusterStatus> {
+  const status = await askThroughWellNode(source);
+  const members = status.members.map(async (view) =>
+    (await hasMissedUpgrade(view, status, source).catch(() => false))
+      ? { ...view, hasMissedUpgrade: true }
+      : view,
+  );
+  return { ...status, members: await Promise.all(members) };
+}
+
+/** A node of the previous release gets no link after the upgrade, so it can neither learn of it nor report its release. */
+async function hasMissedUpgrade(
+  { member, node }: MemberStatusView,
+  { featureLevel }: ClusterStatus,
+  { connect, callOptions }: StatusSource,
+): Promise<boolean> {
+  if (!node?.sicknesses?.some(({ cause }) => cause === 'cut_off') || node.database !== undefined)
+    return false;
+  const admin = await connect(member.addresses.control);
+  try {
+    const own = await admin.listMembers({
+      ...callOptions,
+      deadlineMs: callOptions.deadlineMs * DIRECT_SHARE,
+    });
+    return own.nodeId === member.nodeId && own.featureLevel < featureLevel;
+  } finally {
+    await admin.close();
+  }
+}
+
+async function askThroughWellNode(source: StatusSource): Promise<ClusterStatus> {
   const status = await askThroughFirstNode(source);
   const unsteady = unsteadyIdsOf(status);
   const isDoubted = (view: MemberStatusView) => isSick(view) || unsteady.has(view.member.nodeId);

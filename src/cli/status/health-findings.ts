@@ -3,17 +3,21 @@ import { printable } from '../../lib/text/printable.js';
 import { type ClusterStatus, unsteadyIdsOf } from './cluster-status.js';
 import type { Finding } from './finding.js';
 
+const MISSED_UPGRADE =
+  'it is cut off, and has missed the upgrade. If it runs the previous release, start it with the new one. ' +
+  'Otherwise check the network between the peer ports';
+
 /** Nodes that run but cannot do their work, and nodes that fail again and again. */
 export function healthFindings(status: ClusterStatus): Finding[] {
   const unsteadyIds = unsteadyIdsOf(status);
-  return status.members.flatMap(({ member: { nodeId }, node }) => {
+  return status.members.flatMap(({ member: { nodeId }, node, hasMissedUpgrade }) => {
     // A lost database has a finding of its own, which names all nodes that share the problem.
     const sicknesses = (node?.sicknesses ?? []).filter(({ cause }) => cause !== 'database_unavailable');
     const findings = sicknesses.map(
-      ({ message }): Finding => ({
+      ({ cause, message }): Finding => ({
         severity: 'problem',
         kind: 'member_sick',
-        message: `node ${shortId(nodeId)} is sick: ${printable(message)}`,
+        message: `node ${shortId(nodeId)} is sick: ${cause === 'cut_off' && hasMissedUpgrade ? MISSED_UPGRADE : printable(message)}`,
         nodeIds: [nodeId],
       }),
     );
