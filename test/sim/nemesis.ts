@@ -29,6 +29,8 @@ const DATE_RESTART_SHARE = 0.25;
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
 const LEAVING_MS = 8000;
+/** Faults go on for this long after a node has left, so that they also hit the cluster while it grows again. */
+const REGROWTH_MS = 2000;
 
 /** Most writes are records, so a crash at a random write would seldom hit these. */
 const AIMED_CRASHES: readonly { write: WriteKind; fault: FaultKind }[] = [
@@ -53,6 +55,7 @@ export class Nemesis {
   /** How often each has happened. */
   readonly counts = noFaultsYet();
   private isStopped = false;
+  private firstLeftAtMs = Number.POSITIVE_INFINITY;
   private lastLeader: SimMachine | undefined;
   /** The fault that waits for the next node that renews or asks for a lease. */
   private aimed: ((machine: SimMachine) => void) | undefined;
@@ -95,7 +98,10 @@ export class Nemesis {
     for (const machine of machines) {
       machine.onDiskFailed = () => this.restart(machine, 'its disk failed');
       machine.onRefused = () => this.replace(machine);
-      machine.onRemoved = () => this.replace(machine);
+      machine.onRemoved = () => {
+        this.firstLeftAtMs = Math.min(this.firstLeftAtMs, this.network.time.nowMs);
+        this.replace(machine);
+      };
     }
   }
 
@@ -133,7 +139,8 @@ export class Nemesis {
 
   /** Whether a fault that the world is named after has not happened yet. */
   get owesFault(): boolean {
-    return this.oldDisks.isOwed;
+    const hasRegrown = this.network.time.nowMs >= this.firstLeftAtMs + REGROWTH_MS;
+    return this.oldDisks.isOwed || (this.profile.drainsSmallClusters === true && !hasRegrown);
   }
 
   /** Somebody was elected: the moment at which much is undecided. */
