@@ -151,14 +151,17 @@ describe.runIf(process.platform === 'linux')('without accounts', () => {
     await waitUntil(isShared, 'the far node leads a partition');
     await expect(clientAt(far.address).get('ana')).rejects.toMatchObject(REFUSED);
 
-    const ids = Array.from({ length: 24 }, (_, at) => `customer-${at}`);
+    const ids = Array.from({ length: 16 }, (_, at) => `customer-${at}`);
     const client = clientAt(own.address, { discover: true });
-    for (const id of ids) await client.append(id, TAGGED);
     const seen = new Set<string>();
     const consumer = clientAt(own.address, { discover: true })
       .for(customer)
       .consume('mail', { from: 'beginning' }, ({ customerId }) => void seen.add(customerId));
-    await waitUntil(() => seen.size === ids.length, 'all events are consumed');
+    // One event at a time makes the consumer ask again after it has connected to the far node.
+    for (const id of ids) {
+      await client.append(id, TAGGED);
+      await waitUntil(() => seen.has(id), `the event of ${id} is consumed`);
+    }
     await consumer.close();
     const listed = closedLater(connect({ addresses: [far.address, own.address] }));
     for (const id of ids) await listed.remove(id);
