@@ -51,10 +51,9 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
   }
 
   it('tells another machine how to create the first account', async () => {
+    simulateOtherMachine(() => true);
     await using far = await startRealNode({ partitions: 1 });
-    const url = far.httpUrl!;
-    simulateOtherMachine(({ localPort }) => url.endsWith(`:${localPort}`));
-    const page = await open('', { url, expectedError: /401/ });
+    const page = await open('', { url: far.httpUrl!, expectedError: /401/ });
     await page.getByRole('alert').getByText('ringfold access grant ops --operate').waitFor();
   });
 
