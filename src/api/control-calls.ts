@@ -30,7 +30,7 @@ const snapshotCodec = callCodec<SnapshotRequest, SnapshotPiece>(
     removalsOnly: ABSENT_IF_EMPTY,
     withSuppressions: ABSENT_IF_EMPTY,
   }),
-  plain(v1.SnapshotResponse, { hasSuppressions: ABSENT_IF_EMPTY }),
+  plain(v1.SnapshotResponse, { hasSuppressions: ABSENT_IF_EMPTY, hasOptOuts: ABSENT_IF_EMPTY }),
 );
 
 /** The calls of proto/ringfold/v1/cluster_admin.proto. call.ts explains the fields. */

@@ -108,8 +108,13 @@ export function decodeRestoreAnswer(bytes: Uint8Array): RestoreAnswer {
 }
 
 export function finishedRestoreFromMessage(message: ringfold.internal.IFinishedRestore): FinishedRestore {
-  const { restoreId, atMs, hasTakenAccounts } = message;
-  return { restoreId: restoreId ?? '', atMs: atMs ?? 0, hasTakenAccounts: hasTakenAccounts ?? false };
+  const { restoreId, atMs, hasTakenAccounts, addedAccounts } = message;
+  return {
+    restoreId: restoreId ?? '',
+    atMs: atMs ?? 0,
+    hasTakenAccounts: hasTakenAccounts ?? false,
+    ...(addedAccounts?.length && { addedAccounts }),
+  };
 }
 
 export const restoreBackupCodec = {

@@ -341,7 +341,7 @@ export interface SnapshotRequest {
   readonly since?: MarkedPosition;
   /** Only removals. */
   readonly removalsOnly?: boolean;
-  /** With `removalsOnly`: also the events of the hidden customers that keep removed persons out. */
+  /** With `removalsOnly`: also the events of the hidden customers that keep removed persons out, the write keys and all withdrawals. */
   readonly withSuppressions?: boolean;
 }
 
@@ -360,6 +360,8 @@ export interface SnapshotPiece {
   readonly moment?: SnapshotMoment;
   /** Set beside `moment` if `withSuppressions` is obeyed. */
   readonly hasSuppressions?: boolean;
+  /** As `hasSuppressions`, but absent if an earlier release has left out the write keys and withdrawals. */
+  readonly hasOptOuts?: boolean;
   /** An encoded `ExportResponse`, so that a caller can store it without decoding. */
   readonly histories: Uint8Array;
   /** The range of its customers' hashes, with both ends included. */

@@ -16,6 +16,8 @@ export const FEATURE_LEVELS = {
   encryptedLinks: 12,
   /** Two nodes are two voters, and a node without a zone is in the zone of its host. */
   twoDisks: 12,
+  /** A restore adds the backup's accounts to those that the cluster has. */
+  addedAccounts: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

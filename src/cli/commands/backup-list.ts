@@ -26,7 +26,7 @@ Examples:
 A backup is whole if its files, and those of the backups that it continues, are
 present and have the right sizes. \`ringfold backup verify\` also reads them.
 
-The exit code is 0 for the other states too:
+The other states are these. The first three give the exit code 6:
   broken      a backup that it continues is missing or damaged
   damaged     its manifest is damaged, or a file is missing or has a wrong size
   unreadable  its manifest has an unsupported format, or you may not read it
@@ -59,7 +59,9 @@ async function list(
     for (const problem of new Set(backups.map(({ problem }) => problem)))
       if (problem !== undefined) await notes.line(printable(problem));
   }
-  return EXIT.ok;
+  // An unfinished backup is no fault, because it may still be running.
+  const isSound = backups.every(({ state }) => state === 'whole' || state === 'unfinished');
+  return isSound ? EXIT.ok : EXIT.storage;
 }
 
 function rowOf(backup: ListedBackup): string[] {

@@ -9,7 +9,7 @@ import { setAction } from '../session.js';
 export function addRemovalsCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('removals')
-    .description('List what was removed, to keep it out of a restored backup.');
+    .description('List removals, opt-outs, accounts and keys, for a restore.');
   addControlOption(command).addHelpText('after', EXAMPLES);
   setAction<ControlOptions>(command, parts, (session, options) =>
     withAdmin(session, parts, options, (admin) => listRemovals(session, admin)),
@@ -21,16 +21,17 @@ Examples:
   $ ringfold removals > removals.jsonl
   $ ringfold restore monday --removals removals.jsonl
 
-The list names removed customers by a digest of their ids. Its last line marks
-the end, so a restore can refuse an empty or truncated list. A directory of
-backups already keeps a ledger of removals; this list adds the removals since
-the last backup.
+The list names customers by a digest of their ids. Its last line has the
+accounts and write keys, and marks the end, so a restore can refuse an empty or
+truncated list. A directory of backups already knows all this; the list adds
+the changes since the last backup.
 
-The list also keeps removed persons suppressed. Anybody who can read it can test
-a guessed email address, so protect it like a backup.`;
+Anybody who can read the list can test a guessed email address, so protect it
+like a backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
   const { removalLines } = await import('../../tools/backup/removals/removal-list-file.js');
-  for await (const line of removalLines(admin, session.callOptions)) await session.out.line(line);
+  const lines = removalLines(admin, session.callOptions, (message) => session.notes.prose(message));
+  for await (const line of lines) await session.out.line(line);
   return EXIT.ok;
 }

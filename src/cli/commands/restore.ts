@@ -8,7 +8,7 @@ import type { Backup } from '../../tools/backup/format/manifest.js';
 import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
 import type { ClusterRestoreOptions } from '../../tools/backup/restore/restore-cluster.js';
 import { parseTime } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { EXIT, type ExitCode, exitCodeOf } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { undoneRemovalNotes, WITHDRAWALS_KEPT, WITHDRAWALS_UNKNOWN } from '../output/undone-removal.js';
 import type { ProgramParts } from '../program-dependencies.js';
@@ -32,7 +32,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
         'leave out the data listed in this file from `ringfold removals`',
       ).conflicts('customer'),
     )
-    .option('--ignore-ledger', 'also restore customers that were removed after the backup')
+    .option('--ignore-ledger', 'undo later removals, opt-outs and revocations too')
     .option('--rate <size>', 'write at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
   stopsRequestsWhenInterrupted(command, parts);
@@ -48,13 +48,14 @@ Examples:
   $ ssh storage 'cat ringfold.backup' | ringfold restore -
 
 The backup goes to the cluster at --address, which may have any number of nodes
-and partitions. That cluster refuses requests until the restore is complete. It
-gets the accounts of the backup, unless it has its own. If a restore is
-interrupted, run the same command again. In --json, accounts is restored, kept
-or none, and wasComplete means that an earlier run had finished the restore.
+and partitions. That cluster refuses requests until the restore is complete. If
+a restore is interrupted, run the same command again. The exit code is 7 if the
+store is not ready at the end.
 
-Customers that were removed after the backup stay removed, if a later backup in
-the same directory has recorded the removal. --customer brings one back anyway.
+Removals, opt-outs and revocations stand, if a later backup in the same
+directory has recorded them. --customer brings a removed customer back anyway.
+In --json, knownUntil is the time of the newest backup, accounts is restored,
+kept or none, and wasComplete means that an earlier run had finished.
 See docs/guides/back-up-and-restore.md.`;
 
 async function restore(
@@ -85,13 +86,12 @@ async function restoreChain(
 ): Promise<ExitCode> {
   if (options.customer !== undefined) return await restoreOne(session, options, chain, options.customer);
   const { restoreCluster } = await import('../../tools/backup/restore/restore-cluster.js');
-  await restoreCluster(session, options, chain);
-  return EXIT.ok;
+  return await restoreCluster(session, options, chain);
 }
 
 async function restoreOne(
   session: Session,
-  { until, isStreamed }: RestoreCommandOptions,
+  { until, isStreamed, ignoreLedger }: RestoreCommandOptions,
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
@@ -99,20 +99,22 @@ async function restoreOne(
   const { checkReaches } = await import('../../tools/backup/restore/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
-  const { laterRedactions, removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
+  const { laterChanges, removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
-  const redactions = isStreamed ? [] : await laterRedactions(chain, customerId, session.stopped);
+  const request = { chain, isStreamed, ignoreLedger, hasUntil: until !== undefined, signal: session.stopped };
+  const changes = await laterChanges(request, customerId);
+  let exitCode: ExitCode = EXIT.ok;
   const totals = await session.withClient(async (client) => {
     const restored = await restoreCustomer({
       client,
       chain,
       customerId,
-      redactions,
+      ...changes,
       untilMs: until?.getTime(),
       callOptions,
     });
     if (restored !== undefined && restored.undoneRemoval === undefined)
-      await reclaimIdentifiers(session, client, customerId);
+      exitCode = await reclaimIdentifiers(session, client, customerId);
     return restored;
   });
   const name = printable(customerId);
@@ -142,7 +144,7 @@ async function restoreOne(
     await notes.prose(
       'Consumers, subscribers and projections treat these events as new. So consumers repeat their writes, such as transfers.',
     );
-  return EXIT.ok;
+  return exitCode;
 }
 
 /**
@@ -153,17 +155,19 @@ async function reclaimIdentifiers(
   { callOptions, notes }: Session,
   client: Client,
   customerId: string,
-): Promise<void> {
+): Promise<ExitCode> {
   let hasIdentity = false;
   for await (const { events } of client.histories({ ...callOptions, customerId }))
     hasIdentity ||= events.some(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
-  if (!hasIdentity) return;
+  if (!hasIdentity) return EXIT.ok;
   try {
     await client.identify({ customerId }, callOptions);
+    return EXIT.ok;
   } catch (thrown) {
-    const { message } = RingfoldError.from(thrown);
+    const { code, message } = RingfoldError.from(thrown);
     const command = `ringfold identify customerId=${customerId}`;
     await notes.prose(printable(`Its identifiers do not find it yet: ${message}. Run \`${command}\`.`));
+    return exitCodeOf(code);
   }
 }
 

@@ -76,6 +76,24 @@ export function restoredAccounts(given: readonly Account[]): readonly Account[] 
   return accounts.sort(byName);
 }
 
+/**
+ * Returns the accounts of a backup that fit beside a cluster's own. The cluster's account wins if both have a name, a
+ * token, a certificate or a person. So the operator who restores keeps all rights, and no token gains any.
+ */
+export function addableAccounts(own: readonly Account[], given: readonly Account[]): Account[] {
+  const added: Account[] = [];
+  for (const account of restoredAccounts(given)) {
+    if (own.some(({ name }) => name === account.name)) continue;
+    try {
+      checkAccount(account, [...own, ...added]);
+      added.push(account);
+    } catch (thrown) {
+      if (!(thrown instanceof RingfoldError)) throw thrown;
+    }
+  }
+  return added;
+}
+
 function canManageAccounts(account: Account): boolean {
   return account.rights.operate && hasOwnCredentials(account);
 }

@@ -1,7 +1,9 @@
+import { byName } from '../../lib/collections/by-name.js';
 import type { AccessCommand } from '../access/access-admin.js';
-import { changedAccounts, restoredAccounts } from '../access/change-accounts.js';
+import { addableAccounts, changedAccounts, restoredAccounts } from '../access/change-accounts.js';
 import { changedSessions, endsAllSessions, type SessionCommand } from '../access/session-record.js';
 import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { equalKeyRanges } from '../key-range.js';
 import { shortId } from '../short-id.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
@@ -157,10 +159,18 @@ function withRestore(
   if (record.restore?.restoreId === restoreId) return record;
   const hasTakenAccounts = record.accounts.length === 0 && given.length > 0;
   try {
-    const accounts = hasTakenAccounts ? restoredAccounts(given) : record.accounts;
+    const mayAdd =
+      !hasTakenAccounts && given.length > 0 && record.featureLevel >= FEATURE_LEVELS.addedAccounts;
+    const added = mayAdd ? addableAccounts(record.accounts, given) : [];
+    const accounts = hasTakenAccounts ? restoredAccounts(given) : [...record.accounts, ...added].sort(byName);
     // Restored accounts must not revive sessions. The next sign-in creates a new key.
     const { sessions: _sessions, folds: _folds, ...kept } = record;
-    const restore = { restoreId, atMs, hasTakenAccounts };
+    const restore = {
+      restoreId,
+      atMs,
+      hasTakenAccounts,
+      ...(added.length > 0 && { addedAccounts: added.map(({ name }) => name) }),
+    };
     return { ...kept, index, accounts, origins, restore, ...(folds.length > 0 && { folds }) };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;

@@ -60,6 +60,8 @@ export interface FinishedRestore {
   readonly atMs: number;
   /** The cluster had no accounts, and took those of the backup. */
   readonly hasTakenAccounts: boolean;
+  /** The names of the backup's accounts that were added to the cluster's own. Absent for none. */
+  readonly addedAccounts?: string[];
 }
 
 /** A backup that was reported as complete and durable. */

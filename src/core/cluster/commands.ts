@@ -71,7 +71,7 @@ export type ClusterCommand =
   /** The new partition has a leader and takes over its range. */
   | { readonly kind: 'finish_split'; readonly child: number }
   | ({ readonly kind: 'move_replica' } & ReplicaMove)
-  /** All partitions have the rows of a backup. The cluster takes the backup's accounts unless it has its own. */
+  /** All partitions have the rows of a backup. The cluster adds the backup's accounts to its own. */
   | {
       readonly kind: 'finish_restore';
       readonly restoreId: string;

@@ -18,6 +18,8 @@ export const LIFTINGS_MAX = 64;
 /** At `atMs`, `restore --customer` has undone the removal of `removedAtMs`. */
 export const LIFTING = z.strictObject({ removedAtMs: z.number(), atMs: z.number() });
 
+const WITHDRAWALS = z.array(z.object({ purpose: z.string(), atMs: z.number() }));
+
 /**
  * The data of a hidden customer that keeps removed persons from coming back. Such a customer either stands for one
  * identifier, whose keyed digest is in its id, or stores the keys for these digests.
@@ -31,7 +33,9 @@ export const SUPPRESSION = z.object({
   earlierMs: z.array(z.number()).optional(),
   liftings: z.array(LIFTING).optional(),
   /** The latest withdrawal of each purpose. */
-  withdrawals: z.array(z.object({ purpose: z.string(), atMs: z.number() })).optional(),
+  withdrawals: WITHDRAWALS.optional(),
+  /** For an email address or a phone number: its latest opt-out of each purpose. */
+  optOuts: WITHDRAWALS.optional(),
 });
 
 export type Suppression = z.infer<typeof SUPPRESSION>;
@@ -40,7 +44,8 @@ export type Withdrawal = NonNullable<Suppression['withdrawals']>[number];
 type SuppressionEvent =
   | { type: 'suppressed'; data: { atMs: number } }
   | { type: 'lifted'; data: z.infer<typeof LIFTING> }
-  | { type: 'withdrawn'; data: Withdrawal };
+  | { type: 'withdrawn'; data: Withdrawal }
+  | { type: 'opted-out'; data: Withdrawal };
 
 /** Ignores the events of the block list, because they have the identifier itself. */
 export function suppressionOf(
@@ -56,9 +61,13 @@ export function suppressionOf(
         const { removedAtMs } = data as z.infer<typeof LIFTING>;
         return { customerId, atMs: removedAtMs, liftings: [{ removedAtMs, atMs }] };
       }
-      if (type === 'withdrawn') {
-        const { purpose } = data as Withdrawal;
-        return { customerId, atMs: 0, withdrawals: [{ purpose, atMs }] };
+      if (type === 'withdrawn' || type === 'opted-out') {
+        const found = [{ purpose: (data as Withdrawal).purpose, atMs }];
+        return {
+          customerId,
+          atMs: 0,
+          ...(type === 'withdrawn' ? { withdrawals: found } : { optOuts: found }),
+        };
       }
       return type === 'suppressed' ? { customerId, atMs } : undefined;
     })
@@ -82,6 +91,7 @@ export function joinSuppressions(
     .sort((one, other) => one - other)
     .slice(-LIFTINGS_MAX);
   const withdrawals = latestWithdrawals(both.flatMap((one) => one.withdrawals ?? []));
+  const optOuts = latestWithdrawals(both.flatMap((one) => one.optOuts ?? []));
   return {
     customerId: known.customerId,
     atMs,
@@ -89,6 +99,7 @@ export function joinSuppressions(
     ...(earlierMs.length > 0 && { earlierMs }),
     ...(liftings.length > 0 && { liftings }),
     ...(withdrawals.length > 0 && { withdrawals }),
+    ...(optOuts.length > 0 && { optOuts }),
   };
 }
 
@@ -105,13 +116,15 @@ export function eventsToAdd(wanted: Suppression, stored: Suppression | undefined
   // A state that an earlier release has stored has only the latest removal. So the remaining ones follow a lifting again.
   const knownMs = liftings.length > 0 ? [] : removalsInForce(stored);
   const removalsMs = removalsInForce(all).filter((atMs) => !knownMs.includes(atMs));
-  const withdrawals = (all.withdrawals ?? []).filter(
-    ({ purpose, atMs }) => !stored?.withdrawals?.some((one) => one.purpose === purpose && one.atMs >= atMs),
-  );
+  const missing = (field: 'withdrawals' | 'optOuts') =>
+    (all[field] ?? []).filter(
+      ({ purpose, atMs }) => !stored?.[field]?.some((one) => one.purpose === purpose && one.atMs >= atMs),
+    );
   return [
     ...liftings.map((data) => ({ type: 'lifted', data }) as const),
     ...removalsMs.map((atMs) => ({ type: 'suppressed', data: { atMs } }) as const),
-    ...withdrawals.map((data) => ({ type: 'withdrawn', data }) as const),
+    ...missing('withdrawals').map((data) => ({ type: 'withdrawn', data }) as const),
+    ...missing('optOuts').map((data) => ({ type: 'opted-out', data }) as const),
   ];
 }
 

@@ -9,10 +9,13 @@ import {
   indexOfCommit,
 } from '../../codec/rows.js';
 import { exportCodec } from '../../codec/wire/history.js';
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { HIDDEN_ID_PREFIX, SUPPRESSION_AGGREGATES } from '../../core/reserved-names.js';
+import { SUPPRESSION_AGGREGATES } from '../../core/reserved-names.js';
+import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import { WRITE_KEYS_STREAM } from '../../core/shop/write-keys.js';
 import {
   type CustomerRecord,
   headOf,
@@ -37,7 +40,6 @@ import {
   type RowKind,
   type SlotKeys,
 } from '../rows/keys.js';
-import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import {
   ChunkBuilder,
@@ -52,7 +54,9 @@ import {
  */
 const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
-const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
+const WITHDRAWN_BYTES = Buffer.from(WITHDRAWN);
+/** The streams of hidden customers that a list of removals needs whole. */
+const LISTED_AGGREGATES = [...SUPPRESSION_AGGREGATES, WRITE_KEYS_STREAM.aggregateType];
 /**
  * Time for which the caller reads nothing from a snapshot. Past this limit, the snapshot ends with `UNAVAILABLE`.
  * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
@@ -219,14 +223,15 @@ async function* chunksOf(
 /** The removals as they are now, which is safe because none is ever taken back. */
 async function* removalChunks(
   source: HistorySource,
-  { tombstones, customers }: MomentRows,
+  rows: MomentRows,
   moment: SnapshotMoment,
   withSuppressions: boolean,
 ): AsyncGenerator<SnapshotPiece> {
   const chunks = new CountedChunks(source, moment.start);
-  yield { moment, ...(withSuppressions && { hasSuppressions: true }), ...chunks.take() };
+  const { tombstones } = rows;
+  yield { moment, ...(withSuppressions && { hasSuppressions: true, hasOptOuts: true }), ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
-    if (withSuppressions) yield* suppressionChunks(source, customers, hashOf(row.key), chunks);
+    if (withSuppressions) yield* suppressionChunks(source, rows, hashOf(row.key), chunks);
     chunks.lastHash = hashOf(row.key);
     const tombstone = decodeTombstone(row.value);
     const removedVersion = removedValueVersion(tombstone) || undefined;
@@ -237,31 +242,28 @@ async function* removalChunks(
       if (chunks.isFull) yield chunks.take();
     }
   }
-  if (withSuppressions) yield* suppressionChunks(source, customers, moment.end, chunks);
+  if (withSuppressions) yield* suppressionChunks(source, rows, moment.end, chunks);
   if (!chunks.isEmpty) yield chunks.take();
 }
 
-/** Adds the suppressions of the customers below a hash, and yields the chunks that fill up. It reads no other events. */
+/** Adds the suppressions, write keys and withdrawals of the customers below a hash, and yields the chunks that fill up. */
 async function* suppressionChunks(
   source: HistorySource,
-  customers: ScanCursor,
+  { customers, commits }: MomentRows,
   endHash: number,
   chunks: CountedChunks,
 ): AsyncGenerator<SnapshotPiece> {
-  const { rows } = source;
   for (let row = await customers.peek(); row && hashOf(row.key) < endHash; row = await customers.peek()) {
     await customers.next();
-    if (!asBuffer(row.key).includes(HIDDEN_ID_BYTES)) continue;
     const customer = placedRecord(source, row);
-    for (const { aggregateType, firstRevision, lastRevision } of customer.record.streams) {
-      if (!SUPPRESSION_AGGREGATES.includes(aggregateType)) continue;
-      for (let revision = firstRevision; revision <= lastRevision; ) {
-        const key = rows.keys.commit(customer.address, aggregateType, revision);
-        const value = await withRows(rows, () => rows.get(key));
-        // The stream was removed after the moment.
-        if (value === undefined) break;
-        const events = eventsOf(customer, { key, value });
-        revision += events.length;
+    const isListed = customer.record.streams.some((one) => LISTED_AGGREGATES.includes(one.aggregateType));
+    for await (const page of commits.ofCustomer(customer.path)) {
+      for (const commit of page) {
+        if (!isListed && !asBuffer(commit.value).includes(WITHDRAWN_BYTES)) continue;
+        const events = eventsOf(customer, commit).filter(({ aggregateType, type }) =>
+          aggregateType === CUSTOMER ? type === WITHDRAWN : LISTED_AGGREGATES.includes(aggregateType),
+        );
+        if (events.length === 0) continue;
         chunks.lastHash = customer.address.hash;
         chunks.addEvents(events);
         if (chunks.isFull) yield chunks.take();

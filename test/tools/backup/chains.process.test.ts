@@ -370,6 +370,10 @@ describe('ringfold backup list', () => {
     expect(text.stdout).toMatch(/^monday +\S+Z +\w{8} +\(full\) +4 +[\d.]+ \w+ +whole$/m);
     expect(text.stderr).toContain(`${PART} is missing`);
     expect((await run(['backup', 'list', broken])).stdout).toMatch(/broken\n$/);
+    const exitCodes = [repository, damaged, broken, second, join(repository, 'running')].map(
+      async (location) => (await run(['backup', 'list', location])).exitCode,
+    );
+    expect(await Promise.all(exitCodes)).toEqual([EXIT.storage, EXIT.storage, EXIT.storage, 0, 0]);
   });
 
   it('tells an empty directory from a missing one', async () => {

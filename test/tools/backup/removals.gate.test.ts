@@ -160,7 +160,7 @@ describe('a list of removals', () => {
     await rm(at('monday'), { recursive: true });
     await source.must('backup', at('tuesday'));
     const unmarked = async () =>
-      (await source.must('removals')).stdout.replaceAll(/,"(begin|end)":\{[^}]*\}/g, '');
+      (await source.must('removals')).stdout.replaceAll(/,"(begin|end)":\{.*(?=\}$)/gm, '');
     const ofAna = await unmarked();
     await source.client.remove('ben');
     const whole = await unmarked();

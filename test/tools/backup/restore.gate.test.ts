@@ -94,7 +94,7 @@ describe('the accounts of a backup', () => {
     const { command, clientWith } = await target();
     const { exitCode, stdout, stderr } = await command(['restore', backups.guarded]);
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('58 events and 1 value restored')]);
-    expect(stderr).toContain("2 accounts, which the cluster has taken: the old cluster's tokens now apply");
+    expect(stderr).toContain("Opened these accounts, with the old cluster's tokens: ops, shop.");
     await expect(clientWith().get('guest-1')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
     const shop = clientWith(tokens.shop);
     expect(await shop.get('guest-1')).toMatchObject({ state: { tags: ['a', 'b'] } });
@@ -122,17 +122,29 @@ describe('the accounts of a backup', () => {
     await worker.close();
   });
 
-  it('stay out of a cluster that has its own, where a restore needs an operator', async () => {
+  it("join a cluster's own, which win a name, and whose operator must run the restore", async () => {
     const { command, clientWith, grant } = await target();
-    const token = await grant('admin', '--operate');
+    const token = await grant('ops', '--operate');
     const reader = (await command(['access', 'grant', 'reader', '--read', '*'], { token })).stdout.trim();
     const words = ['restore', backups.guarded, '--json'];
     expect((await command(words, { token: tokens.ops })).stderr).toContain('the token is wrong');
     expect((await command(words, { token: reader })).stderr).toContain('PERMISSION_DENIED');
     const { stdout, stderr } = await command(words, { token });
-    expect(JSON.parse(stdout)).toMatchObject({ events: 58, values: 1, removals: 1, accounts: 'kept' });
-    expect(stderr).toContain('the cluster keeps its own');
-    await expect(clientWith(tokens.shop).get('guest-1')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+    expect(JSON.parse(stdout)).toMatchObject({
+      events: 58,
+      values: 1,
+      removals: 1,
+      accounts: 'restored',
+      openedAccounts: ['shop'],
+    });
+    expect(stderr).toContain('Left out these accounts, because the cluster keeps its own: ops.');
+    await expect(clientWith(tokens.ops).get('guest-1')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+    for (const valid of [tokens.shop, reader])
+      expect(await clientWith(valid).get('guest-1')).toMatchObject({ status: 'found' });
+    expect(JSON.parse((await command(words, { token })).stdout)).toMatchObject({
+      wasComplete: true,
+      openedAccounts: ['shop'],
+    });
   });
 });
 

@@ -187,7 +187,7 @@ describe('a restore', () => {
       aggregates: [older, defineIndex({ name: 'order', version: 1, of: older, keys: () => ['a'] })],
     });
     const { exitCode, said } = await command(['restore', await backUp(source)]);
-    expect(exitCode).toBe(0);
+    expect(exitCode).toBe(7);
     expect(said).toContain(
       "The store is not ready yet. It cannot build index 'order' version 1: see `ringfold status`.",
     );

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -122,11 +123,7 @@ describe('a person who was removed after a backup stays out of imports and track
     await withSpillStore(async (spill) => {
       const removalLog = (await readRemovalLog(repository, source.id, spill))!;
       const customers = await spill.keep(select(removalLog.customers, () => true));
-      await writeRemovalLog(
-        repository,
-        { ...removalLog, customers, hasSuppressions: undefined },
-        async () => {},
-      );
+      await writeRemovalLog(repository, { ...removalLog, customers, hasOptOuts: undefined }, async () => {});
     });
     await using target = await restored(directory);
     await expectKeptOut(target);
@@ -192,10 +189,18 @@ describe('a list of removals keeps a person out who was removed after the last b
     await importGus(source, 'gus-1');
     const { directory } = await source.backUp(repository);
     const { file, text } = await removeAndList();
-    await writeFile(file, text.replace('"hasSuppressions":true', '"hasSuppressions":false'));
+    const lines = text
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const checksum = createHash('sha256').update(
+      lines.map(({ removed }) => JSON.stringify(removed)).join(''),
+    );
+    lines.at(-1).end = { count: lines.length, checksum: checksum.digest('hex') };
+    await writeFile(file, lines.map((line) => JSON.stringify(line)).join('\n'));
     await using target = await BackedUpNode.start();
     expect((await target.must('restore', directory, '--removals', file)).stderr).toContain(
-      'lacks suppressions',
+      'may lack suppressions',
     );
     expect(await target.client.get('gus-1')).toMatchObject({ status: 'removed' });
   });

@@ -30,7 +30,7 @@ const names = z.array(z.string()).readonly();
 const MARKS = z.array(z.object({ firstIndex: count, mark: count })).readonly();
 
 // The schemas of accounts, model, folds and origins are typed, so that a new field cannot be forgotten.
-const ACCOUNT: z.ZodType<Account> = z.object({
+export const ACCOUNT: z.ZodType<Account> = z.object({
   name: z.string(),
   rights: z.object({
     read: names,

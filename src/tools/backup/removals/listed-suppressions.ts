@@ -1,52 +1,55 @@
 /**
- * The suppressions in the list that `ringfold removals` writes. Each is in the field `removed` of a line without streams,
+ * The suppressions and opt-outs in the list that `ringfold removals` writes. Each is in the field `removed` of a line without streams,
  * so a program that reads removals finds nothing to erase there.
  */
 
 import { z } from 'zod';
-import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
-import { customerHash } from '../../../core/hash.js';
 import { HIDDEN_ID_PREFIX } from '../../../core/reserved-names.js';
-import { joinSuppressions, SUPPRESSION, type Suppression } from '../../../core/shop/suppression.js';
+import { SUPPRESSION } from '../../../core/shop/suppression.js';
 import { NO_BYTES, utf8Bytes } from '../../../lib/binary/bytes.js';
 import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import type { ParsedHistory } from '../../histories/history-lines.js';
 import { AppendIds } from '../../import/append-ids.js';
-import { compareCustomers, historyOf, type RemovedCustomer } from './removal.js';
-import { missingEvents, suppressionOfEvents } from './suppressions.js';
-
-type SuppressingCustomer = RemovedCustomer & { suppression: Suppression };
+import { OPT_OUT, optOutsOfHistory } from './opt-outs.js';
+import { compareCustomers, historyOf, namedCustomer, type RemovedCustomer } from './removal.js';
+import { addSuppressions, missingEvents, suppressionOfEvents } from './suppressions.js';
 
 const LINE = z.object({
   removed: z.strictObject({
-    hash: z.int(),
-    digest: z.string(),
+    hash: z.int().min(0),
+    digest: z.hex(),
     streams: z.tuple([]),
     appends: z.tuple([]),
-    suppression: SUPPRESSION,
+    suppression: SUPPRESSION.optional(),
+    optOuts: z.array(OPT_OUT).optional(),
   }),
 });
 
 const APPEND_IDS = new AppendIds('ringfold removals');
 
-/** Returns one line, or none if the hidden customer's events suppress nothing. */
+/** Returns one line, or none if the events suppress nothing. The events themselves may name an identifier. */
 export function suppressionLines({ customerId, events }: CustomerHistory): string[] {
-  const suppression = suppressionOfEvents(customerId, events);
-  if (suppression === undefined) return [];
-  return [JSON.stringify({ removed: { ...nameOf(customerId), streams: [], appends: [], suppression } })];
+  const isHidden = customerId.startsWith(HIDDEN_ID_PREFIX);
+  const suppression = isHidden ? suppressionOfEvents(customerId, events) : undefined;
+  const optOuts = optOutsOfHistory(events);
+  if (suppression === undefined && optOuts === undefined) return [];
+  const { hash, digest } = namedCustomer(customerId);
+  return [JSON.stringify({ removed: { hash, digest, streams: [], appends: [], suppression, optOuts } })];
 }
 
-/** Parses a line that holds a suppression. Returns undefined for any other line. */
-export function parseSuppressionLine(text: string): SuppressingCustomer | undefined {
-  if (!text.includes('"suppression"')) return undefined;
+/** Parses a line that holds a suppression or opt-outs. Returns undefined for any other line. */
+export function parseSuppressionLine(text: string): RemovedCustomer | undefined {
+  if (!text.includes('"suppression"') && !text.includes('"optOuts"')) return undefined;
   try {
-    const { hash, digest, suppression } = LINE.parse(JSON.parse(text)).removed;
-    const name = nameOf(suppression.customerId);
+    const { hash, digest, suppression, optOuts } = LINE.parse(JSON.parse(text)).removed;
+    if (suppression === undefined) return optOuts && { hash, digest, streams: [], values: [], optOuts };
+    const named = namedCustomer(suppression.customerId);
     // Check that the id, the hash and the digest agree. A restore builds row keys from them without checking.
-    if (!suppression.customerId.startsWith(HIDDEN_ID_PREFIX) || hash !== name.hash || digest !== name.digest)
-      return undefined;
-    return { hash, digest, streams: [], values: [], suppression };
+    const isRight = hash === named.hash && digest === named.digest && optOuts === undefined;
+    return isRight && suppression.customerId.startsWith(HIDDEN_ID_PREFIX)
+      ? { ...named, suppression }
+      : undefined;
   } catch {
     return undefined;
   }
@@ -59,20 +62,19 @@ export async function* suppressionsInLines(lines: AsyncIterable<string>): AsyncG
     const customer = parseSuppressionLine(line);
     if (customer === undefined) continue;
     if (customer.hash !== ofHash[0]?.hash) yield* ofHash.splice(0).sort(compareCustomers);
-    const known = ofHash.find(({ digest }) => digest === customer.digest);
-    if (known === undefined) ofHash.push(customer);
-    else known.suppression = joinSuppressions(known.suppression, customer.suppression);
+    addSuppressions(ofHash, customer);
   }
   yield* ofHash.sort(compareCustomers);
 }
 
 /**
  * Returns the append that an import stores for a suppression's line. Its id is derived from the events, so a second
- * import stores nothing new.
+ * import stores nothing new. A customer's opt-outs add nothing, because their line has no id.
  */
 export function suppressionHistory(text: string): ParsedHistory | undefined {
   const customer = parseSuppressionLine(text);
   if (customer === undefined) return undefined;
+  if (customer.suppression === undefined) return { ...historyOf(customer), events: [] };
   const { customerId, atMs } = customer.suppression;
   const { aggregateType, events } = missingEvents(customer.suppression, undefined);
   const appendId = uuidBytes(APPEND_IDS.ofKey(aggregateType, JSON.stringify(events)))!;
@@ -92,8 +94,4 @@ export function suppressionHistory(text: string): ParsedHistory | undefined {
       ...times,
     })),
   };
-}
-
-function nameOf(customerId: string): Pick<RemovedCustomer, 'hash' | 'digest'> {
-  return { hash: customerHash('', customerId), digest: customerDigest(customerId) };
 }

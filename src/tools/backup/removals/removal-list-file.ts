@@ -1,7 +1,7 @@
 /**
- * The list that `ringfold removals` writes: lines of an export and suppressions, in the order of their hashes. The first
+ * The list that `ringfold removals` writes: lines of an export, suppressions and opt-outs, in the order of their hashes. The first
  * line also has a field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no
- * other line unless the list is empty. Lists from before format 7 have neither field.
+ * other line unless the list is empty. `end` also has the accounts and write keys. Lists from before format 7 have neither field.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -13,10 +13,13 @@ import type { CallOptions } from '../../../client/types.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { WRITE_KEYS_STREAM } from '../../../core/shop/write-keys.js';
 import { linesOf, parseHistoryLine } from '../../histories/history-lines.js';
 import { LineReader, type Line as TextLine } from '../../input/line-reader.js';
 import { fileError } from '../../input/text-file.js';
 import { beforeNextAttempt } from '../pause.js';
+import { ClusterSnapshot } from '../take/cluster-snapshot.js';
+import { ACCESS, type Access, LiveKeys } from './access.js';
 import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './listed-suppressions.js';
 import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
 import type { SpillStore } from './spill-store.js';
@@ -27,21 +30,24 @@ const ATTEMPTS_MAX = 5;
 const LINE = z.strictObject({
   removed: z.unknown().optional(),
   begin: z.object({ clusterId: z.string() }).optional(),
-  end: z
-    .object({ count: z.int().min(0), checksum: z.string(), hasSuppressions: z.boolean().optional() })
-    .optional(),
+  end: z.object({ count: z.int().min(0), checksum: z.string(), access: z.unknown().optional() }).optional(),
 });
 
 type Line = z.infer<typeof LINE>;
 
 /** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
-export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
+export async function* removalLines(
+  admin: AdminClient,
+  callOptions: CallOptions,
+  onWarning: (message: string) => unknown = () => {},
+): AsyncGenerator<string> {
   const { clusterId, featureLevel } = await admin.listMembers(callOptions);
   refuseOldCluster(featureLevel);
   const checksum = createHash('sha256');
   let count = 0;
   let line: Line = { begin: { clusterId } };
-  for await (const text of unmarkedLines(admin, clusterId, callOptions)) {
+  const seen: Seen = { keys: new LiveKeys(), knownUntilMs: Number.POSITIVE_INFINITY, hasOptOuts: true };
+  for await (const text of unmarkedLines(admin, clusterId, seen, callOptions)) {
     if (count++ > 0) {
       yield JSON.stringify(line);
       line = {};
@@ -49,13 +55,41 @@ export async function* removalLines(admin: AdminClient, callOptions: CallOptions
     line = { ...JSON.parse(text), ...line };
     checksum.update(JSON.stringify(line.removed));
   }
-  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), hasSuppressions: true } });
+  const access = seen.hasOptOuts ? await accessOf(admin, clusterId, seen, callOptions) : undefined;
+  if (access !== undefined) checksum.update(JSON.stringify(access));
+  else
+    await onWarning(
+      'Warning: a node runs an earlier release, so the list lacks opt-outs, accounts and write keys.',
+    );
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), access } });
+}
+
+/** What the partitions' answers have held apart from the lines. */
+interface Seen {
+  readonly keys: LiveKeys;
+  knownUntilMs: number;
+  /** False if a node of an earlier release has answered, which sends neither withdrawals nor write keys. */
+  hasOptOuts: boolean;
+}
+
+async function accessOf(
+  admin: AdminClient,
+  clusterId: string,
+  { keys, knownUntilMs }: Seen,
+  callOptions: CallOptions,
+): Promise<Access> {
+  // Only the beginning of a backup returns the hashes of the tokens. This one opens the last partition, and reads nothing.
+  const request = { clusterId, fromHash: HASH_SPACE_SIZE - 1, digestsOnly: true };
+  const snapshot = await ClusterSnapshot.open(admin.backups, request, callOptions);
+  await snapshot.close();
+  return { knownUntilMs, accounts: snapshot.description.accounts, keyEvents: keys.events };
 }
 
 /** Yields the list's lines without `begin` and `end`. After an interrupted answer, some lines may be repeated. */
 async function* unmarkedLines(
   admin: AdminClient,
   clusterId: string,
+  seen: Seen,
   callOptions: CallOptions,
 ): AsyncGenerator<string> {
   let reached = 0;
@@ -70,19 +104,23 @@ async function* unmarkedLines(
       if (start === HASH_SPACE_SIZE) return;
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
-      for await (const { moment, histories } of admin.snapshot({
+      for await (const { moment, hasOptOuts = false, histories } of admin.snapshot({
         ...callOptions,
         partition,
         removalsOnly: true,
         withSuppressions: true,
       })) {
-        // Take the end of the range from the snapshot, because the partition may have been split since it was listed.
-        if (moment !== undefined) end = moment.end;
+        if (moment !== undefined) {
+          // Take the end of the range from the snapshot, because the partition may have been split since it was listed.
+          end = moment.end;
+          seen.knownUntilMs = Math.min(seen.knownUntilMs, moment.takenAtMs);
+          seen.hasOptOuts &&= hasOptOuts;
+        }
         for (const history of decodeHistories(histories)) {
           if (history.customerHash < reached) continue;
           reached = history.customerHash;
-          // The events themselves stay out of the list, because some name an identifier.
-          yield* history.events.length === 0 ? linesOf(history) : suppressionLines(history);
+          if (history.customerId === WRITE_KEYS_STREAM.customerId) seen.keys.read(history.events);
+          else yield* history.events.length === 0 ? linesOf(history) : suppressionLines(history);
         }
       }
       [start, attempt] = [end, 1];
@@ -97,8 +135,8 @@ export interface RemovalsFile {
   /** Undefined for a list of an earlier release, which has no marks. */
   readonly clusterId: string | undefined;
   readonly checksum: string;
-  /** False if a command or a node of an earlier release has taken part in writing it. */
-  readonly hasSuppressions: boolean;
+  /** Undefined if a command or a node of an earlier release has taken part in writing it. Then it lacks opt-outs too. */
+  readonly access: Access | undefined;
   /** Yields the removals from a copy that was made on opening, so later changes to the file have no effect. */
   read(): AsyncGenerator<CustomerHistory>;
   suppressions(): RemovedCustomers;
@@ -164,13 +202,14 @@ class ListCheck {
   }
 
   finish(): Omit<RemovalsFile, 'read' | 'suppressions'> {
-    const [begin, end, checksum] = [this.#begin, this.#end, this.#checksum.digest('hex')];
+    const [begin, end] = [this.#begin, this.#end];
+    const checksum = this.#checksum.update(JSON.stringify(end?.access) ?? '').digest('hex');
     if (begin === undefined && this.#count === 0)
       throw this.#incomplete('is empty, as it is after `ringfold removals` has failed');
     if (begin !== undefined && end === undefined) throw this.#incomplete('was cut short: it has no end mark');
     if (end !== undefined && (begin === undefined || end.count !== this.#count || end.checksum !== checksum))
       throw this.#incomplete('was changed: its lines do not match its end mark');
-    return { clusterId: begin?.clusterId, checksum, hasSuppressions: end?.hasSuppressions ?? false };
+    return { clusterId: begin?.clusterId, checksum, access: ACCESS.safeParse(end?.access).data };
   }
 
   #incomplete(what: string): RingfoldError {

@@ -19,8 +19,8 @@ const HEADER = z.object({
   backupIds: z.array(z.string()),
   /** Fingerprints of the backups that a scrub has finished, with the removals that were due for them. */
   scrubbed: z.array(z.string()),
-  /** An earlier release drops this field and the suppressions when it writes the removal log. */
-  hasSuppressions: z.boolean().optional(),
+  /** An earlier release drops this field and the opt-outs when it writes the removal log, and some drop the suppressions. */
+  hasOptOuts: z.boolean().optional(),
 });
 
 export type RemovalLogHeader = z.infer<typeof HEADER>;

@@ -3,7 +3,7 @@
  * were removed later (docs/internals/decisions/0037-removals-reach-the-backups.md). Its file name, messages and
  * `--ignore-ledger` call it the ledger.
  *
- * The log is built from the tombstones in the backups, and outlives them. It names removed customers only by digests,
+ * The log is built from the tombstones and opt-outs in the backups, and outlives them. It names customers only by digests,
  * and is replaced atomically under a lock. A restore applies it (`removals-to-apply.ts`), and a scrub erases what it
  * lists.
  */
@@ -52,7 +52,7 @@ export class RemovalLogs {
       backedUpAtMs: 0,
       backupIds: [],
       scrubbed: [],
-      hasSuppressions: true,
+      hasOptOuts: true,
       customers,
     };
   }
@@ -66,7 +66,7 @@ export class RemovalLogs {
     backups = this.backupsOf(removalLog.clusterId),
   ): Promise<RemovalLog> {
     const { spill, signal, onWarning } = this.#options;
-    let result = removalLog.hasSuppressions ? removalLog : await this.#withSuppressions(removalLog);
+    let result = removalLog.hasOptOuts ? removalLog : await this.#withSuppressions(removalLog);
     for (const backup of backups) {
       const { id, origins = [] } = backup.manifest;
       if (result.backupIds.includes(id)) continue;
@@ -125,8 +125,8 @@ export class RemovalLogs {
   }
 
   /**
-   * Adds the suppressions that a removal log from an earlier release lacks. Their events are never removed, so the newest
-   * chain has them all.
+   * Adds the suppressions and opt-outs that a removal log from an earlier release lacks. The newest chain has them all,
+   * except for the withdrawals of removed customers.
    */
   async #withSuppressions(removalLog: RemovalLog): Promise<RemovalLog> {
     const { spill, signal, onWarning } = this.#options;
@@ -138,10 +138,12 @@ export class RemovalLogs {
         before.drop();
         if (backup.manifest.since === undefined) break;
       } catch (thrown) {
-        await onWarning(`${faultOf(thrown)}. Suppressions that only ${backup.directory} knows are missing.`);
+        await onWarning(
+          `${faultOf(thrown)}. Suppressions and opt-outs that only ${backup.directory} knows are missing.`,
+        );
       }
     }
-    return { ...removalLog, customers, hasSuppressions: true };
+    return { ...removalLog, customers, hasOptOuts: true };
   }
 }
 

@@ -1,7 +1,9 @@
 /** Removals as a repository knows them. Every sequence here is in the order of hashes, and then of digests. */
 
 import { z } from 'zod';
+import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
+import { customerHash } from '../../../core/hash.js';
 import {
   includesRedaction,
   isOfSameEvent,
@@ -13,6 +15,7 @@ import { REDACTION } from '../../../core/redaction-schema.js';
 import { joinSuppressions, SUPPRESSION } from '../../../core/shop/suppression.js';
 import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup } from '../format/manifest.js';
+import { joinOptOuts, OPT_OUT, optOutsOfHistory } from './opt-outs.js';
 
 /** Size of a line in a ledger or a list of removals. Past this limit, the file is refused. */
 export const LINE_BYTES_MAX = 16 * 1024 * 1024;
@@ -57,13 +60,19 @@ export const REMOVED_CUSTOMER = z.object({
   values: z.array(REMOVED_VALUES),
   /** One for each redacted event. Absent: none. */
   redactions: z.array(REDACTED_EVENT).optional(),
-  /** A suppression erases nothing, so `select` and `without` leave it out. */
+  /** Suppressions and opt-outs erase nothing, so `select` and `without` leave them out. */
   suppression: SUPPRESSION.optional(),
+  optOuts: z.array(OPT_OUT).optional(),
 });
 
 export type RemovedCustomer = z.infer<typeof REMOVED_CUSTOMER>;
 export type Removal = z.infer<typeof REMOVED_STREAM> | z.infer<typeof REMOVED_VALUES> | RedactedEvent;
 export type RemovedCustomers = AsyncIterable<RemovedCustomer>;
+
+/** Returns a customer without removals. */
+export function namedCustomer(customerId: string): RemovedCustomer {
+  return { hash: customerHash('', customerId), digest: customerDigest(customerId), streams: [], values: [] };
+}
 
 export function allRemovalsOf({ streams, values, redactions = [] }: RemovedCustomer): Removal[] {
   return [...streams, ...values, ...redactions];
@@ -126,12 +135,14 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
     .map((removal) => ({ ...removal, removedAtMs: timeOf(removal) }));
   const { hash, digest } = known;
   const suppression = joinSuppressions(known.suppression, found.suppression);
+  const optOuts = joinOptOuts(known.optOuts, found.optOuts);
   const all = {
     hash,
     digest,
     streams: [...known.streams, ...streams],
     values: [...known.values, ...values],
     ...(suppression && { suppression }),
+    ...(optOuts && { optOuts }),
   };
   const redactions = (found.redactions ?? []).reduce(withRedaction, known.redactions ?? []);
   return redactions.length === 0
@@ -306,7 +317,8 @@ export async function* removedCustomersOf(
       removedValueVersion = 0,
       redactions = [],
     } = history;
-    if (removals.length + redactions.length === 0 && removedValueVersion === 0) continue;
+    const optOuts = optOutsOfHistory(history.events);
+    if (removals.length + redactions.length === 0 && removedValueVersion === 0 && !optOuts) continue;
     if (hash !== customers[0]?.hash) {
       yield* customers.sort(compareCustomers);
       customers = [];
@@ -316,6 +328,7 @@ export async function* removedCustomersOf(
       customers.push({ hash, digest, streams: [], values: [] });
     const customer = customers.find((one) => one.digest === digest)!;
     const { streams, values } = customer;
+    if (optOuts) customer.optOuts = joinOptOuts(customer.optOuts, optOuts);
     if (redactions.length > 0) customer.redactions = redactions.map((one) => redactedEventOf(one, seenAtMs));
     for (const { aggregateType: aggregate, lastRevision, lastRecordedAtMs, audit } of removals) {
       const times = { removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs };

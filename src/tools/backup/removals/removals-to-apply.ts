@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto';
-import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { customerHash } from '../../../core/hash.js';
 import type { Redaction } from '../../../core/redaction.js';
 import { counted } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
@@ -12,12 +10,15 @@ import { type Backup, isPartFile, isScrubbed } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
 import { Lineage } from '../repository/cluster-lineage.js';
 import { momentOf, repositoryOf } from '../repository/repository.js';
+import type { Access } from './access.js';
 import { affectedCustomers } from './affected-customers.js';
+import type { OptOut } from './opt-outs.js';
 import {
   countOf,
   HashLookup,
   historiesOfRemoved,
   historyOf,
+  namedCustomer,
   newerThan,
   type RemovedCustomer,
   type RemovedCustomers,
@@ -29,7 +30,7 @@ import { indexRemovals } from './removal-index.js';
 import { openRemovalsFile, type RemovalsFile } from './removal-list-file.js';
 import { RemovalLogs } from './removal-logs.js';
 import { type Kept, SpillStore, withSpillStore } from './spill-store.js';
-import { onlySuppressions, suppressesAnybody } from './suppressions.js';
+import { onlySuppressions, suppressesAnybody, withoutOptOuts } from './suppressions.js';
 import { removalsInChain } from './tombstones.js';
 
 export interface RemovalsRequest {
@@ -38,7 +39,7 @@ export interface RemovalsRequest {
   /** The path given with `--removals`. */
   file?: string | undefined;
   ignoreLedger?: boolean | undefined;
-  /** Whether `--until` is given. It may cut off suppressions in the backup, which must then be added again. */
+  /** Whether `--until` is given. It may cut off suppressions and opt-outs in the backup, which must then be added again. */
   hasUntil?: boolean;
   /** The backup came through a pipe, so it has no repository. */
   isStreamed?: boolean | undefined;
@@ -52,8 +53,12 @@ export interface RemovalsToApply {
   readonly isRemoved: IsRemoved;
   /** A digest of the removals to apply, which a scrub does not change. Null if there are none. */
   readonly digest: string | null;
-  /** The suppressions and keys that the restored cluster must have. Undefined: only those of the backup. */
+  /** The suppressions, their keys and the opt-outs that the restored cluster must have. Undefined: only those of the backup. */
   readonly suppressions: RemovedCustomers | undefined;
+  /** The later backups of the same cluster and of its successors, the oldest first. */
+  readonly newerBackups: readonly Backup[];
+  /** The accounts and write keys in the list of `--removals`. */
+  readonly listedAccess: Access | undefined;
   /** Sentences to print before the restore begins. */
   readonly lines: readonly string[];
   close(): Promise<void>;
@@ -64,6 +69,8 @@ interface Context {
   readonly spill: SpillStore;
   readonly signal: AbortSignal;
   readonly lines: string[];
+  /** Filled when the repository is read. */
+  readonly newerBackups?: Backup[];
 }
 
 /**
@@ -74,8 +81,9 @@ interface Context {
 export async function removalsToApply(request: RemovalsRequest): Promise<RemovalsToApply> {
   const spill = new SpillStore();
   try {
-    const context = { chain: request.chain, spill, signal: request.signal, lines: [] };
-    return { ...(await gather(request, context)), lines: context.lines, close: () => spill.close() };
+    const context = { chain: request.chain, spill, signal: request.signal, lines: [], newerBackups: [] };
+    const { lines, newerBackups } = context;
+    return { ...(await gather(request, context)), lines, newerBackups, close: () => spill.close() };
   } catch (thrown) {
     await spill.close();
     throw thrown;
@@ -85,7 +93,7 @@ export async function removalsToApply(request: RemovalsRequest): Promise<Removal
 async function gather(
   { file: path, ignoreLedger = false, isStreamed = false, hasUntil = false }: RemovalsRequest,
   context: Context,
-): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest' | 'suppressions'>> {
+): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest' | 'suppressions' | 'listedAccess'>> {
   const { chain, spill, signal, lines } = context;
   const file = path === undefined ? undefined : await openRemovalsFile(path, spill);
   if (file !== undefined) checkCluster(path!, file, chain.at(-1)!);
@@ -94,22 +102,24 @@ async function gather(
   const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
   const later = await spill.keep(newerThan(chain.at(-1)!, recorded));
   const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : undefined;
-  const ofRepository = onlySuppressions(union(ofChain ?? none, ignoreLedger ? none : recorded));
+  const ofRepository = onlySuppressions(
+    ignoreLedger ? withoutOptOuts(ofChain ?? none) : union(ofChain ?? none, recorded),
+  );
   const wanted = await spill.keep(union(ofRepository, file?.suppressions() ?? none));
   const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)
     lines.push(await broughtBackText(chain, await spill.keep(without(later, listed)), signal));
   const applied = ignoreLedger ? none : later;
   if (file === undefined && applied.isEmpty)
-    return { read: undefined, isRemoved: () => false, digest: null, suppressions };
+    return { read: undefined, isRemoved: () => false, digest: null, suppressions, listedAccess: undefined };
 
   const known = ofChain ?? (await removalsInChain(chain, spill, signal));
   if (file !== undefined && file.clusterId === undefined)
     lines.push(await checkUnmarked(path!, listed, known));
-  else if (file?.hasSuppressions === false)
+  else if (file !== undefined && file.access === undefined)
     lines.push(
-      `Warning: ${path} lacks suppressions, because it comes from an earlier release. Imports, webhooks and tracking can ` +
-        'bring back the persons that were removed after the last backup.',
+      `Warning: ${path} comes from an earlier release, so it lacks opt-outs, accounts and write keys, and may lack ` +
+        'suppressions. Their changes after the last backup are lost.',
     );
   if (!applied.isEmpty)
     lines.push(
@@ -126,6 +136,7 @@ async function gather(
     isRemoved: await indexRemovals(without(union(applied, listed), known), spill),
     digest: digest.digest('hex'),
     suppressions,
+    listedAccess: file?.access,
   };
 }
 
@@ -138,9 +149,7 @@ export async function removalNote(
   customerId: string,
   signal: AbortSignal,
 ): Promise<{ text: string; isScrubbed: boolean } | undefined> {
-  const digest = customerDigest(customerId);
-  const ownOf = async (customers: RemovedCustomers) =>
-    (await new HashLookup(customers).at(customerHash('', customerId))).find((one) => one.digest === digest);
+  const ownOf = (customers: RemovedCustomers) => customerIn(customers, customerId);
   const found = await withSpillStore(async (spill) => {
     const later = await removalsAfter({ chain, spill, signal, lines: [] });
     const own = await ownOf(later);
@@ -164,19 +173,25 @@ export async function removalNote(
   };
 }
 
-/** Returns the redactions of a customer that the repository knows after a backup. `restore --customer` keeps them. */
-export function laterRedactions(
-  chain: readonly Backup[],
+/** Returns the redactions and opt-outs of a customer that the repository knows. `restore --customer` keeps them. */
+export function laterChanges(
+  { chain, ignoreLedger, hasUntil, isStreamed, signal }: RemovalsRequest,
   customerId: string,
-  signal: AbortSignal,
-): Promise<readonly Redaction[]> {
+): Promise<{ redactions: readonly Redaction[]; optOuts: readonly OptOut[] }> {
   return withSpillStore(async (spill) => {
-    const later = new HashLookup(await removalsAfter({ chain, spill, signal, lines: [] }));
-    const own = (await later.at(customerHash('', customerId))).find(
-      ({ digest }) => digest === customerDigest(customerId),
-    );
-    return own?.redactions ?? [];
+    const none = await spill.keep<RemovedCustomer>([]);
+    const recorded = isStreamed ? none : await recordedFor({ chain, spill, signal, lines: [] }, true);
+    const { redactions = [] } = (await customerIn(newerThan(chain.at(-1)!, recorded), customerId)) ?? {};
+    if (ignoreLedger) return { redactions, optOuts: [] };
+    const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : none;
+    const { optOuts = [] } = (await customerIn(union(ofChain, recorded), customerId)) ?? {};
+    return { redactions, optOuts };
   });
+}
+
+async function customerIn(customers: RemovedCustomers, customerId: string) {
+  const { hash, digest } = namedCustomer(customerId);
+  return (await new HashLookup(customers).at(hash)).find((one) => one.digest === digest);
 }
 
 async function removalsAfter(context: Context): Promise<Kept<RemovedCustomer>> {
@@ -213,6 +228,12 @@ async function recordedFor(context: Context, isForInformation: boolean): Promise
   const removalLog = await removalLogs.completed(stored, newer.length === 0 ? [] : [...chain, ...newer]);
   const lineage = await Lineage.read({ location: repository, backups }, (message) => lines.push(message));
   const successorIds = lineage.successorsOf(clusterId);
+  context.newerBackups?.push(
+    ...[clusterId, ...successorIds]
+      .flatMap((id) => removalLogs.backupsOf(id))
+      .filter((one) => momentOf(one) > momentOf(backup))
+      .sort((one, other) => momentOf(one) - momentOf(other)),
+  );
   const all = (await removalLogs.reaching(removalLog, successorIds).catch(tolerated)) ?? removalLog.customers;
   if (!isForInformation && successorIds.length > 0 && (await countOf(without(all, removalLog.customers))) > 0)
     lines.push(...successorIds.map((id) => successorText(id, lineage.owns(id, clusterId))));
@@ -250,7 +271,8 @@ async function broughtBackText(
   signal: AbortSignal,
 ): Promise<string> {
   const count = await countOf(affectedCustomers(chain, ignored, signal));
-  if (count === 0) return '--ignore-ledger changes nothing: this backup has no data that the ledger removes.';
+  if (count === 0)
+    return '--ignore-ledger brings back no removed customer: this backup has no data that the ledger removes.';
   return `--ignore-ledger brings back the data of ${counted(count, 'removed customer')}.`;
 }
 

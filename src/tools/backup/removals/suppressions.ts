@@ -8,9 +8,15 @@ import {
   RESTRICTION_AGGREGATE,
   SUPPRESSION_AGGREGATES,
 } from '../../../core/reserved-names.js';
-import { eventsToAdd, type Suppression, suppressionOf } from '../../../core/shop/suppression.js';
+import {
+  eventsToAdd,
+  joinSuppressions,
+  type Suppression,
+  suppressionOf,
+} from '../../../core/shop/suppression.js';
 import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
+import { joinOptOuts } from './opt-outs.js';
 import type { RemovedCustomer, RemovedCustomers } from './removal.js';
 
 const HIDDEN_ID_BYTES = Buffer.from(HIDDEN_ID_PREFIX);
@@ -48,14 +54,33 @@ export function missingEvents(
   };
 }
 
-/** Keeps the suppressions and their keys, without any removal. */
-export async function* onlySuppressions(customers: RemovedCustomers): AsyncGenerator<RemovedCustomer> {
-  for await (const { hash, digest, suppression } of customers)
-    if (suppression !== undefined) yield { hash, digest, streams: [], values: [], suppression };
+/** Adds a customer's suppression and opt-outs to the customers of its hash. */
+export function addSuppressions(ofHash: RemovedCustomer[], found: RemovedCustomer): void {
+  const known = ofHash.find(({ digest }) => digest === found.digest);
+  if (known === undefined) ofHash.push(found);
+  else if (found.optOuts !== undefined) known.optOuts = joinOptOuts(known.optOuts, found.optOuts);
+  else known.suppression = joinSuppressions(known.suppression, found.suppression);
 }
 
-/** Whether a person is or was suppressed. Keys alone keep nobody out. */
+/** Keeps the suppressions, their keys and the opt-outs, without any removal. */
+export async function* onlySuppressions(customers: RemovedCustomers): AsyncGenerator<RemovedCustomer> {
+  for await (const { hash, digest, suppression, optOuts } of customers)
+    if (suppression ?? optOuts) yield { hash, digest, streams: [], values: [], suppression, optOuts };
+}
+
+/** Leaves out the opt-outs of customers and of addresses. */
+export async function* withoutOptOuts(customers: RemovedCustomers): AsyncGenerator<RemovedCustomer> {
+  for await (const { suppression, ...customer } of customers)
+    yield {
+      ...customer,
+      optOuts: undefined,
+      suppression: suppression && { ...suppression, optOuts: undefined },
+    };
+}
+
+/** Whether a person is or was suppressed, or has opted out. Keys alone keep nobody out. */
 export async function suppressesAnybody(customers: RemovedCustomers): Promise<boolean> {
-  for await (const { suppression } of customers) if (suppression?.atMs) return true;
+  for await (const { suppression, optOuts } of customers)
+    if (suppression?.atMs || suppression?.optOuts || optOuts) return true;
   return false;
 }

@@ -1,12 +1,12 @@
 import { decodeTombstone } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { joinSuppressions } from '../../../core/shop/suppression.js';
 import { removedValueVersion, UNKNOWN_TYPE } from '../../../core/stream/records.js';
 import type { BackupRow } from '../../../partition/backup/backup-rows.js';
 import { type Backup, type BackupPart, HISTORY_FORMAT } from '../format/manifest.js';
 import { readPart, readRows } from '../format/read-part.js';
 import { digestOfRow } from '../merge/customer-heads.js';
+import { optOutsOfRow } from './opt-outs.js';
 import {
   compareCustomers,
   type RemovedCustomer,
@@ -17,9 +17,9 @@ import {
   withRemovals,
 } from './removal.js';
 import type { Kept, SpillStore } from './spill-store.js';
-import { suppressionOfRow } from './suppressions.js';
+import { addSuppressions, suppressionOfRow } from './suppressions.js';
 
-/** The removals and suppressions that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
+/** The removals, suppressions and opt-outs that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
 export async function* removalsIn(backup: Backup, signal: AbortSignal): AsyncGenerator<RemovedCustomer> {
   for (const part of backup.manifest.parts) {
     const seenAtMs = Date.parse(part.takenAt);
@@ -40,12 +40,10 @@ async function* removalsInRows(
     for (const row of rows) {
       if (ofHash.length > 0 && ofHash[0]!.hash !== row.hash) yield* ofHash.splice(0).sort(compareCustomers);
       if (row.kind === 'tombstone') ofHash.push(...removalsOfRow(row, part));
-      const suppression = suppressionOfRow(row);
-      if (suppression === undefined) continue;
+      const [suppression, optOuts] = [suppressionOfRow(row), optOutsOfRow(row)];
+      if (suppression === undefined && optOuts === undefined) continue;
       const digest = digestOfRow(row);
-      const known = ofHash.find((one) => one.digest === digest);
-      if (known === undefined) ofHash.push({ hash: row.hash, digest, streams: [], values: [], suppression });
-      else known.suppression = joinSuppressions(known.suppression, suppression);
+      addSuppressions(ofHash, { hash: row.hash, digest, streams: [], values: [], suppression, optOuts });
     }
   }
   yield* ofHash.sort(compareCustomers);

@@ -65,7 +65,7 @@ export function untilNotes(chain: readonly Backup[], untilMs: number): string[] 
 }
 
 /** Returns the time up to which the chain has all events: that of the earliest part of its last backup. */
-function reachOf(chain: readonly Backup[]): number {
+export function reachOf(chain: readonly Backup[]): number {
   return Math.min(...chain.at(-1)!.manifest.parts.map(({ takenAt }) => Date.parse(takenAt)));
 }
 

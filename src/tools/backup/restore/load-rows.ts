@@ -1,17 +1,20 @@
 import type { CallOptions, Client, CustomerHistory } from '../../../client/types.js';
 import { decodeCustomerRecord, decodeTombstone } from '../../../codec/rows.js';
+import { CUSTOMER } from '../../../core/access/caller.js';
 import type { RestoreAnswer, RestoreStep } from '../../../core/backup-restore.js';
 import { indexBaseAfter, type Origin } from '../../../core/cluster/restore-origins.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { MARKS_AGGREGATE } from '../../../core/reserved-names.js';
 import { type BackupRow, packedSizeBytes } from '../../../partition/backup/backup-rows.js';
 import { RowDigest } from '../../../partition/backup/row-digest.js';
 import type { ByteRate } from '../bandwidth-limit.js';
 import type { Backup, Manifest } from '../format/manifest.js';
-import { withSuppressions } from '../merge/add-suppressions.js';
+import { withAdditions } from '../merge/add-events.js';
+import { markAdditions, suppressionAdditions, writeKeyAddition } from '../merge/additions.js';
 import { mergedRows } from '../merge/merged-rows.js';
-import type { RemovedCustomers } from '../removals/removal.js';
 import { checkDigests } from '../verify/verify-backup.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
+import type { Permissions } from './known-permissions.js';
 import type { CheckpointsRestore } from './restore-checkpoints.js';
 import { RowSender } from './row-sender.js';
 
@@ -23,7 +26,7 @@ export interface LoadOptions {
   checkpoints: CheckpointsRestore;
   /** The removals to apply. Each call starts from the beginning. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
-  suppressions?: RemovedCustomers | undefined;
+  permissions?: Permissions | undefined;
   untilMs?: number | undefined;
   /**
    * Whether the caller has already checked the chain against the manifest's digests. It must if `removals` or `untilMs`
@@ -44,7 +47,7 @@ const STEP_DEADLINE_MS = 30_000;
  * @throws STORAGE_DAMAGED when the rows differ from the manifest's digests; any error with which the cluster refuses a step
  */
 export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
-  const { chain, restoreId, removals, suppressions, untilMs, rate, callOptions, onProgress } = options;
+  const { chain, restoreId, removals, permissions, untilMs, rate, callOptions, onProgress } = options;
   const { manifest } = chain.at(-1)!;
   const source = originOf(manifest, untilMs);
   const versionsUntil = Math.max(...manifest.parts.map((part) => part.versionsUntil ?? 0));
@@ -65,7 +68,10 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
       yield rows;
     }
   };
-  const pages = suppressions ? withSuppressions(backedUp(), suppressions, chain.at(-1)!) : backedUp();
+  const addedTypes = new Set<string>();
+  let pages: AsyncIterable<readonly BackupRow[]> = backedUp();
+  for (const additions of permissions ? additionsFor(permissions, source.takenAtMs) : [])
+    pages = withAdditions(pages, additions, chain.at(-1)!, (type) => addedTypes.add(type));
   for await (const rows of pages) {
     const sizeBytes = rows.reduce((sum, row) => sum + packedSizeBytes(row), 0);
     await rate?.take(sizeBytes, callOptions.signal);
@@ -77,12 +83,23 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
     checkDigests(chain.at(-1)!, digest.value, '. The cluster stays closed: start a new one');
   await options.checkpoints.run({
     ranges: partitions,
+    addedAfterIndex:
+      addedTypes.has(CUSTOMER) || addedTypes.has(MARKS_AGGREGATE) ? bases.indexBase : undefined,
     async send(hash, content) {
       await rate?.take(content.length, callOptions.signal);
       await takeStep(options, { kind: 'keepers', restoreId, hash, content });
     },
   });
   return totals;
+}
+
+function additionsFor(permissions: Permissions, takenAtMs: number) {
+  const { suppressions, movedIds } = permissions;
+  return [
+    [writeKeyAddition(permissions)],
+    ...(suppressions ? [suppressionAdditions(suppressions)] : []),
+    ...(movedIds ? [markAdditions(movedIds, takenAtMs)] : []),
+  ];
 }
 
 export function takeStep(

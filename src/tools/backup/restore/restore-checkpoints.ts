@@ -36,6 +36,8 @@ export interface CheckpointsRestoreOptions {
 export interface CheckpointsTarget {
   /** The target's partitions, in the order of their hashes. */
   ranges: readonly KeyRange[];
+  /** Set if the restore has added events that views and consumers must get. Their origin index is above this one. */
+  addedAfterIndex?: number | undefined;
   /** Sends one restore request to the partition that has the hash. The request is safe to repeat. */
   send: (hash: number, content: Uint8Array) => Promise<void>;
 }
@@ -109,7 +111,7 @@ export class CheckpointsRestore {
    */
   async run(target: CheckpointsTarget): Promise<void> {
     await inGroups(target.ranges, async (range) => {
-      const keepers = this.plan.checkpointsOf(range);
+      const keepers = this.plan.checkpointsOf(range).map((one) => stoppedAt(one, target.addedAfterIndex));
       await target.send(range.start, encodeCheckpointsChunk({ kind: 'list', keepers }));
     });
     const sender = new DerivedRowSender(target);
@@ -175,6 +177,14 @@ async function sectionOf(
     break;
   }
   return { start, end, takenAtMs: Date.parse(takenAt), originIndex: index + indexBase, keepers, read };
+}
+
+/** A reader that was up to date would otherwise skip all restored rows. */
+function stoppedAt(checkpoint: BackedUpCheckpoint, index: number | undefined): BackedUpCheckpoint {
+  const { cursor } = checkpoint;
+  if (index === undefined || cursor.inherited === undefined) return checkpoint;
+  const inherited = cursor.inherited.map((one) => ({ ...one, fromIndex: Math.min(one.fromIndex, index) }));
+  return { ...checkpoint, cursor: { ...cursor, inherited } };
 }
 
 function listedIn(record: Uint8Array): readonly BackedUpCheckpoint[] {

@@ -8,21 +8,25 @@
 
 import type { Client } from '../../../client/types.js';
 import type { FinishedRestore } from '../../../core/cluster/cluster-record.js';
-import type { ClusterBuilds } from '../../../core/view-builds.js';
+import { type ClusterBuilds, isReady } from '../../../core/view-builds.js';
 import { counted, printable } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { readinessJson, readinessText } from '../../terminal/builds.js';
+import { EXIT, type ExitCode } from '../../terminal/exit-codes.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import { ByteRate } from '../bandwidth-limit.js';
 import { type Backup, isScrubbed, ROW_FORMAT } from '../format/manifest.js';
 import { checkPart } from '../format/read-part.js';
+import { keyNames } from '../removals/access.js';
 import { removalsToApply } from '../removals/removals-to-apply.js';
+import { SpillStore } from '../removals/spill-store.js';
 import { verifyRemainingRows } from '../verify/verify-backup.js';
 import { awaitIndexes } from './await-indexes.js';
 import { checkUntil, untilNotes } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
+import { knownPermissions, type Permissions } from './known-permissions.js';
 import { takeStep } from './load-rows.js';
 import { type RestoreOptions, restoreHistories } from './restore-histories.js';
 import { RestoreProgress } from './restore-progress.js';
@@ -38,6 +42,7 @@ export interface ClusterRestoreOptions {
 }
 
 interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'suppressions' | 'rate'> {
+  readonly permissions: Permissions;
   readonly removalsDigest: string | null;
   readonly isRemoved: IsRemoved;
   readonly isVerified: boolean;
@@ -56,12 +61,21 @@ const FORMAT_1_NOTE =
   'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
   'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';
 
+const IGNORED_NOTE =
+  'With --ignore-ledger, later opt-outs are undone, and revoked tokens and write keys work again.';
+
 /** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
 export async function restoreCluster(
   session: Session,
-  { until, removals: file, ignoreLedger, isStreamed, rate = Number.POSITIVE_INFINITY }: ClusterRestoreOptions,
+  {
+    until,
+    removals: file,
+    ignoreLedger = false,
+    isStreamed,
+    rate = Number.POSITIVE_INFINITY,
+  }: ClusterRestoreOptions,
   chain: readonly Backup[],
-): Promise<void> {
+): Promise<ExitCode> {
   const startMs = performance.now();
   const untilMs = until?.getTime();
   if (untilMs !== undefined) await checkUntil(chain, untilMs);
@@ -74,14 +88,25 @@ export async function restoreCluster(
     hasUntil: until !== undefined,
     signal: session.stopped,
   });
+  const spill = new SpillStore();
   try {
     const isVerified = mustVerifyFirst(chain, removals.read !== undefined || untilMs !== undefined);
     const warnings = isVerified
       ? await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped)
       : [];
+    const permissions = await knownPermissions({
+      chain,
+      untilMs,
+      ignoreLedger,
+      removals,
+      spill,
+      signal: session.stopped,
+      onWarning: (message) => warnings.push(message),
+    });
     const lines = [
       ...(untilMs === undefined ? [] : untilNotes(chain, untilMs)),
       ...removals.lines,
+      ...(ignoreLedger ? [IGNORED_NOTE] : []),
       ...warnings,
     ];
     for (const line of lines) await session.notes.prose(printable(line));
@@ -90,15 +115,16 @@ export async function restoreCluster(
       chain,
       untilMs,
       removals: read,
-      suppressions: removals.suppressions,
+      suppressions: permissions.suppressions,
+      permissions,
       isRemoved,
       removalsDigest,
       isVerified,
       rate: new ByteRate(rate),
     };
-    await session.withClient((client) => restoreWithProgress(session, client, selection, startMs));
+    return await session.withClient((client) => restoreWithProgress(session, client, selection, startMs));
   } finally {
-    await removals.close();
+    await Promise.all([removals.close(), spill.close()]);
   }
 }
 
@@ -117,7 +143,7 @@ async function restoreWithProgress(
   client: Client,
   what: Selection,
   startMs: number,
-): Promise<void> {
+): Promise<ExitCode> {
   const { callOptions, notes } = session;
   const { directory, manifest } = what.chain.at(-1)!;
   // Start the progress bar at the first update, so that it does not mix with the notes printed before.
@@ -127,16 +153,20 @@ async function restoreWithProgress(
     progress.update(100 * share, counted(events, 'event'));
   };
   const onNote = (note: string) => notes.prose(printable(note));
+  let exitCode: ExitCode = EXIT.ok;
   const conclude = async (restored: Restored) => {
     progress?.stop();
-    await report(session, what.chain.at(-1)!, restored, startMs, () =>
+    const builds = await report(session, what, restored, startMs, () =>
       awaitIndexes(session, () => buildsAfter(restored, client, session)),
     );
+    if (!isReady(builds)) exitCode = EXIT.degraded;
   };
   try {
     const options = { ...what, callOptions, onProgress };
-    if (manifest.format === ROW_FORMAT)
-      return await conclude(await restoreRows({ ...options, client, onNote }));
+    if (manifest.format === ROW_FORMAT) {
+      await conclude(await restoreRows({ ...options, client, onNote }));
+      return exitCode;
+    }
     const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
     await restoreHistories({
       ...options,
@@ -146,6 +176,7 @@ async function restoreWithProgress(
       onNoProgressFile: ({ message }) => onNote(`If this restore breaks off, it cannot continue: ${message}`),
       onRestored: (totals) => conclude({ totals }),
     });
+    return exitCode;
   } finally {
     progress?.stop();
   }
@@ -167,14 +198,12 @@ async function buildsAfter(
 /** Reports the restored data before the wait, so that an interruption loses no note. */
 async function report(
   { settings, out, notes }: Session,
-  { directory, manifest }: Backup,
+  { chain, permissions }: Selection,
   { totals, finished }: Restored,
   startMs: number,
   awaitBuilds: () => Promise<ClusterBuilds>,
-): Promise<void> {
+): Promise<ClusterBuilds> {
   const durationMs = performance.now() - startMs;
-  const accountCount = manifest.accounts?.length ?? 0;
-  const accounts = accountCount === 0 ? 'none' : finished?.hasTakenAccounts ? 'restored' : 'kept';
   const address = printable(settings.address);
   if (!settings.json && totals === undefined) {
     const time = momentText(finished!.atMs);
@@ -186,25 +215,34 @@ async function report(
     const values = counted(totals.values + totals.repeatedValues, 'value');
     await out.line(`${events} and ${values} restored to ${address} (${(durationMs / 1000).toFixed(1)} s)`);
   }
-  const inBackup = `The backup has ${counted(accountCount, 'account')}`;
   if (finished === undefined) await notes.prose(FORMAT_1_NOTE);
-  else if (accounts === 'kept')
-    await notes.prose(
-      `${inBackup}, but the cluster keeps its own. The old cluster's tokens do not apply here.`,
-    );
-  else if (accounts === 'restored')
-    await notes.prose(
-      `${inBackup}, which the cluster has taken: the old cluster's tokens now apply, as they were at the backup. Set ` +
-        'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
-    );
+  const { opened, lines } = openedBy(finished, permissions);
+  for (const line of lines) await notes.prose(printable(line));
+  if (!settings.json) await out.prose(`Repeat the opt-outs and revocations after ${opened.knownUntil}.`);
   const builds = await awaitBuilds();
-  if (!settings.json) return await out.prose(readinessText(builds));
-  const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
-  await out.line(
-    JSON.stringify({
-      ...result,
-      durationMs: Math.round(performance.now() - startMs),
-      ...readinessJson(builds),
-    }),
-  );
+  const { directory } = chain.at(-1)!;
+  const result = { directory, ...(totals ?? noTotals()), ...opened, wasComplete: totals === undefined };
+  const wholeMs = Math.round(performance.now() - startMs);
+  if (settings.json)
+    await out.line(JSON.stringify({ ...result, durationMs: wholeMs, ...readinessJson(builds) }));
+  else await out.prose(readinessText(builds));
+  return builds;
+}
+
+/** Says which accounts and write keys a restore has opened, as fields of `--json` and as sentences. */
+function openedBy(finished: FinishedRestore | undefined, { accounts, keyEvents, knownUntilMs }: Permissions) {
+  const offered = finished === undefined ? [] : accounts.map(({ name }) => name);
+  const openedAccounts = finished?.hasTakenAccounts ? offered : (finished?.addedAccounts ?? []);
+  const openedWriteKeys = finished === undefined ? [] : keyNames(keyEvents);
+  const leftOut = offered.filter((name) => !openedAccounts.includes(name));
+  const knownUntil = momentText(knownUntilMs);
+  const lines = [
+    openedAccounts.length > 0 &&
+      `Opened these accounts, with the old cluster's tokens: ${openedAccounts.join(', ')}.`,
+    leftOut.length > 0 &&
+      `Left out these accounts, because the cluster keeps its own: ${leftOut.join(', ')}.`,
+    openedWriteKeys.length > 0 && `Opened these write keys: ${openedWriteKeys.join(', ')}.`,
+  ].filter((line) => line !== false);
+  const summary = offered.length === 0 ? 'none' : openedAccounts.length > 0 ? 'restored' : 'kept';
+  return { opened: { accounts: summary, openedAccounts, openedWriteKeys, knownUntil }, lines };
 }

@@ -9,13 +9,17 @@ import { counted } from '../../../lib/text/printable.js';
 import { uuidBytes, uuidText } from '../../../lib/uuid/uuid.js';
 import { followingId } from '../../import/append-ids.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
+import { HistoryOptOuts } from '../merge/additions.js';
 import { mergedHistories, partOf } from '../merge/merged-histories.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
+import type { OptOut } from '../removals/opt-outs.js';
 import { HistoryWriter, noTotals, type RestoredTotals, type RestoreTarget } from './history-writer.js';
 
 export interface RestoreCustomerOptions {
   /** The redactions since the backup. Unlike a removal, a redaction is never undone. */
   redactions?: readonly Redaction[];
+  /** The customer's withdrawals that the repository knows. Those that the restored events lack are added. */
+  optOuts?: readonly OptOut[];
   client: RestoreTarget;
   chain: readonly Backup[];
   customerId: string;
@@ -25,7 +29,7 @@ export interface RestoreCustomerOptions {
 
 /**
  * Restores one customer into a cluster that is in use, and keeps the existing data. Missing events are added, under
- * later revisions if the old ones were removed. A value is added unless one of its name exists. The removal log is not
+ * later revisions if the old ones were removed. A value is added unless one of its name exists. The log's removals are not
  * applied, because the purpose is to undo a removal. The node then lifts that removal's suppressions.
  *
  * @returns undefined if the backup does not have the customer
@@ -43,9 +47,11 @@ export async function restoreCustomer(
    */
   const knownRevisions = new Map<string, number>();
   const newer = new Map(present.counts);
+  const optOuts = new HistoryOptOuts(options.optOuts ?? []);
   let isThere = false;
   for await (const { events, values = [] } of historiesOf(options)) {
     isThere ||= events.length + values.length > 0;
+    optOuts.read(events);
     for (const event of events) {
       const { aggregateType, revision } = event;
       const found = present.find(event);
@@ -81,6 +87,13 @@ export async function restoreCustomer(
     if (events.length > 0) await writer.add({ ...history, events });
   }
   await writer.flush();
+  // A stream that has gone on since the backup has its own withdrawals.
+  const withdrawals = newer.get(CUSTOMER) ? [] : optOuts.missing(options.chain.at(-1)!);
+  if (withdrawals.length > 0) {
+    const events = withdrawals.map((event) => ({ ...event, appendId: present.idOf(event) }));
+    await writer.add({ ...emptyHistory(customerId), events });
+    await writer.flush();
+  }
   for await (const { values = [], ...history } of historiesOf(options)) {
     if (values.length === 0) continue;
     known.repeatedValues += values.filter(({ name }) => present.valueNames.has(name)).length;

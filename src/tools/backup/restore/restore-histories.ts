@@ -2,12 +2,14 @@ import type { CallOptions, CustomerHistory } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
-import { eventsOfRow } from '../../../partition/backup/commit-events.js';
+import { hexText } from '../../../lib/binary/bytes.js';
 import type { ByteRate } from '../bandwidth-limit.js';
 import type { Backup } from '../format/manifest.js';
-import { completedRows } from '../merge/add-suppressions.js';
+import { appendedEvents } from '../merge/add-events.js';
+import { HistoryOptOuts } from '../merge/additions.js';
 import { mergedHistories } from '../merge/merged-histories.js';
-import { historyOf, type RemovedCustomers } from '../removals/removal.js';
+import { HashLookup, historyOf, type RemovedCustomers } from '../removals/removal.js';
+import { missingEvents } from '../removals/suppressions.js';
 import {
   HistoryWriter,
   noTotals,
@@ -80,7 +82,7 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
  * same partition.
  */
 async function restoreRange(
-  { client, chain, removals, untilMs, rate, callOptions, onProgress }: RestoreOptions,
+  { client, chain, removals, suppressions, untilMs, rate, callOptions, onProgress }: RestoreOptions,
   { end }: KeyRange,
   nextHashes: number[],
   at: number,
@@ -89,7 +91,8 @@ async function restoreRange(
   const writer = new HistoryWriter(client, callOptions, totals);
   const window = { first: nextHashes[at]!, last: end - 1 };
   if (window.first > window.last) return;
-  for await (const history of mergedHistories({ chain, removals: removals?.(), window, untilMs })) {
+  const merged = mergedHistories({ chain, removals: removals?.(), window, untilMs });
+  for await (const history of suppressions ? withOptOuts(merged, suppressions, chain.at(-1)!) : merged) {
     await rate.take(sizeBytesOf(history), callOptions.signal);
     const isStored = await writer.add(history);
     if (!isStored) continue;
@@ -98,6 +101,36 @@ async function restoreRange(
   }
   await writer.flush();
   nextHashes[at] = end;
+}
+
+/** Adds the withdrawals that a customer lacks after the histories of its hash. */
+async function* withOptOuts(
+  histories: AsyncIterable<CustomerHistory>,
+  suppressions: RemovedCustomers,
+  backup: Backup,
+): AsyncGenerator<CustomerHistory> {
+  const lookup = new HashLookup(suppressions);
+  let open: { history: CustomerHistory; optOuts: HistoryOptOuts }[] = [];
+  const added = () =>
+    open.flatMap(({ history, optOuts }) => {
+      const events = optOuts.missing(backup);
+      return events.length === 0 ? [] : { ...history, customerId: events[0]!.customerId, events };
+    });
+  let hash = -1;
+  for await (const history of histories) {
+    if (history.customerHash !== hash) {
+      yield* added();
+      hash = history.customerHash;
+      open = (await lookup.at(hash)).map((customer) => ({
+        history: historyOf(customer),
+        optOuts: new HistoryOptOuts(customer.optOuts ?? []),
+      }));
+    }
+    const digest = hexText(history.customerDigest);
+    open.find((one) => hexText(one.history.customerDigest) === digest)?.optOuts.read(history.events);
+    yield history;
+  }
+  yield* added();
 }
 
 /** Writes the hidden customers that store suppressions, which a backup of format 1 lacks. */
@@ -110,10 +143,16 @@ async function restoreSuppressions({
   if (suppressions === undefined) return;
   const writer = new HistoryWriter(client, callOptions, noTotals());
   for await (const customer of suppressions) {
-    const commit = completedRows(customer, [], chain.at(-1)!).find(({ kind }) => kind === 'commit');
-    if (commit === undefined) continue;
-    const events = eventsOfRow(commit, new Map());
-    await writer.add({ ...historyOf(customer), customerId: events[0]!.customerId, events });
+    if (customer.suppression === undefined) continue;
+    const { customerId } = customer.suppression;
+    const { aggregateType, events: added } = missingEvents(customer.suppression, undefined);
+    const events = appendedEvents(
+      { ...customer, customerId, aggregateType },
+      added,
+      undefined,
+      chain.at(-1)!,
+    );
+    if (events.length > 0) await writer.add({ ...historyOf(customer), customerId, events });
   }
   await writer.flush();
 }

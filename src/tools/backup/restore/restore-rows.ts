@@ -10,10 +10,12 @@ import { streamOf } from '../../../partition/backup/backup-rows.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { mergedRows } from '../merge/merged-rows.js';
 import type { RestoredTotals } from './history-writer.js';
+import type { Permissions } from './known-permissions.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
 import { CheckpointsRestore } from './restore-checkpoints.js';
 
 export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'checkpoints'> {
+  permissions: Permissions;
   isRemoved?: IsRemoved | undefined;
   /** A digest of the removals to apply, or null if there are none. */
   removalsDigest: string | null;
@@ -36,11 +38,12 @@ const BROKE_OFF_NOTE =
  * @throws INVALID_ARGUMENT when the cluster refuses the backup; then nothing was written
  */
 export async function restoreRows(options: RowRestoreOptions): Promise<RowRestore> {
-  const { client, callOptions, chain, untilMs, removalsDigest, onNote } = options;
+  const { client, callOptions, chain, untilMs, removalsDigest, permissions, onNote } = options;
   const { manifest } = chain.at(-1)!;
-  const { accounts = [], model = [] } = manifest;
+  const { model = [] } = manifest;
+  const { accounts } = permissions;
   const restoreId = createHash('sha256')
-    .update(JSON.stringify([manifest.id, untilMs ?? null, removalsDigest]))
+    .update(JSON.stringify([manifest.id, untilMs ?? null, removalsDigest, permissions.digest]))
     .digest('hex')
     .slice(0, RESTORE_ID_LENGTH);
   const cutVersions = await truncationVersionsOf(options);
@@ -122,7 +125,7 @@ function lockOutNote(accounts: readonly Account[]): string | undefined {
     rights.operate && (commonName !== '' || tokens.some((token) => !isExpired(token, Date.now())));
   if (accounts.length === 0 || accounts.some(canOperate)) return undefined;
   return (
-    "Warning: the tokens of all operators in this backup have expired. If the cluster takes the backup's accounts, " +
+    'Warning: the tokens of all operators in the backup have expired. If the cluster has no account of its own, ' +
     'restart a node with --unlock, and run `ringfold access rotate` there.'
   );
 }

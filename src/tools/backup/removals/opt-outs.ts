@@ -1,0 +1,107 @@
+/**
+ * The withdrawals in customers' own streams, as the removal log keeps them: a purpose and times, under the customer's
+ * digest. The opt-outs of addresses are part of a suppression.
+ */
+
+import { z } from 'zod';
+import { decodeCommit } from '../../../codec/rows.js';
+import { CUSTOMER } from '../../../core/access/caller.js';
+import type { RecordedEvent, StoredEvent } from '../../../core/customer-store.js';
+import { CUSTOMER_STATE_LIMITS } from '../../../core/shop/customer-state.js';
+import { GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
+import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
+import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
+
+/** The withdrawals of one purpose: the latest date among them, and when the last one was stored. */
+export const OPT_OUT = z.object({ purpose: z.string(), atMs: z.number(), recordedAtMs: z.number() });
+export type OptOut = z.infer<typeof OPT_OUT>;
+
+export type DatedEvent = StoredEvent & Pick<RecordedEvent, 'recordedAtMs'>;
+
+const WITHDRAWN_BYTES = Buffer.from(WITHDRAWN);
+
+/** Returns undefined unless the row has a withdrawal. It decodes few other rows. */
+export function optOutsOfRow(row: BackupRow): OptOut[] | undefined {
+  if (row.kind !== 'commit' || !asBuffer(row.value).includes(WITHDRAWN_BYTES)) return undefined;
+  return streamOf(row).aggregateType === CUSTOMER ? optOutsOfEvents(datedEventsOf(row)) : undefined;
+}
+
+export function datedEventsOf(row: BackupRow): DatedEvent[] {
+  const { events, recordedAtMs } = decodeCommit(row.value);
+  return events.map((event) => ({ ...event, recordedAtMs }));
+}
+
+export function optOutsOfHistory(events: readonly RecordedEvent[]): OptOut[] | undefined {
+  return optOutsOfEvents(events.filter(({ aggregateType }) => aggregateType === CUSTOMER));
+}
+
+function optOutsOfEvents(events: readonly DatedEvent[]): OptOut[] | undefined {
+  const found = events.flatMap((event) => {
+    const purpose = event.type === WITHDRAWN ? purposeOf(event) : undefined;
+    return purpose === undefined
+      ? []
+      : { purpose, atMs: event.occurredAtMs, recordedAtMs: event.recordedAtMs };
+  });
+  return found.length === 0 ? undefined : joinOptOuts([], found);
+}
+
+/** Neither the order of the arguments nor a repeat changes the result. It keeps as many purposes as a state does. */
+export function joinOptOuts(known: OptOut[] | undefined, found: OptOut[] | undefined): OptOut[] | undefined {
+  if (known === undefined || found === undefined) return known ?? found;
+  const latest = new Map<string, OptOut>();
+  for (const one of [...known, ...found]) {
+    const { purpose, atMs, recordedAtMs } = latest.get(one.purpose) ?? one;
+    latest.set(purpose, {
+      purpose,
+      atMs: Math.max(atMs, one.atMs),
+      recordedAtMs: Math.max(recordedAtMs, one.recordedAtMs),
+    });
+  }
+  return [...latest.values()]
+    .sort((one, other) => one.atMs - other.atMs || (one.purpose < other.purpose ? -1 : 1))
+    .slice(-CUSTOMER_STATE_LIMITS.purposesMax);
+}
+
+/** Reads the restored events of a stream `customer`, and says which opt-outs must be appended to them. */
+export class OptOutCheck {
+  readonly #wanted: readonly OptOut[];
+  #stored: OptOut[] | undefined;
+  /** By purpose: the date of the latest consent, and the latest time at which one can really have been given. */
+  readonly #consents = new Map<string, { datedMs: number; givenMs: number }>();
+
+  constructor(wanted: readonly OptOut[]) {
+    this.#wanted = wanted;
+  }
+
+  read(events: readonly DatedEvent[]): void {
+    this.#stored = joinOptOuts(this.#stored, optOutsOfEvents(events));
+    for (const event of events) {
+      const purpose = event.type === GIVEN ? purposeOf(event) : undefined;
+      if (purpose === undefined || !this.#wanted.some((one) => one.purpose === purpose)) continue;
+      const { datedMs = event.occurredAtMs, givenMs = Number.NEGATIVE_INFINITY } =
+        this.#consents.get(purpose) ?? {};
+      this.#consents.set(purpose, {
+        datedMs: Math.max(datedMs, event.occurredAtMs),
+        givenMs: Math.max(givenMs, Math.min(event.occurredAtMs, event.recordedAtMs)),
+      });
+    }
+  }
+
+  /** Leaves out an opt-out that the stream has, or that one of its consents is later than. */
+  missing(): OptOut[] {
+    return this.#wanted.flatMap((wanted) => {
+      const { purpose, atMs, recordedAtMs } = wanted;
+      const stored = this.#stored?.find((one) => one.purpose === purpose);
+      if (stored !== undefined && stored.atMs >= atMs && stored.recordedAtMs >= recordedAtMs) return [];
+      const { datedMs = atMs, givenMs = atMs } = this.#consents.get(purpose) ?? {};
+      // A fast clock may have dated the consent in the future, and a fold ignores a withdrawal with an earlier date.
+      return givenMs > atMs ? [] : { ...wanted, atMs: Math.max(atMs, datedMs) };
+    });
+  }
+}
+
+/** A model can replace the customer, and so give these events other data. */
+function purposeOf({ data }: StoredEvent): string | undefined {
+  const { purpose } = Object(parseJsonBytes(data));
+  return typeof purpose === 'string' ? purpose : undefined;
+}

@@ -1,0 +1,243 @@
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { connectAdmin } from '../../../src/client/index.js';
+import { partFile } from '../../../src/tools/backup/format/manifest.js';
+import {
+  readRemovalLog,
+  removalLogFile,
+  writeRemovalLog,
+} from '../../../src/tools/backup/removals/removal-log-file.js';
+import { withSpillStore } from '../../../src/tools/backup/removals/spill-store.js';
+import { withoutOptOuts } from '../../../src/tools/backup/removals/suppressions.js';
+import { collect } from '../../support/collect.js';
+import { backUpInFormat1 } from '../../support/format-1-backups.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { waitUntil } from '../../support/wait-until.js';
+import {
+  aMomentBetween,
+  aShop,
+  GIVEN,
+  revokeAfterBackup,
+  type Shop,
+  WITHDRAWN,
+} from './restored-permissions.js';
+
+let source: Shop;
+let repository: string;
+
+beforeEach(async () => {
+  [source, repository] = [await aShop(), await temporaryDirectory()];
+});
+
+async function restored(...words: string[]): Promise<Shop> {
+  const target = await aShop({ partitions: 3 });
+  await target.must('restore', ...words);
+  return target;
+}
+
+async function typesOf(shop: Shop, customerId: string): Promise<string[]> {
+  return (await collect(shop.client.read(customerId))).map(({ type }) => type);
+}
+
+describe('no permission comes back', () => {
+  it('with --until, even without a removal log', async () => {
+    const { until, expectRevoked } = await revokeAfterBackup(source, repository);
+    const second = await source.backUp(repository);
+    await rm(removalLogFile(repository, source.node.clusterId));
+    await expectRevoked(await restored(second, '--until', until));
+  });
+
+  it('from a list of removals that is newer than every backup', async () => {
+    const { first, expectRevoked } = await revokeAfterBackup(source, repository);
+    const file = await source.list();
+    const text = await readFile(file, 'utf8');
+    expect(text).not.toMatch(/"ana"|"ben"|example/);
+    await expectRevoked(await restored(first, '--removals', file));
+
+    await writeFile(file, text.replace('"name":"app"', '"name":"ape"'));
+    expect((await (await aShop()).run('restore', first, '--removals', file)).stderr).toContain('was changed');
+  });
+
+  it('from a list of removals that is older than the newest backup', async () => {
+    const file = await source.list();
+    const { first, expectRevoked } = await revokeAfterBackup(source, repository);
+    await source.backUp(repository);
+    await expectRevoked(await restored(first, '--removals', file));
+  });
+
+  it('that a successor has taken away', async () => {
+    await source.subscribe('cem');
+    const older = await source.backUp(repository);
+    const successor = await restored(older);
+    const { tokens, leakedKey } = await revokeAfterBackup(successor, repository);
+    await successor.client.append('cem', WITHDRAWN);
+    await successor.backUp(repository);
+    const target = await restored(older);
+    target.use(tokens.ops);
+    expect([await target.consenting('cem'), await target.tracks(leakedKey)]).toEqual([[], false]);
+  });
+
+  it.each(['restore', 'backup'])(
+    'if an earlier release has written the removal log, at the next %s',
+    async (next) => {
+      const { first, expectRevoked } = await revokeAfterBackup(source, repository);
+      await source.backUp(repository);
+      await withSpillStore(async (spill) => {
+        const log = (await readRemovalLog(repository, source.node.clusterId, spill))!;
+        const customers = await spill.keep(withoutOptOuts(log.customers));
+        await writeRemovalLog(repository, { ...log, customers, hasOptOuts: undefined }, async () => {});
+      });
+      if (next === 'backup') {
+        await source.backUp(repository);
+        expect(await readFile(removalLogFile(repository, source.node.clusterId), 'utf8')).toContain(
+          '"optOuts"',
+        );
+      }
+      await expectRevoked(await restored(first));
+    },
+  );
+
+  it.each(['older', 'until'])('except with --ignore-ledger: %s', async (kind) => {
+    const { first, until, tokens, leakedKey } = await revokeAfterBackup(source, repository);
+    const second = await source.backUp(repository);
+    const target = await restored(
+      ...(kind === 'older' ? [first] : [second, '--until', until]),
+      '--ignore-ledger',
+    );
+    target.use(kind === 'older' ? tokens.leaked : tokens.ops);
+    await target.subscribe('dan', 'nobody@example.com');
+    expect(await target.consenting('ana', 'ben', 'dan')).toEqual(['ana', 'ben', 'dan']);
+    expect(await target.tracks(leakedKey)).toBe(true);
+  });
+
+  it('except for write keys that only a damaged backup knows, which the restore says', async () => {
+    const { first, tokens } = await revokeAfterBackup(source, repository);
+    const second = await source.backUp(repository);
+    for (const start of [0, 2 ** 31]) await rm(join(second, partFile(start)));
+    const target = await aShop();
+    expect((await target.must('restore', first)).stderr).toContain(`Write keys that only ${second} knows`);
+    await expect(target.clientWith(tokens.fired).get('ana')).rejects.toMatchObject({
+      code: 'UNAUTHENTICATED',
+    });
+    target.use(tokens.ops);
+    expect(await target.consenting('ana', 'ben', 'cem')).toEqual(['cem']);
+  });
+});
+
+describe('a withdrawal after the backup', () => {
+  let first: string;
+
+  beforeEach(async () => {
+    for (const id of ['ana', 'ben']) await source.subscribe(id);
+    first = await source.backUp(repository);
+  });
+
+  it('stands if a new consent is lost, and yields to it in the newest backup', async () => {
+    await source.client.append('ana', WITHDRAWN);
+    await source.client.append('ana', GIVEN);
+    const second = await source.backUp(repository);
+    expect(await (await restored(first)).consenting('ana', 'ben')).toEqual(['ben']);
+    expect(await typesOf(await restored(second), 'ana')).toEqual(await typesOf(source, 'ana'));
+  });
+
+  it('ends a consent that a fast clock has dated in the future, but none that is really later', async () => {
+    await source.client.append('ana', { ...GIVEN, occurredAt: new Date(Date.now() + 60_000) });
+    const second = await source.backUp(repository);
+    await source.client.append('ana', WITHDRAWN);
+    await source.client.append('ben', { ...WITHDRAWN, occurredAt: new Date('2020-01-01') });
+    await source.backUp(repository);
+    expect(await (await restored(second)).consenting('ana', 'ben')).toEqual(['ben']);
+  });
+
+  it('outlasts the backup that has recorded it', async () => {
+    await source.client.append('ana', WITHDRAWN);
+    await rm(await source.backUp(repository), { recursive: true });
+    expect(await (await restored(first)).consenting('ana', 'ben')).toEqual(['ben']);
+  });
+
+  it('brings no removed customer back, and does not bind one who has returned', async () => {
+    for (const id of ['ana', 'ben']) await source.client.append(id, WITHDRAWN);
+    await source.backUp(repository);
+    for (const id of ['ana', 'ben']) await source.client.remove(id);
+    await source.subscribe('ben');
+    const third = await source.backUp(repository);
+    expect(await (await restored(first)).client.get('ana')).toMatchObject({ status: 'removed' });
+    expect(await (await restored(third)).consenting('ana', 'ben')).toEqual(['ben']);
+  });
+
+  it('reaches a customer whose link to the withdrawing one is lost', async () => {
+    for (const id of ['new', 'between', 'unlinked']) await source.subscribe(id);
+    await source.client.link('new', 'between');
+    await source.client.link('between', 'ana');
+    await source.client.link('unlinked', 'ben');
+    await source.client.unlink('unlinked', 'ben');
+    for (const id of ['new', 'unlinked']) await source.client.append(id, WITHDRAWN);
+    await source.backUp(repository);
+    const target = await restored(first);
+    expect(await target.consenting('ana', 'ben')).toEqual(['ben']);
+    expect(await target.client.get('new')).toMatchObject({ status: 'not_found' });
+  });
+
+  it('by address reaches a customer who gets that address back', async () => {
+    await source.client.append('ana', { type: 'email-changed', data: { email: 'other@example.com' } });
+    await source.optOut('ana@example.com');
+    await source.backUp(repository);
+    expect(await source.consenting('ana')).toEqual(['ana']);
+    const target = await restored(first);
+    await waitUntil(async () => (await target.consenting('ana', 'ben')).join() === 'ben', 'the check');
+  });
+
+  it('stands after restore --customer, which adds it once', async () => {
+    await source.client.append('ana', WITHDRAWN);
+    await source.backUp(repository);
+    const types = await typesOf(source, 'ana');
+    await source.must('restore', first, '--customer', 'ana');
+    expect(await typesOf(source, 'ana')).toEqual(types);
+    await source.client.remove('ana');
+    for (const _ of [1, 2]) await source.must('restore', first, '--customer', 'ana');
+    expect([await typesOf(source, 'ana'), await source.consenting('ana')]).toEqual([types, []]);
+    await source.client.remove('ana');
+    await source.must('restore', first, '--customer', 'ana', '--ignore-ledger');
+    expect(await source.consenting('ana')).toEqual(['ana']);
+  });
+
+  it('stands with --until in a backup that is one file', async () => {
+    const until = await aMomentBetween();
+    await source.client.append('ana', WITHDRAWN);
+    const file = join(await temporaryDirectory(), 'one.backup');
+    await writeFile(file, (await source.run('backup', '-')).stdoutBytes);
+    expect(await (await restored(file, '--until', until)).consenting('ana', 'ben')).toEqual(['ben']);
+  });
+
+  it('stands if both backups are of format 1', async () => {
+    const other = await temporaryDirectory();
+    const backUp = (name: string) =>
+      backUpInFormat1(connectAdmin(source.node.controlAddress), join(other, name));
+    await backUp('monday');
+    await source.client.append('ana', WITHDRAWN);
+    await backUp('tuesday');
+    expect(await (await restored(join(other, 'monday'))).consenting('ana', 'ben')).toEqual(['ben']);
+  });
+
+  it('is given once to a consumer that was up to date, also after a second restore', async () => {
+    const handled = async (shop: Shop, last: string) => {
+      const seen: string[] = [];
+      const consumer = shop.client.consume('mails', { from: 'beginning' }, ({ customerId, type }) => {
+        seen.push(`${customerId} ${type}`);
+      });
+      await shop.client.append('ana', { type: 'tagged', data: { tag: last } });
+      await waitUntil(() => seen.includes('ana tagged'), 'the last event');
+      await consumer.close();
+      return seen.filter((text) => text.startsWith('ana'));
+    };
+    await handled(source, 'one');
+    const second = await source.backUp(repository);
+    await source.client.append('ana', WITHDRAWN);
+    await source.backUp(repository);
+    const target = await restored(second);
+    expect(await handled(target, 'two')).toEqual(['ana consent-withdrawn', 'ana tagged']);
+    const again = await restored(await target.backUp(await temporaryDirectory()));
+    expect(await handled(again, 'three')).toEqual(['ana tagged']);
+  });
+});
