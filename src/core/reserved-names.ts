@@ -33,6 +33,12 @@ export const DIGEST_KEYS_AGGREGATE = '$digest-keys';
 /** The aggregates that keep removed persons out. */
 export const SUPPRESSION_AGGREGATES: readonly string[] = [RESTRICTION_AGGREGATE, DIGEST_KEYS_AGGREGATE];
 
+/** The aggregate that holds all write keys of a cluster. */
+export const WRITE_KEYS_AGGREGATE = '$write-keys';
+
+/** The event of the stream `customer` that a restore never undoes. */
+export const WITHDRAWAL_EVENT = 'consent-withdrawn';
+
 /** The prefix of the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';
 

@@ -119,6 +119,7 @@ describe('a snapshot of a partition', () => {
       const request = { partition: 0, removalsOnly: true, withSuppressions };
       const pieces = await collect(node.admin.snapshot(request, anyCall));
       expect(pieces[0]!.hasSuppressions ?? false).toBe(withSuppressions);
+      expect(pieces[0]!.hasOptOuts ?? false).toBe(withSuppressions);
       return pieces.flatMap(({ histories }) => decodeHistories(histories));
     };
     const all = await removals(true);

@@ -2,11 +2,11 @@ import type { UndoneRemoval } from '../../core/customer-store.js';
 import { counted, printable } from '../../lib/text/printable.js';
 
 export const WITHDRAWALS_UNKNOWN =
-  'If a consent was withdrawn between the backup and the removal, report that again: the removal has not kept it.';
+  'If a consent was withdrawn between the last backup and the removal, report that again: the removal has not kept it.';
 
 export const WITHDRAWALS_KEPT =
   'Only a removal with --person keeps withdrawn consents. If the customer was also removed without it since the ' +
-  'backup, report them again.';
+  'last backup, report them again.';
 
 /** Says what `restore --customer` has lifted, and what is left to do. */
 export function undoneRemovalNotes(customerId: string, undone: UndoneRemoval): string[] {

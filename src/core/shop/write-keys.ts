@@ -1,14 +1,14 @@
 /** The keys of the tracking port, in domain types. docs/reference/tracking.md has the rules. */
 
 import type { CallContext } from '../customer-store.js';
-import { HIDDEN_ID_PREFIX } from '../reserved-names.js';
+import { HIDDEN_ID_PREFIX, WRITE_KEYS_AGGREGATE } from '../reserved-names.js';
 import type { DeletedRecord, RemainingRecords } from './deletion-details.js';
 import type { SiteAcceptance } from './webhook-sites.js';
 
 /** The stream that holds all write keys of a cluster. It exists from the first key on. */
 export const WRITE_KEYS_STREAM = {
   customerId: `${HIDDEN_ID_PREFIX}write-keys`,
-  aggregateType: '$write-keys',
+  aggregateType: WRITE_KEYS_AGGREGATE,
 };
 
 /** The `source` in the metadata of tracked events. */

@@ -13,9 +13,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { SUPPRESSION_AGGREGATES } from '../../core/reserved-names.js';
-import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
-import { WRITE_KEYS_STREAM } from '../../core/shop/write-keys.js';
+import { SUPPRESSION_AGGREGATES, WITHDRAWAL_EVENT, WRITE_KEYS_AGGREGATE } from '../../core/reserved-names.js';
 import {
   type CustomerRecord,
   headOf,
@@ -54,9 +52,9 @@ import {
  */
 const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
-const WITHDRAWN_BYTES = Buffer.from(WITHDRAWN);
+const WITHDRAWN_BYTES = Buffer.from(WITHDRAWAL_EVENT);
 /** The streams of hidden customers that a list of removals needs whole. */
-const LISTED_AGGREGATES = [...SUPPRESSION_AGGREGATES, WRITE_KEYS_STREAM.aggregateType];
+const LISTED_AGGREGATES = [...SUPPRESSION_AGGREGATES, WRITE_KEYS_AGGREGATE];
 /**
  * Time for which the caller reads nothing from a snapshot. Past this limit, the snapshot ends with `UNAVAILABLE`.
  * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
@@ -261,7 +259,7 @@ async function* suppressionChunks(
       for (const commit of page) {
         if (!isListed && !asBuffer(commit.value).includes(WITHDRAWN_BYTES)) continue;
         const events = eventsOf(customer, commit).filter(({ aggregateType, type }) =>
-          aggregateType === CUSTOMER ? type === WITHDRAWN : LISTED_AGGREGATES.includes(aggregateType),
+          aggregateType === CUSTOMER ? type === WITHDRAWAL_EVENT : LISTED_AGGREGATES.includes(aggregateType),
         );
         if (events.length === 0) continue;
         chunks.lastHash = customer.address.hash;

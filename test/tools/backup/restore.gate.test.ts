@@ -94,7 +94,7 @@ describe('the accounts of a backup', () => {
     const { command, clientWith } = await target();
     const { exitCode, stdout, stderr } = await command(['restore', backups.guarded]);
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('58 events and 1 value restored')]);
-    expect(stderr).toContain("Opened these accounts, with the old cluster's tokens: ops, shop.");
+    expect(stderr).toContain("Opened these accounts, so the old cluster's tokens now apply: ops, shop.");
     await expect(clientWith().get('guest-1')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
     const shop = clientWith(tokens.shop);
     expect(await shop.get('guest-1')).toMatchObject({ state: { tags: ['a', 'b'] } });

@@ -238,7 +238,8 @@ function openedBy(finished: FinishedRestore | undefined, { accounts, keyEvents, 
   const knownUntil = momentText(knownUntilMs);
   const lines = [
     openedAccounts.length > 0 &&
-      `Opened these accounts, with the old cluster's tokens: ${openedAccounts.join(', ')}.`,
+      `Opened these accounts, so the old cluster's tokens now apply: ${openedAccounts.join(', ')}.`,
+    finished?.hasTakenAccounts === true && 'Set RINGFOLD_TOKEN to one of those tokens.',
     leftOut.length > 0 &&
       `Left out these accounts, because the cluster keeps its own: ${leftOut.join(', ')}.`,
     openedWriteKeys.length > 0 && `Opened these write keys: ${openedWriteKeys.join(', ')}.`,
