@@ -262,7 +262,9 @@ describe('a base that an earlier release has scrubbed for a copy', () => {
 
   it('has backups that are listed as broken, and are refused before the target is closed', async () => {
     for (const location of [repository, second]) {
-      const lines = (await origin.must('backup', 'list', location, '--json')).stdout.trim().split('\n');
+      const { exitCode, stdout } = await origin.run('backup', 'list', location, '--json');
+      const lines = stdout.trim().split('\n');
+      expect(exitCode).toBe(6);
       expect(JSON.parse(lines.at(-1)!)).toMatchObject({ directory: second, state: 'broken' });
     }
     await using target = await start();
