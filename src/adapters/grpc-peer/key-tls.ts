@@ -15,6 +15,8 @@ const SETTINGS = {
   minVersion: 'TLSv1.3' as const,
   ciphers: 'TLS_AES_128_GCM_SHA256',
   ALPNProtocols: ['h2'],
+  // No authority is needed, and loading the default ones would delay the first link.
+  ca: [],
 };
 const IDENTITY_PREFIX = 'ringfold key ';
 
