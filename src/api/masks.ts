@@ -5,7 +5,7 @@
  * event without a mask shows no data, so a forgotten line hides too much and leaks nothing.
  */
 
-import type { ViewKind } from '../core/access/caller.js';
+import { CUSTOMER, type ViewKind } from '../core/access/caller.js';
 import { parsePrincipal } from '../core/access/principal.js';
 import type {
   ExplainRequest,
@@ -26,9 +26,11 @@ import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/upcast.js';
 import { storedChoices } from '../core/shop/destination-choices.js';
 import type { Person, PersonRequest } from '../core/shop/people.js';
+import { entryKindOf, type Metadata } from '../core/shop/sales/report.js';
 import { TRACKING_SOURCE } from '../core/shop/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
+import { maskedBookkeeping } from './sale-masks.js';
 
 const NO_DATA = utf8Bytes('{}');
 
@@ -139,22 +141,27 @@ export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
   const { otherEvents, metadata } = aggregate?.masks ?? {};
   const isCurrent = otherEvents !== undefined || aggregate?.eventVersions.get(event.type) === event.version;
   const paths = isCurrent ? aggregate?.masks && eventMask(aggregate.masks, event.type) : undefined;
-  return {
-    ...event,
-    data: paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA),
-    metadata: maskedMetadata(event.metadata, metadata),
-  };
+  const data = paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA);
+  const isSale = event.aggregateType === CUSTOMER && entryKindOf(event.type) !== undefined;
+  if (!isSale && event.metadata.length === 0) return { ...event, data };
+  const stored = event.metadata.length === 0 ? {} : Object(parseJsonBytes(event.metadata));
+  const bookkeeping = isSale ? maskedBookkeeping(stored, paths && parseJsonBytes(data), model) : {};
+  return { ...event, data, metadata: maskedMetadata(stored, metadata, bookkeeping) };
 }
 
 /**
  * Drops the metadata, unless the masks name paths in it: metadata has no schema, and corrections of imports copy data
- * into it. What a forwarder needs to obey a tracked message's refusals always stays, and holds no personal data.
+ * into it. A sale's bookkeeping and a tracked message's refusals always stay, because readers need them for right sums
+ * and for consent. They hold no personal data.
  */
-function maskedMetadata(json: Uint8Array, paths: readonly MaskPath[] | undefined): Uint8Array {
-  if (json.length === 0) return json;
-  const metadata = Object(parseJsonBytes(json));
+function maskedMetadata(
+  metadata: Metadata,
+  paths: readonly MaskPath[] | undefined,
+  bookkeeping: Metadata,
+): Uint8Array {
   const visible = {
     ...(paths && Object(masked(metadata, paths))),
+    ...bookkeeping,
     ...(metadata.source === TRACKING_SOURCE && { source: TRACKING_SOURCE, ...storedChoices(metadata) }),
     ...(metadata.restated === true && { restated: true }),
   };

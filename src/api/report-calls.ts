@@ -1,14 +1,13 @@
 /** The entries in the table of calls for reports and orders. */
 import { listOrdersCodec, reportCodec } from '../codec/shop/reports.js';
 import { CUSTOMER } from '../core/access/caller.js';
-import type { Model } from '../core/model/model.js';
 import type { NodeReportResult, OrdersPage, OrdersRequest, ReportRequest } from '../core/shop/reports.js';
 import { OTHER_CUSTOMERS_TEXT } from '../core/shop/reports.js';
-import { SALE_EVENTS } from '../core/shop/sales/report.js';
 import { call, type Filter } from './call.js';
 import { withoutFoldDetails } from './masks.js';
 import { needToSearch } from './people-calls.js';
 import { needToStore } from './report-rights.js';
+import { masksSales } from './sale-masks.js';
 
 /**
  * Trims the result unless the caller may read `customer` unmasked. The events' data would reveal stored sums, and the
@@ -42,21 +41,11 @@ const logOrders: Filter<OrdersRequest, Promise<OrdersPage>> =
     return page;
   };
 
-/** Removes each order's shop and sources, because they come from event metadata, which masks hide. */
+/** Removes each order's shop and sources, because they come from event metadata, where a program can write any text. */
 const maskOrders: Filter<OrdersRequest, Promise<OrdersPage>> = (listOrders) => async (request, context) => {
   const page = await withoutFoldDetails(() => listOrders(request, context));
   return { ...page, orders: page.orders.map((order) => ({ ...order, shop: undefined, sources: [] })) };
 };
-
-/** The fields of events that a list of orders reveals. */
-const LISTED_FIELDS: readonly unknown[] = ['*', 'orderId', 'itemCount', 'total', 'amount'];
-
-function masksSales(model: Model): boolean {
-  const { masks, eventVersions } = model.aggregate(CUSTOMER);
-  const isMasked = (type: string) =>
-    masks!.events.get(type)?.some(([field = '*']) => LISTED_FIELDS.includes(field)) ?? true;
-  return masks !== undefined && SALE_EVENTS.some((type) => eventVersions.has(type) && isMasked(type));
-}
 
 export const REPORT_CALLS = {
   report: call({

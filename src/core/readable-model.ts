@@ -9,7 +9,7 @@ import type { ClusterBuilds } from './view-builds.js';
 export interface ReadableModel {
   /** The caller's account. Empty if access control is off. */
   readonly account: string;
-  /** Set if masks hide personal data and all metadata from the caller. */
+  /** Set if masks hide personal data and most metadata from the caller. */
   readonly masked?: true;
   /** The aggregates that the caller may read. */
   readonly aggregates: readonly ReadableAggregate[];

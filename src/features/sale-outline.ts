@@ -1,26 +1,8 @@
-import { CORRECTED_TO_FIELD } from '../core/check-names.js';
-import { SAME_AS, SEPARATE_FROM } from '../core/shop/sales/ledger-entry.js';
+import { LEDGER_METADATA_FIELDS } from '../core/shop/sales/bookkeeping.js';
 import type { SaleEvent } from '../core/shop/sales/report.js';
-import { REPORTED_FIELD } from '../core/shop/sales/stored-report.js';
 
 const DATA_FIELDS = ['orderId', 'itemCount', 'total', 'amount', 'method', 'reopened'];
 const ITEM_FIELDS = ['sku', 'price', 'quantity'];
-const METADATA_FIELDS = [
-  'source',
-  'paymentReference',
-  'orderReference',
-  'sumWithDispute',
-  'sumWithoutDispute',
-  'createdAtMs',
-  'deletedByMs',
-  'site',
-  'description',
-  'productIds',
-  SAME_AS,
-  SEPARATE_FROM,
-  REPORTED_FIELD,
-  CORRECTED_TO_FIELD,
-];
 
 /**
  * Keeps only what the ledger reads for its sums, so that the sales of a long history fit in memory.
@@ -39,7 +21,7 @@ export function saleOutline(event: SaleEvent, previous?: SaleEvent): SaleEvent {
     type,
     appendId,
     data,
-    metadata: hasMetadata ? pick(event.metadata, METADATA_FIELDS) : event.metadata,
+    metadata: hasMetadata ? pick(event.metadata, LEDGER_METADATA_FIELDS) : event.metadata,
   };
 }
 

@@ -11,7 +11,7 @@ export interface Masks {
   readonly events: ReadonlyMap<string, readonly MaskPath[]>;
   /** Paths in the data of all other events. Absent: their data is hidden entirely. */
   readonly otherEvents?: readonly MaskPath[];
-  /** Paths in the metadata of every event. Absent: it is hidden entirely. */
+  /** Paths in the metadata of every event. Absent: only consent choices and the bookkeeping of sales are visible. */
   readonly metadata?: readonly MaskPath[];
 }
 

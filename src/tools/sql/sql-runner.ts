@@ -25,6 +25,7 @@ import { startProgress } from '../terminal/progress.js';
 import type { Session } from '../terminal/session.js';
 import { Database, resourceError } from './database.js';
 import { LocalCopy } from './local-copy.js';
+import { partialSaleError } from './masked-sales.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
 import {
   leadingMemoryLimits,
@@ -43,10 +44,6 @@ import {
 } from './tables.js';
 import { Workspace } from './update-context.js';
 import { readsCustomers } from './update-tables.js';
-
-const MASKED_SALES =
-  'Masks hide the metadata that matches payments and copies to their orders, so the sums in orders, order_items and ' +
-  'payments may be wrong. For exact sums, use an account with --unmasked.';
 
 export interface SqlOptions {
   readonly mirror?: string | undefined;
@@ -161,18 +158,24 @@ export class SqlRunner {
     const warnings: string[] = [];
     const warn = (warning: string) => warnings.push(printable(warning));
     const work = new Workspace(this.database.duckdb, this.updates, { client, callOptions, report, warn });
+    let refusal: RingfoldError | undefined;
     try {
       // A mirror is updated even for a refused query, so that it loses what the account may no longer read.
       if (file === undefined) checkRights(model, tablesNamedIn(text));
-      const load = () => new LocalCopy(work, file).update(model, tables);
+      // Other programs read a mirror too, so all its tables must be right.
+      const needsSales =
+        file !== undefined || tablesToLoadFor(text).some((name) => SALES_TABLES.includes(name));
+      const load = async () => {
+        await new LocalCopy(work, file).update(model, tables);
+        if (model.masked && needsSales) refusal = await partialSaleError(work, model.account);
+      };
       await (file === undefined ? load() : file.update(load, warn));
       checkRights(model, tablesNamedIn(text));
     } finally {
       progress.stop();
     }
-    if (model.masked && readsCustomers(model) && tables.some((name) => SALES_TABLES.includes(name)))
-      warn(MASKED_SALES);
     for (const warning of warnings) await session.notes.prose(warning);
+    if (refusal !== undefined) throw refusal;
     if (file === undefined) return;
     // Queries get the mirror read-only. A statement that changed the mirror would make later answers wrong, or keep
     // data that is erased later.

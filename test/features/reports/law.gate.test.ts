@@ -15,6 +15,7 @@
 import { it } from 'vitest';
 import { STORIES } from './law/changes/generate-history.js';
 import { CHANGES } from './law/changes/law.js';
+import { checkMaskedSales } from './law/masked-sales.js';
 import { PEOPLE } from './law/people/law.js';
 import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
@@ -22,7 +23,7 @@ import { SALES } from './law/sales/law.js';
 import { YEARS } from './law/years/law.js';
 
 it.for(batches())('every reader gives the sums of histories $first to $last', async ({ first, last }) => {
-  await runTrials(SALES, first, last);
+  await runTrials(SALES, first, last, {}, checkMaskedSales);
 });
 
 it.for(batches())('every reader gives the profiles of histories $first to $last', async ({ first, last }) => {
@@ -32,7 +33,7 @@ it.for(batches())('every reader gives the profiles of histories $first to $last'
 it.for(batches(STORIES.length))(
   'the last word of a shop counts in histories $first to $last',
   async ({ first, last }) => {
-    await runTrials(CHANGES, first, last);
+    await runTrials(CHANGES, first, last, {}, checkMaskedSales);
   },
 );
 

@@ -151,13 +151,6 @@ describe('with accounts', () => {
     expect(JSON.stringify(await rows(everything))).not.toMatch(/Ana|activity/);
   });
 
-  it('only a masked reader of sales is warned that the sums may be wrong', async () => {
-    const { command } = await as('intern', { read: ['customer'], masked: true });
-    expect((await command(['from orders'])).stderr).toContain('--unmasked');
-    expect((await command(['from customers'])).stderr).toBe('');
-    expect((await sql.command(['from orders'])).stderr).toBe('');
-  });
-
   it('a table that needs another right is refused, not empty', async () => {
     const { command, rows } = await as('tracker', { read: ['activity'] });
     expect(await rows('select customer_id, aggregate from states')).toEqual([['bo', 'activity']]);

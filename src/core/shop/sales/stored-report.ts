@@ -16,6 +16,8 @@
  * - `integrations` and `consent`: the destinations that a tracked message allows.
  * - `sameAs` and `separateFrom`: the payments that this one is the same as, or separate from. An undated import or
  *   `--on-overlap` has decided that.
+ *
+ * A field that the sums depend on must also be in the table of bookkeeping.ts.
  */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
@@ -42,7 +44,7 @@ export const REPORTED_FIELD = 'reported';
 const scope = z.enum(['order', 'payment', 'single']);
 const product = z.object({ skus: z.array(z.string()), quantity: z.number() });
 /** The schema of the metadata field `reported`. Programs can write any metadata, so other forms are ignored. */
-const REPORTED = z.object({
+export const REPORTED = z.object({
   id: z.string(),
   /** The entrance, or `ledger` for an event that only repairs the sums of the entry `id`. */
   by: z.enum(['append', 'file', 'tracking', 'report', 'ledger']),

@@ -27,13 +27,14 @@ export async function runTrials<OwnTrial extends Trial>(
   first: number,
   last: number,
   options: StartNodeOptions = {},
+  checkAtEnd?: (shop: TrackedShop) => Promise<void>,
 ): Promise<void> {
   const trials = Array.from({ length: last - first + 1 }, (_, at) => law.trialOf(first + at));
   const shop = await TrackedShop.start(options);
   try {
     await ('play' in law ? law.play(shop, trials) : playRounds(law, shop, trials));
     const wrong = trials.filter(({ faults }) => faults.length > 0);
-    if (wrong.length === 0) return;
+    if (wrong.length === 0) return await checkAtEnd?.(shop);
     const described = await Promise.all(
       wrong.slice(0, DESCRIBED_TRIALS_MAX).map((trial) => describeTrial(shop, trial)),
     );
