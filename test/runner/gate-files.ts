@@ -164,7 +164,6 @@ export const FURTHER_GUARDS: Files = {
     'server/own-machine',
     'server/tls',
     'service/access/narrow-rights',
-    'tools/import/masked-namesakes',
     'tools/import/stream-heads',
   ],
   'Erased data leaves the files, and stays out': [

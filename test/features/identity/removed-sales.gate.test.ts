@@ -347,21 +347,4 @@ describe('on a node of its own', () => {
     expect(await importCharge({ amount_refunded: 100 })).toMatchObject({ exitCode: 1 });
     expect(await root.get('mia@example.com')).toMatchObject({ status: 'removed' });
   });
-
-  it('an import with a masked account leaves a removed order out', async () => {
-    const { root, grant, command, stop } = await startGuardedNode();
-    onTestFinished(stop);
-    const indexes = ['email', 'order', 'payment', 'phone'];
-    const token = await grant('import', { read: ['customer'], append: ['customer'], masked: true, indexes });
-    const importOrder = (email: string) =>
-      command(token, ['import', '-', '--json'], JSON.stringify([wooOrder(1, email)[2]]));
-    expect(await importOrder('mia@example.com')).toMatchObject({ exitCode: 0 });
-    await root.persons.remove((await root.person('mia@example.com'))!);
-    expect((await importOrder('other@example.com')).stdout).toContain('removed-person');
-    expect(await root.person('other@example.com')).toBeUndefined();
-    const trashed = JSON.stringify([{ ...wooOrder(2, 'mia@example.com')[2], status: 'trash' }]);
-    expect((await command(token, ['import', '-', '--as-of', '2025-04-01'], trashed)).stderr).toContain(
-      '--unmasked',
-    );
-  });
 });

@@ -385,7 +385,7 @@ it('audits appends and removals through an export and a backup, and reads in a f
     ['restore', backup],
   ]) {
     const copy = await start();
-    const operator = await copy.grant('ops', { operate: true });
+    const operator = await copy.grant('ops', { operate: true, links: true });
     expect(await copy.command(operator, words, stdout)).toMatchObject({ exitCode: 0 });
     expect((await copy.command(operator, ['export'])).stdout.match(/"actor":.*?\}/g)).toEqual(
       stdout.match(/"actor":.*?\}/g),

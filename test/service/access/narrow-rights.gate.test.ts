@@ -54,7 +54,7 @@ describe('a right for event types', () => {
   });
 
   it('limits an import', async () => {
-    const token = await shop.grant('loader', NOTES_ONLY);
+    const token = await shop.grant('loader', { ...NOTES_ONLY, links: true });
     const load = (event: object) =>
       shop.command(token, ['import', '-'], JSON.stringify({ customerId: 'i', ...event }));
     expect(await load(NOTE)).toMatchObject({ exitCode: 0 });

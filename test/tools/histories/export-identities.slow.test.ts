@@ -161,25 +161,4 @@ describe('with access control', () => {
     );
     expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/could\snot\sbe\schecked/)]);
   });
-
-  it('an account that may only restore is told what the import could not do', async () => {
-    const lines = await (await source()).exported('--customer', 'ana');
-    const { ops, importAs } = await guarded('bo');
-    const { exitCode, stderr } = await importAs(ops, lines.join('\n'));
-    expect(exitCode, stderr).toBe(0);
-    expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(
-      /could not check for data of removed.*cannot be found by their/,
-    );
-  });
-
-  it('a masked account recognises removed persons by their ids, and says that it sees no more', async () => {
-    const { grant, ops, importAs } = await guarded('bo');
-    const masked = (await grant(ops, 'loader', '--append', '*', '--read', '*', '--masked')).stdout.trim();
-    const { exitCode, stdout, stderr } = await importAs(
-      masked,
-      [line('gone'), line('cy@example.com')].join('\n'),
-    );
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('1 event imported')]);
-    expect(stderr).toMatch(/only\sby\stheir\scustomer\sids/);
-  });
 });

@@ -1,9 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { run } from '../../support/command-line.js';
-import { startGuardedNode } from '../../support/guarded-node.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { ImportedFiles } from '../imported-files.js';
@@ -350,20 +349,6 @@ describe('--as-of', () => {
       await files.import(list(email), `--as-of=${new Date().toISOString()}`, '--identify'),
     ).toMatchObject({ exitCode: 1, events: 0 });
   });
-});
-
-it("refuses a masked account's date, and does not let it change traits", async () => {
-  const guarded = await startGuardedNode();
-  onTestFinished(() => guarded.stop());
-  const token = await guarded.grant('masked', { read: ['customer'], append: ['customer'], masked: true });
-  const email = newEmail();
-  const importPlan = (plan: string, ...words: string[]) =>
-    guarded.command(token, ['import', '-', '--json', ALL, ...words], list(email, { plan }).join('\n'));
-  expect((await importPlan('pro', asOf(1))).stderr).toContain('--unmasked');
-  expect((await guarded.root.get(email)).status).toBe('not_found');
-  await importPlan('pro');
-  expect((await importPlan('max')).stdout).toContain('traits-masked');
-  expect(await guarded.root.get(email)).toMatchObject({ state: { profile: { traits: { plan: 'pro' } } } });
 });
 
 describe('amounts and dates as traits', () => {

@@ -1,13 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import type { AppendItem, NewEvent } from '../../../src/client/types.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import type { FakeClient } from '../../support/fake-client.js';
-import { startGuardedNode } from '../../support/guarded-node.js';
 import { startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { ImportedFiles } from '../imported-files.js';
@@ -398,31 +397,5 @@ describe('lists of other sources', () => {
       connect: () => connect({ address }),
     });
     expect(stdout).toMatch(warning);
-  });
-});
-
-describe('an account that cannot read everything', () => {
-  it('still withdraws consents if it is masked, and says what it could not compare', async () => {
-    const guarded = await startGuardedNode();
-    onTestFinished(() => guarded.stop());
-    const masked = await guarded.grant('masked', { read: ['customer'], append: ['customer'], masked: true });
-    const blind = await guarded.grant('blind', { append: ['customer'] });
-    const importAs = async (token: string, lines: string[]) => {
-      const { exitCode, stdout } = await guarded.command(token, ['import', '-', '--json'], lines.join('\n'));
-      return { exitCode, ...JSON.parse(stdout), warning: stdout.includes('not fully compared') };
-    };
-    const first = list('s@lists.test', { tags: 'gold', note: 'calls' });
-    expect(await importAs(blind, first)).toMatchObject({ exitCode: 0, events: 4, warning: true });
-    expect(await importAs(masked, first)).toMatchObject({ exitCode: 0, events: 0, warning: true });
-    expect(await importAs(masked, list('s@lists.test', { yes: 'no' }))).toMatchObject({
-      exitCode: 0,
-      events: 1,
-    });
-    expect(await guarded.root.get('s@lists.test')).toMatchObject({
-      state: { consents: { 'email-marketing': { withdrawnAtMs: expect.any(Number) } } },
-    });
-    expect(await importAs(blind, list('s@lists.test', { yes: 'no', tags: 'gold' }))).not.toMatchObject({
-      exitCode: 0,
-    });
   });
 });

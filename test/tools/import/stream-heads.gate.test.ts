@@ -29,7 +29,7 @@ it.each([
   ['reader', { read: ['visits'] }],
   ['masked', { read: ['visits'], masked: true }],
 ])('folds no stored event and enriches each new one once, as %s', async (name, rights) => {
-  const token = await guarded.grant(name, { append: ['visits'], ...rights });
+  const token = await guarded.grant(name, { append: ['visits'], links: true, ...rights });
   await guarded.root.append(name, VISIT, { aggregate: 'visits' });
   const { address } = await lossyProxy(guarded.node.address);
   fold.mockClear();

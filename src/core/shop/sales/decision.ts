@@ -21,7 +21,7 @@ export interface Target {
   /** What to do with a payment or refund that may duplicate a stored one. Default: `warn`, which counts both. */
   readonly onOverlap?: 'fail' | 'merge' | 'keep' | 'warn' | 'ignore';
   /**
-   * Whether masks or retention hide some entries. Then only the report's own changes are appended, and nothing is
+   * Whether retention hides some entries. Then only the report's own changes are appended, and nothing is
    * repaired.
    */
   readonly isPartial?: boolean;

@@ -62,7 +62,6 @@ export function customersIn({
 /** Looks up what the store knows about the persons of many records at once. */
 export class EvidenceFinder {
   /** Whether a lookup was incomplete, because the import lacks a right or has reached a limit. */
-  #isIncomplete = false;
   readonly #client: Pick<Client, 'find' | 'subscribe'>;
   readonly #callOptions: CallOptions;
   readonly #streams: StoredStreams;
@@ -118,9 +117,6 @@ export class EvidenceFinder {
     ]);
     if (wanted.some(({ number, ownNumber }) => number !== '' || ownNumber !== ''))
       this.#numbers ??= await readCustomerNumbers(this.#client, this.#callOptions, records[0]!.person);
-    this.#isIncomplete ||=
-      this.#numbers?.isComplete === false ||
-      [this.#orders, this.#emails, this.#phones].some(({ refusal }) => refusal?.code === 'PERMISSION_DENIED');
 
     const candidates = wanted.map(({ order, email, phone, number, ownNumber }, at) => {
       const record = records[at]!;
@@ -153,7 +149,7 @@ export class EvidenceFinder {
       vendor,
       customers,
     );
-    if (this.#isIncomplete) this.#remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
+    if (this.#numbers?.isComplete === false) this.#remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     return candidates.map(({ order, email, phone, number, local, duplicates }, at) => ({
       own: customers.get(idOf(records[at]!)),
       byOrder: order.flatMap(found),
@@ -180,11 +176,10 @@ export class EvidenceFinder {
     customers: Map<string, KnownCustomer | 'removed' | undefined>,
   ): Promise<void> {
     const ids = [...new Set(customerIds)].filter((id) => !customers.has(id) && isCustomerId(id));
-    const streams = await this.#streams.readIfAllowed(
+    const streams = await this.#streams.read(
       ids.map((customerId) => ({ customerId, aggregate: 'customer' })),
     );
-    this.#isIncomplete ||= streams === undefined;
-    for (const [{ customerId }, stream] of streams ?? []) {
+    for (const [{ customerId }, stream] of streams) {
       const { status } = stream;
       const customer = status === 'found' ? storedCustomer(customerId, stream, vendor) : undefined;
       customers.set(customerId, status === 'removed' ? status : customer);
@@ -196,19 +191,16 @@ function bestByNumber(record: PersonRecord, customers: readonly KnownCustomer[])
   return customers.find((customer) => provesNumber(customer, record)) ?? customers[0];
 }
 
-/** Reads customers by id, including ones without events. Returns an empty map if the import lacks the right to read. */
+/** Reads customers by id, including ones without events. */
 export async function readCustomers(
   streams: StoredStreams,
   customerIds: readonly string[],
   vendor: string | undefined,
 ): Promise<Map<string, KnownCustomer>> {
   const ids = [...new Set(customerIds)].filter(isCustomerId);
-  const read = await streams.readIfAllowed(ids.map((customerId) => ({ customerId, aggregate: 'customer' })));
+  const read = await streams.read(ids.map((customerId) => ({ customerId, aggregate: 'customer' })));
   return new Map(
-    [...(read ?? [])].map(([{ customerId }, stream]) => [
-      customerId,
-      storedCustomer(customerId, stream, vendor),
-    ]),
+    [...read].map(([{ customerId }, stream]) => [customerId, storedCustomer(customerId, stream, vendor)]),
   );
 }
 

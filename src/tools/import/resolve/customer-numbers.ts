@@ -26,7 +26,7 @@ export interface CustomerNumbers {
   readonly duplicates: ReadonlyMap<string, string>;
   /** The customers by local number. Each list may have another person under it. */
   readonly local: ReadonlyMap<string, readonly string[]>;
-  /** False if the import lacks the right to read the feed, or if there are too many numbers. */
+  /** False if there are too many numbers. */
   readonly isComplete: boolean;
 }
 

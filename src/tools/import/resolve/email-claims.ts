@@ -1,5 +1,4 @@
 import type { Identifiers } from '../../../client/people-types.js';
-import { RingfoldError } from '../../../core/errors.js';
 import { isEmail } from '../../../core/shop/email-address.js';
 import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
@@ -7,9 +6,8 @@ import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence, type ResolvedRecord, readCustomers } from './candidate-customers.js';
 import { holderIdOf, type Identities, isUsable } from './identity-calls.js';
-import { LINKED, NOT_CLAIMED, refusedIdentifier } from './identity-remarks.js';
+import { LINKED, refusedIdentifier } from './identity-remarks.js';
 import { vendorNumbersIn } from './known-customer.js';
-import { NOT_CHECKED } from './match-remarks.js';
 import { OrderedCalls } from './ordered-calls.js';
 import {
   idOf,
@@ -54,9 +52,8 @@ export class AddressClaims {
     const addresses = records.map((record, at) => (evidence[at]!.own === undefined ? addressOf(record) : ''));
     const wanted = [...new Set(addresses)].filter(Boolean);
     if (wanted.length === 0 || !(await this.#identities.existed())) return evidence;
-    const answers = await unlessDenied(Promise.all(wanted.map((email) => this.#identities.ask({ email }))));
-    if (answers === undefined) this.#remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
-    const holderIds = new Map(wanted.map((email, at) => [email, holderIdOf(answers?.[at])]));
+    const answers = await Promise.all(wanted.map((email) => this.#identities.ask({ email })));
+    const holderIds = new Map(wanted.map((email, at) => [email, holderIdOf(answers[at])]));
     const holders = await readCustomers(this.#streams, [...holderIds.values()], records[0]!.person.vendor);
     return evidence.map((found, at) => ({
       ...found,
@@ -87,10 +84,7 @@ export class AddressClaims {
       }
       return found;
     };
-    return (
-      (await unlessDenied(Promise.all(evidence.map((found, at) => withHolder(found, records[at]!))))) ??
-      evidence
-    );
+    return await Promise.all(evidence.map((found, at) => withHolder(found, records[at]!)));
   }
 
   /**
@@ -110,7 +104,7 @@ export class AddressClaims {
     });
     await Promise.all(calls);
     if (all.length > 0 && (await this.#identities.existed()))
-      await unlessDenied(Promise.all(all.map((one) => this.#joinAccount(one))));
+      await Promise.all(all.map((one) => this.#joinAccount(one)));
   }
 
   /** Links the record's customer to another one that already has its customer number, for example from a webhook. */
@@ -153,15 +147,13 @@ export class AddressClaims {
       : undefined;
   }
 
-  async #claimOnce({ record, evidence, resolution }: ResolvedRecord, email: string): Promise<void> {
+  async #claimOnce({ record, resolution }: ResolvedRecord, email: string): Promise<void> {
     const { customerId } = resolution;
     const key = JSON.stringify([customerId, email]);
     if (this.#claimed.has(key)) return;
-    const isClaimed = await unlessDenied(this.#claim(record, resolution, email));
-    if (isClaimed === undefined && (customerId !== email || evidence.addressHolder !== undefined))
-      this.#remarks.add(NOT_CLAIMED, { ...record.appends[0]!, customerId });
+    const isClaimed = await this.#claim(record, resolution, email);
     // Do not remember a refused claim: a later record of a removed person may be accepted.
-    if (isClaimed !== false) this.#claimed.set(key, true);
+    if (isClaimed) this.#claimed.set(key, true);
   }
 
   async #claim(
@@ -235,13 +227,4 @@ function addressUnderContact({ record: { person }, resolution }: ResolvedRecord)
 /** Returns the record's email address if the file uses it as the customer id, or else an empty string. */
 function addressOf(record: PersonRecord): string {
   return idOf(record) === record.person.email ? record.person.email : '';
-}
-
-async function unlessDenied<Result>(call: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await call;
-  } catch (thrown) {
-    if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return undefined;
-    throw thrown;
-  }
 }

@@ -18,7 +18,7 @@ const MAY_NOT_CLAIM: Remark = {
   code: 'identifiers-not-claimed',
   text: () =>
     "The file's customers cannot be found by their identifiers yet. Import it again with an account that also has " +
-    '--append customer and --read customer.',
+    '--read customer.',
 };
 const NOT_CLAIMED: Remark = {
   code: 'too-many-identifiers-to-claim',

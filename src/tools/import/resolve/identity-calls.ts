@@ -19,8 +19,6 @@ export type Answer = Identified | RingfoldError;
  */
 export class Identities {
   readonly isDryRun: boolean;
-  /** Set if the import lacks the right to ask whether the cluster has identifiers. */
-  isDenied = false;
   readonly #client: Pick<Client, 'person'>;
   readonly #retried: RetriedIdentify;
   readonly #callOptions: CallOptions;
@@ -37,9 +35,7 @@ export class Identities {
     this.isDryRun = isDryRun;
   }
 
-  /**
-   * Whether the cluster had identifiers or removed persons when this was first called. False without the right to ask.
-   */
+  /** Whether the cluster had identifiers or removed persons when this was first called. */
   existed(): Promise<boolean> {
     this.#existed ??= this.exist();
     return this.#existed;
@@ -108,7 +104,7 @@ export class Identities {
    * Records that a sale mentions this customer but is stored under another one. Skips a customer that does not exist.
    */
   async recordNamedSale(customerId: string, namedSale: string): Promise<void> {
-    if (this.isDryRun || this.isDenied) return;
+    if (this.isDryRun) return;
     if (holderIdOf(await this.ask({ customerId })) !== '')
       await this.#identify({ customerId }, { namedSale, passive: true, imported: true });
   }
@@ -147,15 +143,9 @@ export class Identities {
 
   /** Whether the cluster has identifiers or removed persons. Unlike `existed`, it asks the node each time. */
   async exist(): Promise<boolean> {
-    try {
-      const answer = await this.ask(ANY_ID);
-      // Only a block list can refuse this id, and a cluster with a block list needs the checks too.
-      return answer instanceof RingfoldError || answer.hasIdentities;
-    } catch (thrown) {
-      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
-      this.isDenied = true;
-      return false;
-    }
+    const answer = await this.ask(ANY_ID);
+    // Only a block list can refuse this id, and a cluster with a block list needs the checks too.
+    return answer instanceof RingfoldError || answer.hasIdentities;
   }
 }
 

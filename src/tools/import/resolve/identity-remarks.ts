@@ -16,13 +16,6 @@ export const ADDRESS_PASSED_ON: Remark = {
     '`ringfold identifiers review` names them. If they are one person, join them with `ringfold link`.',
 };
 
-export const NOT_CLAIMED: Remark = {
-  code: 'address-not-claimed',
-  text: (count) =>
-    `Tracking and reports will not find ${counted(count, 'customer')} by the email address in the file, because that ` +
-    'needs an account that is not masked. To correct that, import the file with --identify.',
-};
-
 const REASONS: Record<RefusalReason, string> = {
   junk: 'it is a placeholder or malformed',
   blocked: 'it is on the block list',

@@ -4,8 +4,8 @@ import type { Remark } from '../../../sources/remark.js';
 export const NOT_CHECKED: Remark = {
   code: 'people-not-checked',
   text: () =>
-    'The import could not check whether its customers are stored under other ids. ' +
-    'That needs an account that has --read customer and is not masked, and customer numbers within the limits of an import.',
+    'The import could not check whether all its customers are stored under other ids, because the store has too ' +
+    'many customer numbers.',
 };
 
 export const JOINED: Remark = {

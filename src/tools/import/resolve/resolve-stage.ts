@@ -24,6 +24,7 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { BadLines } from '../bad-lines.js';
+import { isSale } from '../compare/sales/sale-record.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -42,6 +43,7 @@ import { Identities } from './identity-calls.js';
 import { withLocalContacts } from './local-contacts.js';
 import { replaceLocalIds } from './local-ids.js';
 import { MisreadContacts } from './misread-contacts.js';
+import { NeededRights } from './needed-rights.js';
 import { OpaqueIds } from './opaque-ids.js';
 import { isAfter, type PersonRecord } from './person-record.js';
 import { PersonResolver, type ResolverOptions } from './person-resolver.js';
@@ -91,6 +93,7 @@ export class ResolveStage implements ImportTarget {
   readonly #payers: StripePayers;
   // These are undefined in a dry run that reaches no node.
   readonly #streams: StoredStreams | undefined;
+  readonly #rights: NeededRights | undefined;
   readonly #people: PeopleChecks | undefined;
   readonly #formerBuyers: FormerBuyers | undefined;
   readonly #optOuts: OptOuts | undefined;
@@ -108,6 +111,7 @@ export class ResolveStage implements ImportTarget {
     this.#resolver = new PersonResolver(result.remarks, people?.identities, options);
     this.#payers = new StripePayers(result.remarks);
     this.#streams = people && streams;
+    this.#rights = client && people && new NeededRights(client, people.identities, callOptions);
     this.#people = people;
     this.#formerBuyers = parts.formerBuyers;
     this.#optOuts = parts.optOuts;
@@ -128,6 +132,9 @@ export class ResolveStage implements ImportTarget {
   }
 
   add(append: NumberedAppend): Promise<void> | undefined {
+    const isCompared = this.#ids.appliesTo(append) || append.row !== undefined || isSale(append);
+    const asking = this.#rights?.check(isCompared);
+    if (asking !== undefined) return asking.then(() => this.add(append));
     this.#optOuts?.see(append);
     if (!this.#ids.appliesTo(append)) return this.#sendUnlessRemoved(append);
     return this.#window.add(append) ? undefined : this.#flush('if-full').then(() => this.add(append));

@@ -53,16 +53,10 @@ export class ShopifyGlobalIds {
 
   async #areAccounts(numbers: readonly string[], person: Person): Promise<boolean[]> {
     if (!(await this.#identities.existed())) return [];
-    try {
-      const answers = await Promise.all(
-        numbers.map((number) => this.#identities.ask(accountOf({ ...person, number })!)),
-      );
-      return answers.map((answer) => !(answer instanceof RingfoldError) && answer.status !== 'created');
-    } catch (thrown) {
-      // The check for removed persons reports the missing right.
-      if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return [];
-      throw thrown;
-    }
+    const answers = await Promise.all(
+      numbers.map((number) => this.#identities.ask(accountOf({ ...person, number })!)),
+    );
+    return answers.map((answer) => !(answer instanceof RingfoldError) && answer.status !== 'created');
   }
 }
 

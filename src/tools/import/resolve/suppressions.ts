@@ -32,24 +32,11 @@ import { idOf, isGuestId, occurrenceOf, type PersonRecord, personOf } from './pe
 /** How often a cluster without identifiers is asked again, because its first removal may happen during the import. */
 const PROBE_INTERVAL_MS = 100;
 
-const NOT_CHECKED: Remark = {
-  code: 'removed-persons-not-checked',
-  text: () =>
-    'The import could not check for data of removed persons. That needs an account with --link or --append customer.',
-};
-
 const NUMBER_NOT_CHECKED: Remark = {
   code: 'number-not-checked',
   text: (count) =>
     `${counted(count, 'record')} of new customers had only a Shopify customer number. That identifies a removed person ` +
     'only if the removal could tell whose number it is. If you have removed persons, check these records.',
-};
-
-const IDS_ONLY: Remark = {
-  code: 'removed-persons-by-id-only',
-  text: () =>
-    'The import recognised removed persons only by their customer ids. To recognise their email addresses and ' +
-    'phone numbers, use an account that is not masked.',
 };
 
 /** Shows that a record has passed the check for removed persons. */
@@ -67,7 +54,6 @@ export class Suppressions {
   readonly #source: string;
   readonly #asOfMs: number | undefined;
   readonly #clearances = new WeakMap<SourceRecord, Clearance>();
-  #maySearch = true;
   /** Whether the cluster has ever had an identifier or a removed person. Undefined until the node has answered. */
   #hasIdentities: boolean | undefined;
   #probeAtMs = 0;
@@ -84,16 +70,16 @@ export class Suppressions {
     if (!(await this.#identities.existed())) return {};
     const sales = appends.filter(isSale);
     const [first] = sales;
-    const screening = first && (await this.#screen(SaleRecord.reportOf(sales, first.person!.source), first));
+    const screening = first && (await this.#screen(SaleRecord.reportOf(sales, first.person!.source)));
     if (screening?.keptOutAs) return screening;
     return (await this.#isBuyerRemoved(appends)) ? { keptOutAs: 'removed' } : (screening ?? {});
   }
 
-  async #screen(report: Report, append: NumberedAppend): Promise<Screening> {
+  async #screen(report: Report): Promise<Screening> {
     if (!(await this.#identities.existed())) return {};
     return await screenSale({ ...report, asOfMs: this.#asOfMs }, async (name) => {
-      const answer = await this.#search({ [REMOVED_RECORD]: name }, append);
-      if (answer === undefined || answer instanceof RingfoldError) return { removedAtMs: 0 };
+      const answer = await this.#identities.ask({ [REMOVED_RECORD]: name });
+      if (answer instanceof RingfoldError) return { removedAtMs: 0 };
       return { removedAtMs: removedAtMs(answer), tombstones: answer.tombstones };
     });
   }
@@ -101,26 +87,26 @@ export class Suppressions {
   async #isBuyerRemoved(appends: readonly NumberedAppend[]): Promise<boolean> {
     const first = appends[0]!;
     const person = first.person!;
-    if (await this.#hasRemovedName(() => namesOf(appends), first)) return true;
+    if (await this.#hasRemovedName(() => namesOf(appends))) return true;
     if (await this.#isLatePayment(appends)) return true;
     // Earlier releases took a local number for the vendor's, and a removal may have suppressed nothing else of this record.
     const former =
       person.isNumberLocal && person.email === '' && accountOf({ ...person, isNumberLocal: false });
-    if (former && precedesRemoval(appends, await this.#removalOf(former, first))) return true;
+    if (former && precedesRemoval(appends, await this.#removalOf(former))) return true;
     if (person.contact === undefined) return false;
     // The sale may be stored under its contact address, where the later checks would miss that its buyer was removed.
     const account = { email: person.ownEmail, ...accountOf(person), ...payerOf(person) };
-    return precedesRemoval(appends, await this.#removalOf(account, first));
+    return precedesRemoval(appends, await this.#removalOf(account));
   }
 
   /** Whether a sale is suppressed whoever its buyer is. */
-  async isSaleRemoved(report: Report, append: NumberedAppend): Promise<boolean> {
-    return (await this.#screen(report, append)).keptOutAs !== undefined;
+  async isSaleRemoved(report: Report): Promise<boolean> {
+    return (await this.#screen(report)).keptOutAs !== undefined;
   }
 
   /** Whether the contact address of a sale belonged to a removed person. */
   async isContactRemoved(append: NumberedAppend): Promise<boolean> {
-    return (await this.#removalOf({ email: append.person!.contact }, append)) > 0;
+    return (await this.#removalOf({ email: append.person!.contact })) > 0;
   }
 
   /**
@@ -131,9 +117,7 @@ export class Suppressions {
     const matched = resolved.filter(isMatchedByAddress).map(({ record }) => record);
     if (matched.length === 0 || !(await this.#identities.existed())) return [];
     const answers = await Promise.all(
-      matched.map((record) =>
-        this.#ask({ customerId: idOf(record), email: record.person.email }, record.appends[0]!),
-      ),
+      matched.map((record) => this.#identities.ask({ customerId: idOf(record), email: record.person.email })),
     );
     return matched.filter(({ appends }, at) => precedesRemoval(appends, removedAtMs(answers[at]!)));
   }
@@ -153,9 +137,9 @@ export class Suppressions {
     return Promise.all(
       records.map((appends) => {
         const ids = this.#idsOf(appends);
-        if (ids === undefined || this.#identities.isDenied) return undefined;
+        if (ids === undefined) return undefined;
         const key = JSON.stringify(ids);
-        if (!asked.has(key)) asked.set(key, this.#ask(ids, appends[0]!));
+        if (!asked.has(key)) asked.set(key, this.#identities.ask(ids));
         return asked.get(key);
       }),
     );
@@ -187,10 +171,9 @@ export class Suppressions {
     this.#hasIdentities = await (this.#hasIdentities === undefined
       ? identities.existed()
       : identities.exist());
-    if (identities.isDenied) this.#remarks.add(NOT_CHECKED, { ...append, customerId: '' });
     // Stop asking during a Ringfold export, whose own identifiers would change the answer. Its lines have only customer
     // ids, and the guard on each write checks those.
-    const isFinal = identities.isDenied || append.stored !== undefined;
+    const isFinal = append.stored !== undefined;
     this.#probeAtMs = isFinal ? Number.POSITIVE_INFINITY : performance.now() + PROBE_INTERVAL_MS;
     return this.#hasIdentities;
   }
@@ -200,7 +183,7 @@ export class Suppressions {
     const sales = appends.filter(isSale);
     if (sales[0]?.events[0]?.type !== 'payment-received' || !(await this.#identities.existed())) return false;
     const namesOfOrders = () => namesOfPaidOrders(SaleRecord.reportOf(sales, sales[0]!.person!.source));
-    if (!(await this.#hasRemovedName(namesOfOrders, sales[0]))) return false;
+    if (!(await this.#hasRemovedName(namesOfOrders))) return false;
     const [answer] = await this.ask([appends]);
     return Object(answer).status === 'suppressed' && !(await this.#hasReturned(sales[0]));
   }
@@ -211,7 +194,7 @@ export class Suppressions {
    */
   async #hasReturned(append: NumberedAppend): Promise<boolean> {
     const { email } = append.person!;
-    const answer = email === '' ? undefined : await this.#search({ email }, append);
+    const answer = email === '' ? undefined : await this.#identities.ask({ email });
     return holderIdOf(answer) !== '' && removedAtMs(answer!) > 0;
   }
 
@@ -219,18 +202,15 @@ export class Suppressions {
    * Whether a removal has suppressed one of the names of a sale or shop account.
    * @param namesOf called only if the cluster can have such removals
    */
-  async #hasRemovedName(namesOf: () => readonly string[], append: NumberedAppend): Promise<boolean> {
+  async #hasRemovedName(namesOf: () => readonly string[]): Promise<boolean> {
     if (!(await this.#identities.existed())) return false;
-    const timesMs = await Promise.all(
-      namesOf().map((name) => this.#removalOf({ [REMOVED_RECORD]: name }, append)),
-    );
+    const timesMs = await Promise.all(namesOf().map((name) => this.#removalOf({ [REMOVED_RECORD]: name })));
     return timesMs.some((atMs) => atMs > 0);
   }
 
   /** Returns when the person with these ids was removed, or 0. */
-  async #removalOf(ids: Identifiers, append: NumberedAppend): Promise<number> {
-    const answer = (await this.#identities.existed()) ? await this.#search(ids, append) : undefined;
-    return answer === undefined ? 0 : removedAtMs(answer);
+  async #removalOf(ids: Identifiers): Promise<number> {
+    return (await this.#identities.existed()) ? removedAtMs(await this.#identities.ask(ids)) : 0;
   }
 
   /**
@@ -254,22 +234,6 @@ export class Suppressions {
       return { customerId: String(Object(events[0]?.data).customerId) };
     const hasData = events.length > 0 || stored.values !== undefined;
     return hasData && !customerId.startsWith(HIDDEN_ID_PREFIX) ? { customerId } : undefined;
-  }
-
-  async #ask(ids: { customerId: string; email?: string }, append: NumberedAppend): Promise<Answer> {
-    return (await this.#search(ids, append)) ?? (await this.#identities.ask({ customerId: ids.customerId }));
-  }
-
-  /** Looks up identifiers. Returns undefined if the import has only the right to look up customer ids. */
-  async #search(ids: Identifiers, append: NumberedAppend): Promise<Answer | undefined> {
-    try {
-      if (this.#maySearch) return await this.#identities.ask(ids);
-    } catch (thrown) {
-      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
-      this.#maySearch = false;
-      this.#remarks.add(IDS_ONLY, append);
-    }
-    return undefined;
   }
 
   /** Checks the record against the latest removal of its person, unless it has passed that check before. */
@@ -296,8 +260,7 @@ export class Suppressions {
     const person = personOf(appends, this.#source);
     const ids = { customerId, email: person.email, phone: person.email === '' ? person.phone : '' };
     const when = occurrenceOf(appends);
-    const named = this.#maySearch || !this.#identities.isDryRun ? ids : { customerId };
-    return !isUsable(await this.#identities.identify(named, isGuestId(customerId, person), when, customerId));
+    return !isUsable(await this.#identities.identify(ids, isGuestId(customerId, person), when, customerId));
   }
 }
 

@@ -55,7 +55,7 @@ export class FormerBuyers {
     for (const [at, { candidates }] of (await this.#holders.of(orders, false)).entries()) {
       const { appends, report } = orders[at]!;
       // As on a node, a sale that is suppressed itself changes nothing, because its record may name the holder.
-      if (candidates.length === 0 || (await suppressions.isSaleRemoved(report, appends[0]!))) continue;
+      if (candidates.length === 0 || (await suppressions.isSaleRemoved(report))) continue;
       for (const { customerId } of candidates)
         await sender.sendUncounted(
           appends.map((append) => ({ ...append, customerId, hasRemovedBuyer: true })),

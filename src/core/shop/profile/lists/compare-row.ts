@@ -30,22 +30,9 @@ import { compareTraits } from './trait-difference.js';
 
 export function compareRow(compared: ComparedRow): RowDifference {
   const difference = noDifference();
-  const steps = compared.history.isMasked
-    ? [compareKeys, compareConsents]
-    : [compareProfile, compareTraits, compareConsents, compareTags, compareNotes];
+  const steps = [compareProfile, compareTraits, compareConsents, compareTags, compareNotes];
   for (const step of steps) step(compared, difference);
   return difference;
-}
-
-/** Compares by append ids alone, because a masked account cannot see the stored values. */
-function compareKeys({ events, history }: ComparedRow, difference: RowDifference): void {
-  for (const event of events) {
-    if (isAboutConsent(event)) continue;
-    const isStored = history.events.some(({ appendId }) => appendId === event.appendId);
-    if (isAboutTraits(event)) difference.skipped.push(['traits-masked', event]);
-    else (isStored ? difference.repeated : difference.added).push(event);
-  }
-  difference.remarks.push('not-compared');
 }
 
 /**

@@ -133,7 +133,7 @@ class StoredConsent {
       const saidNo = lastOwn ?? (this.#history.latestDateMs === undefined ? firstImport : undefined);
       const isOldNo =
         saidNo !== undefined && listDateOf(saidNo) === undefined && saidNo.revision < last.revision;
-      if (isOldNo && !this.#history.isMasked) {
+      if (isOldNo) {
         this.#difference.skipped.push(['consent-stands', this.#withdrawal]);
         return;
       }

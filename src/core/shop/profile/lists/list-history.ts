@@ -26,21 +26,13 @@ export class ListHistory {
   readonly events: readonly StoredEvent[];
   /** The events that earlier imports of this list wrote for this row, oldest first. */
   readonly own: readonly StoredEvent[];
-  /** Masked accounts see neither profiles nor metadata, so they cannot tell who wrote an event. */
-  readonly isMasked: boolean;
 
   constructor(events: readonly StoredEvent[], row: ListRow) {
     // A list's name replaces any billing name, so the two are not compared.
     this.events = events.filter((event) => !isBillingName(event));
-    const profile = events.filter((event) => isAboutProfile(event) || isAboutTraits(event));
-    this.isMasked =
-      profile.length > 0 &&
-      profile.every(({ data }) => isEmpty(data)) &&
-      events.every(({ metadata }) => isEmpty(metadata));
     const isKeyed = (event: StoredEvent) => isFirstRelease(event, row) && row.hasKeyOf(event);
     const hasKeyed = events.some(isKeyed);
     this.own = events.filter((event) => {
-      if (this.isMasked) return row.hasKeyOf(event);
       if (CORRECTED_TO_FIELD in event.metadata) return hasKeyed && isAboutRow(event);
       return isOfList(event, row) || isKeyed(event);
     });
@@ -142,8 +134,4 @@ function isAboutRow({ metadata }: StoredEvent): boolean {
 function hasNumberOf({ metadata }: StoredEvent, row: ListRow): boolean {
   const [stored, number] = [metadata, row.metadata].map(storedNumber);
   return stored === undefined || number === undefined || stored === number;
-}
-
-function isEmpty(value: unknown): boolean {
-  return Object.keys(value ?? {}).length === 0;
 }

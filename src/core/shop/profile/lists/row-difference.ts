@@ -29,7 +29,6 @@ export type RowRemark =
   | 'erased-row'
   | 'surplus-trait'
   | 'too-many-tags'
-  | 'traits-masked'
   | 'traits-not-stored'
   | 'blank-consent'
   | 'older-export'
@@ -38,8 +37,7 @@ export type RowRemark =
   | 'later-answer-stands'
   | 'list-date-not-kept'
   | 'undated'
-  | 'list-history-truncated'
-  | 'not-compared';
+  | 'list-history-truncated';
 
 /** How a row of a list differs from the stored events of its customer. */
 export interface RowDifference {

@@ -71,14 +71,14 @@ export class ListComparison implements Comparison {
     if (rows.length === 0) return decisions;
     const isDated = this.#policy.asOfMs !== undefined && (await this.#support.hasStatements(rows[0]!));
     const statesTags = isDated && (await this.#support.takesTags());
-    const stored = await streams.readIfAllowed(rows);
+    const stored = await streams.read(rows);
     const truncated = await streams.truncatedAmong(stored);
-    const removed = rows.filter((append) => stored?.get(append)?.status === 'removed');
+    const removed = rows.filter((append) => stored.get(append)!.status === 'removed');
     for (const append of await this.#importedBefore(removed, isDated)) decisions.set(append, 'removed');
     const histories = new Map<NumberedAppend, ListHistory>();
     for (const append of rows.filter((one) => !decisions.has(one))) {
       if (!this.#counted.has(append)) this.#markRepeat(append);
-      const events = stored?.get(append)?.events ?? [];
+      const events = stored.get(append)!.events;
       if (events.length > 0) histories.set(append, new ListHistory(events.map(storedEventOf), append.row!));
     }
     const redacted = await findRedacted(this.#store, this.#callOptions, histories, isDated);
@@ -88,7 +88,7 @@ export class ListComparison implements Comparison {
     for (const append of rows) {
       this.#statements.delete(append);
       if (decisions.has(append)) continue;
-      const stream = stored?.get(append);
+      const stream = stored.get(append)!;
       const overlay = overlays.get(append.customerId) ?? new StreamOverlay(stream);
       overlays.set(append.customerId, overlay);
       const { events } = overlay;
@@ -105,7 +105,7 @@ export class ListComparison implements Comparison {
         row,
         history,
         onChange: this.#policy.onChange,
-        isTruncated: stream !== undefined && truncated.has(stream),
+        isTruncated: truncated.has(stream),
       };
       const difference = isDated
         ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now(), statesTags)
@@ -119,11 +119,10 @@ export class ListComparison implements Comparison {
         setsRedactedField(difference, events)
       )
         difference.remarks.push('may-undo-redaction');
-      if (stream === undefined) difference.remarks.push('not-compared');
       if (compared.isTruncated) difference.remarks.push('list-history-truncated');
       const sent = rowAppends(append, compared, difference, events);
       // Lists share the keys of their events, so a concurrent import of another list may take an append id first.
-      if (stream !== undefined) for (const next of sent) next.comparedAtRevision = stream.revision ?? -1n;
+      for (const next of sent) next.comparedAtRevision = stream.revision ?? -1n;
       const { statement, tagChanges = [] } = difference;
       if (statement !== undefined)
         this.#statements.set(append, {

@@ -43,8 +43,6 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
   'too-many-tags': (count) =>
     `${counted(count, 'tag')} left out, because a customer holds at most ${CUSTOMER_STATE_LIMITS.tagsMax}. The stored tags stay. ` +
     'Remove some, and import the file again.',
-  'traits-masked': (count) =>
-    `The traits of ${counted(count, 'row')} were left out, because a masked account cannot compare them. Import the file again with an account that is not masked.`,
   'traits-not-stored': (count) =>
     `The traits of ${counted(count, 'row')} were left out, because the cluster cannot store traits-changed. ` +
     'Add that event to your model, and import the file again.',
@@ -69,9 +67,6 @@ const TEXTS: Record<RowRemark, Remark['text']> = {
   'list-history-truncated': (count) =>
     `Retention has dropped earlier events of the customers of ${counted(count, 'row')}, so changes may be missing. ` +
     'Check these customers.',
-  'not-compared': (count) =>
-    `${counted(count, 'row')} not fully compared with the store, so changes may be missing. ` +
-    'Import the file with an account that has --read customer and is not masked.',
 };
 
 export function listRemark(code: RowRemark): Remark {

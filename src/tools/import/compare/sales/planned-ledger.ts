@@ -1,12 +1,7 @@
 import type { Expected, NewEvent, RecordedEvent } from '../../../../client/types.js';
 import { namesIn, type StoredName } from '../../../../core/shop/sales/buyer-names.js';
 import { Ledger } from '../../../../core/shop/sales/ledger.js';
-import {
-  entryKindOf,
-  isStating,
-  type NewSaleEvent,
-  type SaleEvent,
-} from '../../../../core/shop/sales/report.js';
+import type { NewSaleEvent, SaleEvent } from '../../../../core/shop/sales/report.js';
 import { quoteIn } from '../../../../core/shop/sales/stored-report.js';
 import { shortSha256 } from '../../../../lib/binary/sha256.js';
 import { isSame } from '../../../../lib/json/json-equality.js';
@@ -127,15 +122,6 @@ export class PlannedLedger {
 /** What the file said when the event was imported and at each correction, oldest first. */
 export function contentsOf({ events }: Versions): EventContent[] {
   return events.map((event) => quoteIn(event.metadata) ?? event);
-}
-
-/** Whether the last version lacks the metadata that says which line it represents, as it does for a masked account. */
-export function areMasked({ events }: Versions): boolean {
-  const { type, metadata } = events.at(-1)!;
-  return (
-    (events.length > 1 || (entryKindOf(type) !== undefined && !isStating(type))) &&
-    Object.keys(metadata).length === 0
-  );
 }
 
 export function saleEventOf(event: RecordedEvent): SaleEvent {

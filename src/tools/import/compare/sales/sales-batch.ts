@@ -35,7 +35,7 @@ import {
 import { rawSaleData } from '../../../../core/shop/sales/sale-data.js';
 import { summaryOf } from '../../../../core/shop/sales/sale-summary.js';
 import { repairMetadataOf, storedReportOf } from '../../../../core/shop/sales/stored-report.js';
-import { mainEntryOf, reportedSaleOf } from '../../../../core/shop/sales/suppression-names.js';
+import { reportedSaleOf } from '../../../../core/shop/sales/suppression-names.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/json/json-equality.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -47,12 +47,11 @@ import type { ChangedSales } from './changed-sales.js';
 import { appendFor, asGiven, extraAppend } from './ledger-appends.js';
 import { itemsLeftOut, itemsOf } from './order-items.js';
 import type { Candidate, Holders } from './other-holders.js';
-import { areMasked, type PlannedLedger, type Versions } from './planned-ledger.js';
+import type { PlannedLedger, Versions } from './planned-ledger.js';
 import { isReadable, type KnownLine, lineOf, type SaleRecord } from './sale-record.js';
 import {
   ITEMS_LEFT_OUT,
   MOVED_TO_REMOVED,
-  NOT_COMPARED,
   PAID_BY_OTHER_ID,
   remarksOn,
   WARNING_REMARKS,
@@ -68,7 +67,6 @@ export interface SalesContext {
    * charge to two customers.
    */
   readonly buyers: Map<string, string>;
-  readonly isMasked: boolean;
   readonly hasRetention: boolean;
 }
 
@@ -132,7 +130,7 @@ export class SalesBatch {
       if (plan.isAmbiguous) record.remark(WARNING_REMARKS['ambiguous-order'], first);
       return;
     }
-    const moves = this.#context.isMasked ? [] : plan.moves.filter((move) => this.#reserve(move));
+    const moves = plan.moves.filter((move) => this.#reserve(move));
     const refusal = moves.map(({ moveOut }) => asOneAppend(this.#decide(moveOut)).refusal).find(Boolean);
     if (refusal !== undefined) record.blockedBy = this.#errorOf(refusal);
     // A line stays where an earlier import has stored it, unless it moves.
@@ -202,11 +200,6 @@ export class SalesBatch {
     const { policy, changes } = this.#context;
     if (appends.length === 0) return;
     const { ledger } = this.#streamOf(customerId);
-    if (this.#context.isMasked && hasAsNamesake(this.#streamOf(customerId), record.report)) {
-      record.remark(NOT_COMPARED, appends[0]!);
-      for (const append of appends) this.decisions.set(append, 'repeated');
-      return;
-    }
     const isCancelled = appends[0]!.recordTypes?.includes(STATING_EVENTS.cancellation);
     const { report: routed, warning } = routeReport({ customerId, ledger }, record.report, { isCancelled });
     if (warning !== undefined) record.remark(WARNING_REMARKS[warning], appends[0]!);
@@ -279,10 +272,6 @@ export class SalesBatch {
     const stated = lineOf(append);
     if (record.blockedBy !== undefined && isMoney(entryKindOf(stated.type)!)) return settle(record.blockedBy);
     const versions = stream.versionsOf(append);
-    if (versions !== undefined && areMasked(versions)) {
-      record.remark(NOT_COMPARED, append);
-      return settle('repeated');
-    }
     const line =
       versions === undefined ? stated : { ...stated, id: storedReportOf(versions.events[0]!).lines[0]!.id };
     const entry = stream.ledger.find(customerId, record.report, line);
@@ -396,9 +385,9 @@ export class SalesBatch {
   }
 
   #decide({ customerId, report }: Step, onOverlap: Target['onOverlap'] = 'ignore') {
-    const { probe, isMasked, hasRetention } = this.#context;
+    const { probe, hasRetention } = this.#context;
     const { ledger, lacksStart } = this.#streamOf(customerId);
-    const isPartial = isMasked || (hasRetention && lacksStart);
+    const isPartial = hasRetention && lacksStart;
     return decide(ledger, report, {
       customerId,
       nowMs: this.#nowMs,
@@ -421,15 +410,6 @@ export class SalesBatch {
   #streamOf(customerId: string): PlannedLedger {
     return this.#streams.get(customerId)!;
   }
-}
-
-/** A masked account sees no internal ids, so only an append id shows that an order is stored as a namesake. */
-function hasAsNamesake(stream: PlannedLedger, report: Report): boolean {
-  const { internalId: namesakeId, line } = mainEntryOf(report);
-  if (namesakeId === undefined) return false;
-  const versions = stream.versionsOf({ appendId: routedId(stream.ledger, { ...report, namesakeId }, line) });
-  // An event that this batch has planned has its metadata.
-  return versions !== undefined && Object.keys(versions.events[0]!.metadata).length === 0;
 }
 
 function isHeld(

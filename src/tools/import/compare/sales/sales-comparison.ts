@@ -33,11 +33,9 @@ import { RemovedOrders } from './removed-orders.js';
 import { isSale, SaleRecord } from './sale-record.js';
 import { type RecordPart, SalesBatch, type SalesContext } from './sales-batch.js';
 import {
-  cannotCompareDates,
   DATE_NOT_KEPT,
   GUESTS_AS_CUSTOMER,
   NAME_STAYS,
-  NOT_COMPARED,
   PAYMENTS_NOT_SEARCHED,
   TRUNCATED,
 } from './sales-remarks.js';
@@ -62,7 +60,6 @@ export class SalesComparison implements Comparison {
   #context: Promise<SalesContext> | undefined;
   /** The customers whose billing names must be retracted, by the first record of the batch that has found them. */
   readonly #formerHolderIds = new WeakMap<SourceRecord, string[]>();
-  #mayRead = true;
   #hasCheckedGuests = false;
 
   constructor(
@@ -146,17 +143,16 @@ export class SalesComparison implements Comparison {
       aggregate === 'customer' ? planned.get(customerId) : undefined;
     const plan = new SalesBatch(context, planned);
     const partsByRecord = new Map(Array.from(parts, ([{ record }, part]) => [record, part]));
-    const comparesNames = !context.isMasked;
     // Only a stored customer's first name costs a read of its person, so new buyers and repeats need none.
     const redactedIds = await this.#holders.withRedactedName(
       lines.flatMap((line) => {
-        const stream = comparesNames && line.billedOn !== undefined && streamOf(line);
+        const stream = line.billedOn !== undefined && streamOf(line);
         return stream && stream.nextRevision > 0n && stream.names.length === 0 ? line.customerId : [];
       }),
     );
     for (const line of lines) {
       const part = parts.get(line);
-      const billed = comparesNames && line.billedOn !== undefined && partsByRecord.get(line.record);
+      const billed = line.billedOn !== undefined && partsByRecord.get(line.record);
       if (billed) plan.addName(line, billed, redactedIds.has(line.customerId));
       else if (!sales.has(line)) streamOf(line)?.plan(line);
       else if (part !== undefined) plan.add(part);
@@ -240,35 +236,24 @@ export class SalesComparison implements Comparison {
   async #askCluster(line: NumberedAppend): Promise<SalesContext> {
     const model = await this.#store.readableModel(this.#callOptions);
     await this.#probe.learn(line);
-    const isMasked = model.masked === true;
-    if (isMasked) this.#cannotCompare(line);
     return {
       policy: this.#probe.has(NOTE_EVENT) ? this.#policy : { ...this.#policy, asOfMs: undefined },
       changes: new ChangedSales(this.#policy.onChange),
       probe: this.#probe,
       buyers: new Map(),
-      isMasked,
       hasRetention: model.aggregates.find(({ type }) => type === 'customer')?.retain !== undefined,
     };
   }
 
-  /** Reads the streams of the sales' customers. Returns an empty map for an account that may only append. */
+  /** Reads the streams of the sales' customers. */
   async #read(
     sales: readonly NumberedAppend[],
     streams: StoredStreams,
   ): Promise<Map<NumberedAppend, StoredStream>> {
-    if (sales.length === 0 || !this.#mayRead) return new Map();
-    const stored = await streams.readIfAllowed(sales);
-    if (stored === undefined) {
-      this.#cannotCompare(sales[0]!);
-      this.#mayRead = false;
-    } else await this.#checkGuests(sales[0]!, streams);
-    return stored ?? new Map();
-  }
-
-  #cannotCompare(line: NumberedAppend): void {
-    if (this.#policy.asOfMs !== undefined) throw cannotCompareDates();
-    this.#remarks.add(NOT_COMPARED, line);
+    if (sales.length === 0) return new Map();
+    const stored = await streams.read(sales);
+    await this.#checkGuests(sales[0]!, streams);
+    return stored;
   }
 
   async #checkGuests(sale: NumberedAppend, streams: StoredStreams): Promise<void> {

@@ -155,14 +155,6 @@ export const NAME_STAYS: Remark = {
     `${counted(count, 'customer')} kept the billing name of an order that has moved, because this account or model cannot change profiles. Import the file again with an account that has --append customer, or use \`ringfold redact\`.`,
 };
 
-export const NOT_COMPARED: Remark = {
-  code: 'sales-not-compared',
-  text: () =>
-    'Orders and payments were not compared with the stored ones, because this account cannot read them ' +
-    'unmasked. A change may be missing, and a payment that two sources report may count twice. To correct ' +
-    'that, import the file again with an account that can.',
-};
-
 export function cannotCompareDates(): RingfoldError {
   const message =
     '--as-of compares the file with the stored dates, so it needs an account with --read customer and --unmasked';
