@@ -50,7 +50,7 @@ export interface FaultProfile {
   hasSickMinority?: boolean;
   /** A node is started on an earlier copy of its disk. No seed draws this: the world `oldDisks` has it. */
   hasOldDisks?: boolean;
-  /** Nodes leave and join again even if two or one remain. No seed draws this: the world `throughTwoNodes` has it. */
+  /** Nodes are drained even if two or one remain. No seed draws this: the world `throughTwoNodes` has it. */
   drainsSmallClusters?: boolean;
   /** The run needs no minimum of faults or operations, so it skips the random faults. */
   isBrief?: boolean;

@@ -29,8 +29,8 @@ const DATE_RESTART_SHARE = 0.25;
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
 const LEAVING_MS = 8000;
-/** Faults go on for this long after a node has left, so that they also hit the cluster while it grows again. */
-const REGROWTH_MS = 2000;
+/** Enough for some groups to give up a voter, which they get back under the same faults. */
+const SHRINKING_MS = 700;
 
 /** Most writes are records, so a crash at a random write would seldom hit these. */
 const AIMED_CRASHES: readonly { write: WriteKind; fault: FaultKind }[] = [
@@ -55,7 +55,6 @@ export class Nemesis {
   /** How often each has happened. */
   readonly counts = noFaultsYet();
   private isStopped = false;
-  private firstLeftAtMs = Number.POSITIVE_INFINITY;
   private lastLeader: SimMachine | undefined;
   /** The fault that waits for the next node that renews or asks for a lease. */
   private aimed: ((machine: SimMachine) => void) | undefined;
@@ -98,10 +97,7 @@ export class Nemesis {
     for (const machine of machines) {
       machine.onDiskFailed = () => this.restart(machine, 'its disk failed');
       machine.onRefused = () => this.replace(machine);
-      machine.onRemoved = () => {
-        this.firstLeftAtMs = Math.min(this.firstLeftAtMs, this.network.time.nowMs);
-        this.replace(machine);
-      };
+      machine.onRemoved = () => this.replace(machine);
     }
   }
 
@@ -128,7 +124,7 @@ export class Nemesis {
     this.every(intervals.readErrorMs, () => this.disks.failRead(this.anyMachine()));
     this.every(intervals.drainMs, () =>
       this.profile.drainsSmallClusters
-        ? this.drain(LEAVING_MS)
+        ? this.drain(SHRINKING_MS)
         : this.whenSpared('drain', () => this.drainOfMany()),
     );
     this.every(intervals.divideMs, () => this.divide());
@@ -139,8 +135,7 @@ export class Nemesis {
 
   /** Whether a fault that the world is named after has not happened yet. */
   get owesFault(): boolean {
-    const hasRegrown = this.network.time.nowMs >= this.firstLeftAtMs + REGROWTH_MS;
-    return this.oldDisks.isOwed || (this.profile.drainsSmallClusters === true && !hasRegrown);
+    return this.oldDisks.isOwed;
   }
 
   /** Somebody was elected: the moment at which much is undecided. */
@@ -302,13 +297,14 @@ export class Nemesis {
     });
   }
 
-  /** Drains for a while, or until the node has left. Of three nodes, two would be left, which survive no lost disk. */
+  /** Of three nodes, two would be left, which survive no lost disk. */
   private drainOfMany(): void {
-    if (this.machines.length >= DRAINED_FROM_MIN)
-      this.drain(this.random.chance(0.7) ? this.outageMs() : LEAVING_MS);
+    if (this.machines.length >= DRAINED_FROM_MIN) this.drain(this.outageMs());
   }
 
-  private drain(durationMs: number): void {
+  /** Drains a node for a while, or until it has left. */
+  private drain(whileMs: number): void {
+    const durationMs = this.random.chance(0.8) ? whileMs : LEAVING_MS;
     this.operator.drain(this.anyMachine(), durationMs, () => {
       this.counts.drain += 1;
     });

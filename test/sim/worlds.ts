@@ -201,12 +201,13 @@ export function twoNodes(profile: FaultProfile): FaultProfile {
   return { ...profile, nodeCount: 2, founderCount: 2, outageMsMean: Math.min(profile.outageMsMean, 150) };
 }
 
-/** One of two or three nodes leaves, and joins again as a new node. No disk is lost or damaged, because none can be spared. */
+/** One of two or three nodes is drained, and comes back. No disk is lost or damaged, because none can be spared. */
 export function throughTwoNodes(profile: FaultProfile): FaultProfile {
   const nodeCount = profile.clientCount % 3 === 0 ? 2 : 3;
   return {
     ...twoNodes(profile),
     drainsSmallClusters: true,
+    operationsBegunMin: 600,
     nodeCount,
     founderCount: nodeCount,
     intervals: { ...profile.intervals, diskLossMs: 0, damageMs: 0, logDamageMs: 0, drainMs: 100 },
