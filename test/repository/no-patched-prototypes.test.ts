@@ -7,8 +7,13 @@ const TEST_DIRECTORY = join(import.meta.dirname, '..');
 const ADVICE = 'use a port, a public call or a patch in test/mutants instead';
 const WORDS = ['prototype', 'getPrototypeOf', 'setPrototypeOf'];
 
-/** It makes the errors of an old release's client instances of today's error class, and changes no class of ours. */
-const EXEMPT = 'support/releases.ts';
+/** These change no class of ours. */
+const EXEMPT = [
+  // It makes the errors of an old release's client instances of today's error class.
+  'support/releases.ts',
+  // It changes the address that the system reports for a socket, which otherwise needs root.
+  'support/other-machine.ts',
+];
 
 /** Returns the lines that reach for a prototype, other than to make an object of it. */
 function linesWithPrototypes(source: string): number[] {
@@ -23,7 +28,7 @@ function linesWithPrototypes(source: string): number[] {
 function placesOf(linesIn: (source: string) => number[]): string[] {
   return readdirSync(TEST_DIRECTORY, { recursive: true, encoding: 'utf8' })
     .map((path) => path.split(sep).join('/'))
-    .filter((path) => /\.(ts|m?js)$/.test(path) && path !== EXEMPT)
+    .filter((path) => /\.(ts|m?js)$/.test(path) && !EXEMPT.includes(path))
     .flatMap((path) => {
       const source = readFileSync(join(TEST_DIRECTORY, path), 'utf8');
       return linesIn(source).map((line) => `test/${path}:${line}`);

@@ -161,7 +161,6 @@ export const FURTHER_GUARDS: Files = {
     'server/customer-data-leaks',
     'server/grpc/access',
     'server/http/access',
-    'server/own-machine',
     'server/tls',
     'service/access/narrow-rights',
     'tools/import/stream-heads',

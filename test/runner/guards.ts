@@ -92,6 +92,10 @@ export const OTHER_PROMISES: Guards = {
     ['adapters/grpc-peer/encryption', 'refuses a plain opener'],
     ['adapters/grpc-peer/encryption', 'says nothing to a plain listener'],
   ],
+  'Without accounts, a node serves only its own machine': [
+    ['server/other-machine', 'can neither export nor make the first account'],
+    ['server/own-machine', 'simulateOtherMachine'],
+  ],
   'An account can do only what it was granted': [
     ['server/grpc/access-table', 'it.each(Object.keys({ ...DATA_CALLS, ...DATA }))'],
     ['server/grpc/access-table', 'has a row for every operation of the HTTP API'],
