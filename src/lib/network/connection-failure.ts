@@ -16,7 +16,7 @@ const NO_CERTIFICATE = /alert handshake failure|disconnected before secure TLS c
 export function peerConnectionFailure(details: string, tls: { readonly doubt?: string } | undefined): string {
   const failure = connectionFailure(details);
   if (tls !== undefined && NO_CERTIFICATE.test(failure))
-    return 'it shows no certificate. Set --tls-ca on all nodes or on none';
+    return 'it ended the TLS handshake without a certificate. If it has none, set --tls-ca on all nodes or on none';
   if (!CLOSED_AT_ONCE.test(failure)) return failure;
   if (tls === undefined)
     return 'it closed the connection at once. If it has --tls-ca, this node needs that too';
