@@ -77,7 +77,7 @@ export class FakeClient extends ClientWithoutCalls {
   }
 
   override async readableModel() {
-    return { account: '', aggregates: [] };
+    return { account: '', aggregates: [{ type: 'customer', fingerprint: '' }] };
   }
 
   /** Nobody is linked. */

@@ -332,10 +332,10 @@ it('imports the refund of a charge that a webhook has reported again after a pla
 });
 
 describe('on a node of its own', () => {
-  it('an account that may only append does not bring a customer back with a refund', async () => {
+  it('an import does not bring a customer back with a refund', async () => {
     const { root, grant, command, stop } = await startGuardedNode();
     onTestFinished(stop);
-    const token = await grant('import', { append: ['customer'] });
+    const token = await grant('import', { read: ['customer'], append: ['customer'] });
     const importCharge = (more = {}) =>
       command(
         token,
