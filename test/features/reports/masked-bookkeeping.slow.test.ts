@@ -46,7 +46,7 @@ function randomEvent(random: Prng): NewEvent {
     note: text,
   };
   const usual = {
-    source: random.pick(['shopify', 'stripe', 'till']),
+    source: random.pick(['shopify', 'stripe', 'till', 'web shop', 'Kasse Köln']),
     paymentReference: random.pick(['ch_1', 'ch_2 pi_2', 7]),
     orderReference: random.pick([orderId, '#2', 'id:9']),
     description: `Order #${orderId} for ${text}`,
@@ -83,7 +83,11 @@ async function readSales(client: Client, customerIds: readonly string[]) {
     sha256Digest,
   );
   const sums = [...viewsOf(ledger)].map(({ orders, surplus, adjustments }) => ({
-    orders: orders.map(({ placement: _, itemsEvent: _items, ...order }) => order),
+    orders: orders.map(({ placement: _, itemsEvent: _items, sources, ...order }) => ({
+      ...order,
+      // Masks replace a source of several words with a digest.
+      sources: sources.map((source) => (/ |^digest:/.test(source) ? 'unnamed' : source)).sort(),
+    })),
     surplus: surplus.map(({ customerId, revision }) => [customerId, revision]),
     adjustments: adjustments.map(({ type, data }) => [type, parseSaleData(data)]),
   }));
@@ -105,6 +109,16 @@ it('shows nothing personal, and calls the bookkeeping complete only if it gives 
     counts[isComplete ? 'complete' : 'partial']++;
   }
   expect(Math.min(counts.complete, counts.partial)).toBeGreaterThan(50);
+});
+
+it('gives the sums of a source whose name has several words', async () => {
+  const { root, sql } = await start();
+  const events = [orderEvent('order-placed', '1', 100), orderEvent('payment-received', '1', 100)];
+  await root.append(
+    'ana',
+    events.map((event) => ({ ...event, metadata: { source: 'web shop' } })),
+  );
+  expect(await sql.rows('select paid from orders')).toEqual([[1]]);
 });
 
 it('refuses sums while text stands for an id, but still erases from a mirror', async () => {

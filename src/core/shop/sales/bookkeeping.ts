@@ -7,6 +7,7 @@
  */
 import { z } from 'zod';
 import { CORRECTED_TO_FIELD } from '../../check-names.js';
+import { customerHash } from '../../hash.js';
 import { isShop, sourceOf } from '../vendors.js';
 import { TRACKING_SOURCE } from '../write-keys.js';
 import { SAME_AS, SEPARATE_FROM } from './ledger-entry.js';
@@ -67,7 +68,7 @@ const QUOTED_DATA = z.object({
 });
 
 const FIELDS: Readonly<Record<string, Show>> = {
-  source: (value) => (typeof value === 'string' ? checked(id, value) : undefined),
+  source: showSource,
   paymentReference: showReferences,
   orderReference: (value, sale) => (textOf(value) === undefined ? undefined : showOrderId(value, sale)),
   description: showMentions,
@@ -104,6 +105,13 @@ function checked(schema: z.ZodType, value: unknown): unknown {
 
 function isId(text: string | undefined): boolean {
   return id.safeParse(text).success;
+}
+
+/** The ledger only compares the sources that it does not know, so a digest can stand for a name such as `web shop`. */
+function showSource(value: unknown): unknown {
+  if (typeof value !== 'string') return undefined;
+  if (isId(value)) return value;
+  return label.safeParse(value).success ? `digest:${customerHash('', value).toString(16)}` : WITHHELD;
 }
 
 function showNumber(value: unknown): unknown {
