@@ -16,7 +16,7 @@ export interface ControlOptions {
 export function addControlOption(command: Command): Command {
   return command.option(
     '--control <host:port>',
-    `control port of any node, or several with commas (default: the port after that of --address; env: ${CONTROL_VARIABLE})`,
+    `control port of any node, or several with commas (default: the port after the client port; env: ${CONTROL_VARIABLE})`,
   );
 }
 
