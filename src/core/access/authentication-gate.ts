@@ -57,7 +57,7 @@ export interface Gate extends GateState {
    */
   watch(credentials: Credentials, end: (reason: RingfoldError) => void): () => void;
   /**
-   * Returns the principal's account with its rights, or undefined if access control is off.
+   * Returns the principal's account with its rights, or undefined if the call was admitted without accounts.
    * @throws UNAUTHENTICATED when there is no such account any more; UNAVAILABLE while the node is joining, and for a
    * call that was admitted before access control was turned on
    */

@@ -67,6 +67,8 @@ export class AccountGate implements Gate {
   private readonly callers = new Map<string, Caller>();
   private readonly byTokenHash = new Map<string, TokenPass>();
   private readonly byCommonName = new Map<string, Pass>();
+  /** The accounts before access control was last turned off. Calls that were under way then keep their limits. */
+  #formerCallers: ReadonlyMap<string, Caller> | undefined;
   private readonly streams = new Set<WatchedStream>();
 
   constructor(options: AccountGateOptions) {
@@ -118,6 +120,7 @@ export class AccountGate implements Gate {
     const isChanged = record.accounts !== this.record?.accounts || record.sessions !== this.record.sessions;
     this.record = record;
     if (!isChanged) return;
+    if (record.accounts.length === 0 && this.callers.size > 0) this.#formerCallers = new Map(this.callers);
     for (const map of [this.callers, this.byTokenHash, this.byCommonName]) map.clear();
     for (const { name, rights, tokens, commonName } of record.accounts) {
       const caller = new Caller(name, rights);
@@ -175,7 +178,7 @@ export class AccountGate implements Gate {
 
   callerOf(principal: string): Caller | undefined {
     if (this.record === undefined) throw stillJoining();
-    if (this.callers.size === 0) return undefined;
+    if (this.callers.size === 0) return this.#formerCallers?.get(parsePrincipal(principal).account);
     const caller = this.callers.get(principal) ?? this.callers.get(parsePrincipal(principal).account);
     if (caller !== undefined) return caller;
     // The call was admitted before there were accounts, so its credentials were not read. A retry will read them.

@@ -7,14 +7,16 @@ import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { AccessChange } from '../../../src/core/access/access-admin.js';
 import { ACCESS_LIMITS, type Account, NO_RIGHTS, type Rights } from '../../../src/core/access/account.js';
+import type { Credentials } from '../../../src/core/access/authentication-gate.js';
 import { changedAccounts } from '../../../src/core/access/change-accounts.js';
 import type { ClusterRecord } from '../../../src/core/cluster/cluster-record.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { defineAggregate } from '../../../src/core/model/index.js';
+import { customerModel, defineAggregate } from '../../../src/core/model/index.js';
 import { type MaskPath, masked, pathsWithin } from '../../../src/core/model/mask.js';
-import { hexText, utf8Bytes } from '../../../src/lib/binary/bytes.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { AccountGate } from '../../../src/service/access/account-gate.js';
-import { silentLogger } from '../../support/open-node.js';
+import { dispatcherOf } from '../../support/fake-dispatcher.js';
+import { anyCall, silentLogger } from '../../support/open-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -128,6 +130,30 @@ it('keeps the gate shut while a copy of the record passes through older states',
   expect(() => gate.admit({})).toThrow('no token was sent');
   expect(() => gate.admit({ authorization: 'ops' })).toThrow('must be `Bearer TOKEN`');
   expect(gate.admit({ authorization: 'bearer ops' })).toBe('ops');
+});
+
+it('keeps the limits of a call that is under way when access control is turned off', async () => {
+  const gate = new AccountGate({ ownNodeId: 'a', clock: systemClock, digest: sha256Digest });
+  const learn = (index: number, accounts: readonly Account[]) =>
+    gate.learn({ index, members: [{ nodeId: 'a' }], accounts } as unknown as ClusterRecord);
+  learn(1, accountsAfter(OPS, grant('analyst', { read: ['*'], masked: true })));
+  const identifiers = [{ kind: 'email', value: 'ana@example.com' }];
+  const getPerson = async () => {
+    learn(2, []);
+    learn(3, []);
+    return { customers: [{ customerId: 'ana', identifiers, state: NO_BYTES }], links: [], state: NO_BYTES };
+  };
+  const { calls } = dispatcherOf(
+    { getPerson },
+    { access: { gate, model: customerModel, readLog: undefined } },
+  );
+  const identifiersFor = async (credentials: Credentials) => {
+    const context = { ...anyCall, principal: gate.admit(credentials) };
+    const request = { who: 'ana', aggregateType: 'customer' };
+    return (await calls.getPerson(request, context)).customers[0]!.identifiers;
+  };
+  expect(await identifiersFor({ authorization: 'Bearer analyst' })).toEqual([{ kind: 'email', value: '' }]);
+  expect(await identifiersFor({ authorization: 'Bearer analyst', isLocal: true })).toEqual(identifiers);
 });
 
 it('keeps tokens out of the details of errors, and leaves similar ids alone', () => {
