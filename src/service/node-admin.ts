@@ -189,8 +189,12 @@ export class NodeAdmin implements ClusterAdmin {
   exposure(): Pick<NodeView, 'portsLack'> {
     const { publicPorts } = this.options;
     if (publicPorts === undefined) return {};
-    const isOpen = publicPorts.isOpenWithoutAccounts && this.engine.catalog.record?.accounts.length === 0;
-    return { portsLack: [...(isOpen ? ['access control'] : []), ...(publicPorts.hasTls ? [] : ['TLS'])] };
+    const hasNoAccounts = this.engine.catalog.record?.accounts.length === 0;
+    // Such a node refuses other machines, so they reach no data.
+    if (hasNoAccounts && !publicPorts.isOpenWithoutAccounts) return {};
+    return {
+      portsLack: [...(hasNoAccounts ? ['access control'] : []), ...(publicPorts.hasTls ? [] : ['TLS'])],
+    };
   }
 
   async *watchTopology(context: CallContext): AsyncIterable<TopologyUpdate> {
