@@ -200,6 +200,8 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
   });
 
   it('chooses among clusters, and follows only a restore of its own', async () => {
+    simulateOtherMachine();
+    const farEmpty = await node({ listen: `${FAR_HOST}:0` });
     const first = await node();
     const second = await node({ join: [first.gossipAddress!] });
     const client = connect({ address: second.address });
@@ -214,7 +216,7 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
       ...places,
     ];
     await passes('choice', {
-      NODE_ADDRESSES: [first, second, await node(), empty].map(({ address }) => address).join(),
+      NODE_ADDRESSES: [first, second, await node(), empty, farEmpty].map(({ address }) => address).join(),
       RESTORE_FIRST_INTO_EMPTY: JSON.stringify(restore),
     });
   });

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { credentials, Client as GrpcClient, type ServiceError, status } from '@grpc/grpc-js';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { freeAddress } from '../../bench/free-ports.js';
 import { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { type ConnectOptions, connect, connectAdmin, customer } from '../../src/client/index.js';
@@ -8,8 +9,10 @@ import type { StartNodeOptions } from '../../src/embedded.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { run } from '../support/command-line.js';
 import { askHttp, messagesIn, openHttp } from '../support/http-api.js';
+import { anyCall } from '../support/open-node.js';
 import { FAR_HOST, fromAfar, simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
@@ -121,6 +124,44 @@ describe.runIf(process.platform === 'linux')('without accounts', () => {
     for await (const { json } of feed) rest.push(json);
     expect(rest).toMatchObject([{ code: 'UNAUTHENTICATED' }]);
     await expect(client.get('ana')).rejects.toMatchObject(REFUSED);
+  });
+
+  it('a client of another machine outlasts an empty store at the address of its cluster', async () => {
+    const listen = fromAfar(await freeAddress());
+    const own = {
+      listen,
+      controlListen: '127.0.0.1:0',
+      ephemeral: false,
+      dataDir: await temporaryDirectory(),
+    };
+    const node = await start(own);
+    const rights = { operate: true, read: ['*'], append: ['*'] };
+    const { token } = await closedLater(connectAdmin(node.controlAddress)).access.grant('ops', rights);
+    const client = clientAt(listen, { token });
+    const items = client.subscribe({ from: 'now' })[Symbol.asyncIterator]();
+    await items.next();
+    const next = items.next();
+    next.catch(() => undefined);
+    await node.stop();
+
+    const empty = await start({ listen, controlListen: '127.0.0.1:0' });
+    await waitUntil(async () => {
+      const error = await client.get('ana', { deadlineMs: 300 }).catch((thrown) => thrown);
+      expect(error).toMatchObject({ code: expect.not.stringMatching('UNAUTHENTICATED') });
+      return error.code === 'UNAVAILABLE' && error.message.includes('Start the node with its former data');
+    }, 'the advice');
+    await empty.stop();
+    await start(own);
+    await client.append('ana', TAGGED);
+    expect((await next).done).toBe(false);
+  });
+
+  it('a node warns of missing TLS only once other machines can reach its data', async () => {
+    const node = await start();
+    const lacks = async () => (await node.admin.describeNode(anyCall)).portsLack ?? [];
+    expect(await lacks()).toEqual([]);
+    await closedLater(connectAdmin(near(node.controlAddress))).access.grant('ops', { operate: true });
+    expect(await lacks()).toEqual(['TLS']);
   });
 
   it('--insecure and a verified certificate admit another machine, and TLS alone does not', async () => {

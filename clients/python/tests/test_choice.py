@@ -9,7 +9,7 @@ from unittest import IsolatedAsyncioTestCase
 
 from ringfold import Event, RingfoldError, connect
 
-FIRST, SECOND, STRAY, EMPTY = os.environ["NODE_ADDRESSES"].split(",")
+FIRST, SECOND, STRAY, EMPTY, FAR_EMPTY = os.environ["NODE_ADDRESSES"].split(",")
 EVENT = Event("tagged", {"tag": "x"})
 
 
@@ -71,3 +71,14 @@ class Choice(IsolatedAsyncioTestCase):
                 self.assertEqual(await restore.wait(), 0)
                 await client.append("moved", EVENT)
         self.assertTrue(await has(EMPTY, "moved"))
+
+    async def test_an_empty_store_on_another_machine_is_no_lasting_refusal(self) -> None:
+        port = Port(FIRST)
+        with closing(await asyncio.start_server(port.serve, "127.0.0.1", 0)) as server:
+            async with connect(f"127.0.0.1:{server.sockets[0].getsockname()[1]}?discover=false") as client:
+                await client.append("far", EVENT)
+                port.give_to(FAR_EMPTY)
+                with self.assertRaisesRegex(RingfoldError, "^UNAVAILABLE: .*another cluster"):
+                    await client.get("far", timeout=3)
+                port.give_to(FIRST)
+                self.assertIsNotNone(await client.get("far"))

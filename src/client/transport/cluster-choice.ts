@@ -112,6 +112,15 @@ export class ClusterChoice implements ClusterGuard {
     if (this.isMade) this.#surveyAfter(SURVEY_PAUSE_MS);
     const reason = this.#last?.outcome ?? this.#last?.failures.get(address);
     if (!(reason instanceof RingfoldError)) return refusal;
+    // An empty store shows other machines no routes. Its refusal must not end the subscriptions and consumers.
+    if (this.isMade && reason.details.hasNoAccounts !== undefined) {
+      const message =
+        `${address} now belongs to a cluster without accounts, and not to this client's cluster ${this.#clusterId}. ` +
+        'Start the node with its former data, or restore a backup into it';
+      return new RingfoldError('UNAVAILABLE', message, {
+        details: { reason: 'otherCluster', ...refusal.details },
+      });
+    }
     return new RingfoldError(reason.code, reason.message, {
       details: { ...reason.details, ...refusal.details },
     });

@@ -116,11 +116,18 @@ class Cluster:
     async def _stay_connected(self, address: str) -> None:
         is_seed = address in self.target.seeds
         failures = 0
+        # From here, an address that a node has named may lead to another cluster, which then refuses.
+        names_cluster = not is_seed
         while is_seed or address in self._members:
-            # From here, an address that a node has named may lead to another cluster, which then refuses.
-            channel = Channel(address, self.target, "" if is_seed else self._cluster_id or "")
+            channel = Channel(address, self.target, (self._cluster_id or "") if names_cluster else "")
             try:
-                self._failures[address] = await Connection(channel).run(self._on_routes)
+                failure = await Connection(channel).run(self._on_routes)
+                # An empty store refuses this machine only until its restore. To tell it from the client's own
+                # cluster, the next attempt names that one.
+                may_be_empty = bool(self._cluster_id) and "hasNoAccounts" in failure.details
+                if names_cluster or not may_be_empty:
+                    self._failures[address] = failure
+                names_cluster = not is_seed or (may_be_empty and not names_cluster)
             finally:
                 failures = 1 if self._answering.pop(address, None) else failures + 1
                 self.connected.pop(address, None)
