@@ -2,6 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { connectAdmin } from '../../../src/client/index.js';
+import { defineAggregate, z } from '../../../src/core/model/index.js';
 import { partFile } from '../../../src/tools/backup/format/manifest.js';
 import {
   readRemovalLog,
@@ -125,6 +126,19 @@ describe('no permission comes back', () => {
   });
 });
 
+it('a repeat of a finished restore does not claim to know later revocations', async () => {
+  const ops = await source.grant('ops', '--operate');
+  source.use(ops);
+  await source.grant('fired', '--read', '*');
+  const first = await source.backUp(repository);
+  const target = await aShop();
+  const { knownUntil } = await target.json('restore', first);
+  await source.must('access', 'revoke', 'fired');
+  await source.backUp(repository);
+  target.use(ops);
+  expect(await target.json('restore', first)).toMatchObject({ wasComplete: true, knownUntil });
+});
+
 describe('a withdrawal after the backup', () => {
   let first: string;
 
@@ -186,6 +200,57 @@ describe('a withdrawal after the backup', () => {
     expect(await source.consenting('ana')).toEqual(['ana']);
     const target = await restored(first);
     await waitUntil(async () => (await target.consenting('ana', 'ben')).join() === 'ben', 'the check');
+  });
+
+  it('by address reaches a guest whose registration with another address is lost', async () => {
+    await source.client.append('guest', [
+      { type: 'email-changed', data: { email: 'guest@example.com' } },
+      GIVEN,
+    ]);
+    const second = await source.backUp(repository);
+    await source.client.append('guest', { type: 'registered', data: { email: 'other@example.com' } });
+    await source.optOut('guest@example.com');
+    await source.backUp(repository);
+    const target = await restored(second);
+    await waitUntil(async () => (await target.consenting('guest', 'ben')).join() === 'ben', 'the check');
+  });
+
+  it('does not keep or bring back its redacted purpose', async () => {
+    await source.client.append('ana', { ...WITHDRAWN, data: { purpose: 'secret-illness' } });
+    const second = await source.backUp(repository);
+    const olderList = await source.list();
+    await source.client.redact('ana', 2, 'purpose', { with: 'other' });
+    const eventsOf = async (shop: Shop) => (await collect(shop.client.read('ana'))).map(({ data }) => data);
+    const events = await eventsOf(source);
+    expect(events.at(-1)).toEqual({ purpose: 'other' });
+    expect(await eventsOf(await restored(second, '--removals', await source.list()))).toEqual(events);
+
+    const third = await source.backUp(repository);
+    expect(await readFile(removalLogFile(repository, source.node.clusterId), 'utf8')).not.toContain('secret');
+    expect(await eventsOf(await restored(first, '--removals', olderList))).toEqual(events);
+    await source.must('restore', third, '--customer', 'ana');
+    expect(await eventsOf(source)).toEqual(events);
+  });
+
+  it("is not written in part for a model's own customer, which the restore says", async () => {
+    const schema = z.object({ purpose: z.string(), channels: z.array(z.string()) });
+    const customer = defineAggregate({
+      type: 'customer',
+      stateVersion: 1,
+      initial: { channels: 0 },
+      events: {
+        'consent-given': { schema, fold: (_, { data }) => ({ channels: data.channels.length }) },
+        'consent-withdrawn': { schema, fold: (_, { data }) => ({ channels: -data.channels.length }) },
+      },
+    });
+    const [own, target] = [await aShop({ aggregates: [customer] }), await aShop({ aggregates: [customer] })];
+    const data = { purpose: 'news', channels: ['sms'] };
+    await own.client.append('ana', { ...GIVEN, data });
+    const older = await own.backUp(repository);
+    await own.client.append('ana', { ...WITHDRAWN, data });
+    await own.backUp(repository);
+    expect((await target.must('restore', older)).stderr).toContain('the model replaces `customer`');
+    expect(await target.client.get('ana')).toMatchObject({ state: { channels: 1 } });
   });
 
   it('stands after restore --customer, which adds it once', async () => {

@@ -7,16 +7,23 @@ import { z } from 'zod';
 import { decodeCommit } from '../../../codec/rows.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
 import type { RecordedEvent, StoredEvent } from '../../../core/customer-store.js';
+import { type Redaction, redactionsAt } from '../../../core/redaction.js';
 import { CUSTOMER_STATE_LIMITS } from '../../../core/shop/customer-state.js';
 import { GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
-import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
+import { asBuffer, hexText, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 
-/** The withdrawals of one purpose: the latest date among them, and when the last one was stored. */
-export const OPT_OUT = z.object({ purpose: z.string(), atMs: z.number(), recordedAtMs: z.number() });
+/** The withdrawals of one purpose: the latest date among them, and when and where the last one was stored. */
+export const OPT_OUT = z.object({
+  purpose: z.string(),
+  atMs: z.number(),
+  recordedAtMs: z.number(),
+  revision: z.int(),
+  appendId: z.hex(),
+});
 export type OptOut = z.infer<typeof OPT_OUT>;
 
-export type DatedEvent = StoredEvent & Pick<RecordedEvent, 'recordedAtMs'>;
+export type DatedEvent = StoredEvent & Pick<RecordedEvent, 'recordedAtMs' | 'revision' | 'appendId'>;
 
 const WITHDRAWN_BYTES = Buffer.from(WITHDRAWN);
 
@@ -27,8 +34,9 @@ export function optOutsOfRow(row: BackupRow): OptOut[] | undefined {
 }
 
 export function datedEventsOf(row: BackupRow): DatedEvent[] {
-  const { events, recordedAtMs } = decodeCommit(row.value);
-  return events.map((event) => ({ ...event, recordedAtMs }));
+  const { events, recordedAtMs, appendId } = decodeCommit(row.value);
+  const { firstRevision } = streamOf(row);
+  return events.map((event, at) => ({ ...event, recordedAtMs, revision: firstRevision + at, appendId }));
 }
 
 export function optOutsOfHistory(events: readonly RecordedEvent[]): OptOut[] | undefined {
@@ -37,10 +45,11 @@ export function optOutsOfHistory(events: readonly RecordedEvent[]): OptOut[] | u
 
 function optOutsOfEvents(events: readonly DatedEvent[]): OptOut[] | undefined {
   const found = events.flatMap((event) => {
-    const purpose = event.type === WITHDRAWN ? purposeOf(event) : undefined;
+    const purpose = isPlainWithdrawal(event) ? purposeOf(event) : undefined;
+    const { occurredAtMs: atMs, recordedAtMs, revision, appendId } = event;
     return purpose === undefined
       ? []
-      : { purpose, atMs: event.occurredAtMs, recordedAtMs: event.recordedAtMs };
+      : { purpose, atMs, recordedAtMs, revision, appendId: hexText(appendId) };
   });
   return found.length === 0 ? undefined : joinOptOuts([], found);
 }
@@ -50,16 +59,32 @@ export function joinOptOuts(known: OptOut[] | undefined, found: OptOut[] | undef
   if (known === undefined || found === undefined) return known ?? found;
   const latest = new Map<string, OptOut>();
   for (const one of [...known, ...found]) {
-    const { purpose, atMs, recordedAtMs } = latest.get(one.purpose) ?? one;
-    latest.set(purpose, {
-      purpose,
-      atMs: Math.max(atMs, one.atMs),
-      recordedAtMs: Math.max(recordedAtMs, one.recordedAtMs),
-    });
+    const other = latest.get(one.purpose) ?? one;
+    const order = one.recordedAtMs - other.recordedAtMs || one.revision - other.revision;
+    const isLast = order === 0 ? one.appendId > other.appendId : order > 0;
+    latest.set(one.purpose, { ...(isLast ? one : other), atMs: Math.max(other.atMs, one.atMs) });
   }
   return [...latest.values()]
     .sort((one, other) => one.atMs - other.atMs || (one.purpose < other.purpose ? -1 : 1))
     .slice(-CUSTOMER_STATE_LIMITS.purposesMax);
+}
+
+/** Replaces the purposes that were redacted. Otherwise the log would keep them, and a restore would append them again. */
+export function redactedOptOuts(
+  optOuts: OptOut[] | undefined,
+  redactions: readonly Redaction[],
+): OptOut[] | undefined {
+  if (optOuts === undefined || redactions.length === 0) return optOuts;
+  return optOuts.flatMap((one) => {
+    const place = { ...one, aggregateType: CUSTOMER, appendId: Buffer.from(one.appendId, 'hex') };
+    const replacement = redactionsAt(redactions, place)
+      .flatMap(({ replacements }) => replacements)
+      .find(({ path }) => path[0] === 'data');
+    if (replacement === undefined) return one;
+    const value: unknown = JSON.parse(replacement.json);
+    const purpose = replacement.path.length === 1 ? Object(value).purpose : value;
+    return typeof purpose === 'string' ? { ...one, purpose } : [];
+  });
 }
 
 /** Reads the restored events of a stream `customer`, and says which opt-outs must be appended to them. */
@@ -98,6 +123,11 @@ export class OptOutCheck {
       return givenMs > atMs ? [] : { ...wanted, atMs: Math.max(atMs, datedMs) };
     });
   }
+}
+
+/** A restore writes a withdrawal from its purpose alone. A model's fold could fail on that, if its own event has more. */
+function isPlainWithdrawal({ type, version, data }: StoredEvent): boolean {
+  return type === WITHDRAWN && version === 1 && Object.keys(Object(parseJsonBytes(data))).length === 1;
 }
 
 /** A model can replace the customer, and so give these events other data. */

@@ -15,7 +15,7 @@ import { REDACTION } from '../../../core/redaction-schema.js';
 import { joinSuppressions, SUPPRESSION } from '../../../core/shop/suppression.js';
 import { hexText } from '../../../lib/binary/bytes.js';
 import type { Backup } from '../format/manifest.js';
-import { joinOptOuts, OPT_OUT, optOutsOfHistory } from './opt-outs.js';
+import { joinOptOuts, OPT_OUT, optOutsOfHistory, redactedOptOuts } from './opt-outs.js';
 
 /** Size of a line in a ledger or a list of removals. Past this limit, the file is refused. */
 export const LINE_BYTES_MAX = 16 * 1024 * 1024;
@@ -135,7 +135,11 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
     .map((removal) => ({ ...removal, removedAtMs: timeOf(removal) }));
   const { hash, digest } = known;
   const suppression = joinSuppressions(known.suppression, found.suppression);
-  const optOuts = joinOptOuts(known.optOuts, found.optOuts);
+  const redactions = (found.redactions ?? []).reduce(withRedaction, known.redactions ?? []);
+  const optOuts = joinOptOuts(
+    redactedOptOuts(known.optOuts, redactions),
+    redactedOptOuts(found.optOuts, redactions),
+  );
   const all = {
     hash,
     digest,
@@ -144,7 +148,6 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
     ...(suppression && { suppression }),
     ...(optOuts && { optOuts }),
   };
-  const redactions = (found.redactions ?? []).reduce(withRedaction, known.redactions ?? []);
   return redactions.length === 0
     ? all
     : { ...all, redactions: redactions.map((one) => blankIfRemoved(one, all)) };

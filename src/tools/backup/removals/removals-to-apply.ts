@@ -102,10 +102,10 @@ async function gather(
   const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
   const later = await spill.keep(newerThan(chain.at(-1)!, recorded));
   const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : undefined;
-  const ofRepository = onlySuppressions(
-    ignoreLedger ? withoutOptOuts(ofChain ?? none) : union(ofChain ?? none, recorded),
-  );
-  const wanted = await spill.keep(union(ofRepository, file?.suppressions() ?? none));
+  const ofRepository = ignoreLedger ? withoutOptOuts(ofChain ?? none) : union(ofChain ?? none, recorded);
+  // The removals are left out last, because a redaction on either side applies to the opt-outs of both.
+  const ofList = union(listed, file?.suppressions() ?? none);
+  const wanted = await spill.keep(onlySuppressions(union(ofRepository, ofList)));
   const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)
     lines.push(await broughtBackText(chain, await spill.keep(without(later, listed)), signal));

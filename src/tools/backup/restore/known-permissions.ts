@@ -1,7 +1,9 @@
 /** Collects what the newest backup, the removal log and `--removals` know of permissions, whichever backup is restored. */
 
 import { createHash } from 'node:crypto';
+import { CUSTOMER } from '../../../core/access/caller.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { hasBuiltInFields } from '../../../core/model/built-in-versions.js';
 import { WRITE_KEYS_STREAM } from '../../../core/shop/write-keys.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
@@ -34,6 +36,10 @@ export interface Permissions extends Access {
   readonly digest: string;
 }
 
+const OWN_CUSTOMER_NOTE =
+  'Warning: the model replaces `customer`, so the restore knows only the opt-outs that look like the built-in event. ' +
+  'Repeat all others that came after the restored data.';
+
 export async function knownPermissions(request: PermissionsRequest): Promise<Permissions> {
   const { chain, ignoreLedger, removals, onWarning } = request;
   const newer = ignoreLedger ? [] : removals.newerBackups.filter(hasRows);
@@ -64,6 +70,9 @@ async function permissionsIn(
   const access = listedAccess && listedAccess.knownUntilMs > backedUp.knownUntilMs ? listedAccess : backedUp;
   const losesChanges =
     !ignoreLedger && hasRows(newest.at(-1)!) && (newest !== chain || untilMs !== undefined);
+  const customer = chain.at(-1)!.manifest.model?.find(({ type }) => type === CUSTOMER);
+  if (customer && !hasBuiltInFields(customer) && (losesChanges || access === listedAccess))
+    request.onWarning(OWN_CUSTOMER_NOTE);
   const { suppressions, movedIds } =
     losesChanges && removals.suppressions !== undefined
       ? await followLostChanges(newest, removals.suppressions, request)

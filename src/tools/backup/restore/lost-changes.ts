@@ -41,7 +41,7 @@ interface LostChanges {
 /** @limit backup Links in a row, all made after the restored backup, over which a withdrawal is passed on. Customers beyond them keep their consents. */
 const LOST_LINKS_MAX = 8;
 
-const ADDRESS_EVENTS = ['email-changed', 'phone-changed'];
+const ADDRESS_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 const EVENT_BYTES = [...LINK_EVENTS, ...ADDRESS_EVENTS].map((type) => Buffer.from(type));
 
 /** Reads the newest chain once. Only the customers who inherit a withdrawal are held in memory. */
@@ -106,8 +106,8 @@ async function* lostChanges(newest: readonly Backup[], restore: Restore): AsyncG
       if (hash !== ofHash[0]?.hash) yield* ofHash.splice(0);
       const { customerId, aggregateType } = streamOf(row);
       const lostFromMs = Math.min(untilMs + 1, Date.parse(partOf(chain.at(-1)!, hash).takenAt));
-      for (const { type, data, recordedAtMs } of datedEventsOf(row)) {
-        const isMove = aggregateType === CUSTOMER && ADDRESS_EVENTS.includes(type);
+      for (const { type, data, recordedAtMs, revision } of datedEventsOf(row)) {
+        const isMove = aggregateType === CUSTOMER && ADDRESS_EVENTS.includes(type) && revision > 0;
         const isLink = aggregateType === IDENTITY_AGGREGATE && LINK_EVENTS.includes(type);
         if (recordedAtMs < lostFromMs || !(isMove || isLink)) continue;
         let changes = ofHash.find((one) => one.customerId === customerId);

@@ -24,7 +24,7 @@ import { removalsToApply } from '../removals/removals-to-apply.js';
 import { SpillStore } from '../removals/spill-store.js';
 import { verifyRemainingRows } from '../verify/verify-backup.js';
 import { awaitIndexes } from './await-indexes.js';
-import { checkUntil, untilNotes } from './check-until.js';
+import { checkUntil, reachOf, untilNotes } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import { knownPermissions, type Permissions } from './known-permissions.js';
 import { takeStep } from './load-rows.js';
@@ -216,7 +216,9 @@ async function report(
     await out.line(`${events} and ${values} restored to ${address} (${(durationMs / 1000).toFixed(1)} s)`);
   }
   if (finished === undefined) await notes.prose(FORMAT_1_NOTE);
-  const { opened, lines } = openedBy(finished, permissions);
+  // The run that has finished the restore may not have seen the newest accounts.
+  const knownUntilMs = Math.min(permissions.knownUntilMs, totals ? Number.POSITIVE_INFINITY : reachOf(chain));
+  const { opened, lines } = openedBy(finished, { ...permissions, knownUntilMs });
   for (const line of lines) await notes.prose(printable(line));
   if (!settings.json) await out.prose(`Repeat the opt-outs and revocations after ${opened.knownUntil}.`);
   const builds = await awaitBuilds();
