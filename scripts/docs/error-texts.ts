@@ -124,7 +124,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   UNAVAILABLE: {
     region: 'temporary',
     meaning:
-      'No node answers, or the node is starting, stopping, recovering or cannot reach PostgreSQL. For a query, the index or projection may still be being built.',
+      'No node answers, or the node is starting, stopping, recovering or cannot reach PostgreSQL. The [outcome of a write may be unknown](#unknown-outcomes). For a query, the index or projection may still be being built.',
     remedy: 'Check that the node is running and reachable. Run `ringfold status`.',
   },
   NOT_OWNER: {

@@ -77,6 +77,8 @@ export function hintOf(
     return 'docs/guides/change-a-model.md shows the steps of a rollout';
   // The error concerns a backup, not a node, and its message says what to do.
   if (details.backup !== undefined) return '';
+  // No token would help.
+  if (details.hasNoAccounts !== undefined) return '';
   // A failure of the system is not a bug. Messages with other codes already include the remedy.
   const failure = systemFailureOf(cause);
   if (failure !== undefined) return code === 'INTERNAL' ? `${failure.reason}: ${failure.remedy}` : '';

@@ -109,6 +109,8 @@ export interface NodeParts {
   publicPorts?: { hasTls: boolean; isOpenWithoutAccounts: boolean };
   /** Without accounts, the node serves other machines too. Default: only its own. */
   admitsOtherMachines?: boolean;
+  /** As `AccountGateOptions.controlAddress`. */
+  controlAddress?: string | undefined;
   /** Absent without TLS. */
   tls?: { readonly status: TlsStatus };
   jobObserver?: JobObserver;
@@ -195,6 +197,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       digest,
       health: engine.health,
       admitsOtherMachines: parts.admitsOtherMachines,
+      controlAddress: parts.controlAddress,
     });
     this.accounts = new NodeAccounts({ ...parts, gate: this.gate, catalog });
     this.sessions = new NodeSessions({ ...parts, gate: this.gate, catalog });
@@ -538,6 +541,8 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     void this.joined.then(() => {
       for (const lack of this.admin.exposure().portsLack ?? [])
         this.parts.logger.warn({}, unprotectedText('this node', lack));
+      const notice = this.parts.publicPorts && this.gate.closedNotice;
+      if (notice) this.parts.logger.info({}, notice);
     });
   }
 

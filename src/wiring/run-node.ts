@@ -156,6 +156,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     model,
     publicPorts: publicPortsOf(config, security),
     admitsOtherMachines: config.insecure || security.tls?.isMutual === true,
+    controlAddress: namedControlAddress(config),
     tls: security.tls,
     softwareVersion: SOFTWARE_VERSION,
   };
@@ -386,6 +387,13 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
   const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
   if (hosts.every(isLoopback)) return undefined;
   return { hasTls: tls !== undefined, isOpenWithoutAccounts: config.insecure && tls?.isMutual !== true };
+}
+
+/** Returns the control port's address, unless a command on this machine finds it by default. */
+function namedControlAddress(config: Config): string | undefined {
+  const { host, port } = parseHostPort(addressesOf(config).control)!;
+  const address = formatHostPort({ host: advertisableHost(host) ?? '127.0.0.1', port });
+  return port === 0 || address === '127.0.0.1:7401' ? undefined : address;
 }
 
 /** Closes the ports first, so that accepted calls finish before the store closes. */

@@ -18,7 +18,7 @@ it.runIf(hasNamespaces())('another machine can neither export nor make the first
   for (const words of [exportAll, grant]) {
     const { exitCode, stderr } = await finished(spawnRingfold(words, other));
     expect(exitCode).not.toBe(EXIT.ok);
-    expect(stderr.replace(/\s+/g, ' ')).toContain('`ringfold access grant ops --operate`');
+    expect(stderr.replace(/\s+/g, ' ')).toContain(`\`ringfold ${grant.join(' ')}\``);
   }
   await succeed(exportAll, own);
   await succeed(grant, own);

@@ -39,7 +39,8 @@ export function secondVoterAdvice(
 ): string {
   const pair = partitions
     .filter(({ partition }) => numbers.includes(partition))
-    .map(currentVoters)
+    // Without a leader, a node that has restarted knows only the placement.
+    .map((row) => (row.replicas.length > 0 ? currentVoters(row) : row.placement))
     .find((nodeIds) => nodeIds.length === 2 && nodeIds.includes(lostId));
   const otherId = pair?.find((nodeId) => nodeId !== lostId);
   if (otherId === undefined) return '';
@@ -116,7 +117,8 @@ export function tolerance(status: ClusterStatus): Finding[] {
   return [{ severity: 'warning', kind: 'too_few_nodes', message }];
 }
 
-function tooSmall(present: number, { partitions }: ClusterStatus): Finding {
+function tooSmall(present: number, status: ClusterStatus): Finding {
+  const { members, partitions } = status;
   const hasOneDisk = partitions.some((row) => currentVoters(row).length === 1);
   const ofTwo = hasOneDisk
     ? `A write is on one disk, and if a node fails, ${LOSS}`
@@ -125,8 +127,13 @@ function tooSmall(present: number, { partitions }: ClusterStatus): Finding {
     present === 1
       ? 'there is only one node. If its disk fails, the data is lost'
       : `there are only ${present} nodes. ${ofTwo}`;
-  const missing = counted(TOLERANT_MEMBERS_MIN - present, 'more node');
-  const message = `NOT FAULT-TOLERANT: ${what}. Start ${missing} with --join`;
+  // Gossip may not report a node as failed, for example while a new node has its address.
+  const silent = members.find(({ member, node }) => member.status !== 'removed' && node === undefined);
+  const numbers = partitions.map(({ partition }) => partition);
+  const remedy =
+    (silent && secondVoterAdvice(status, numbers, silent.member.nodeId)) ||
+    `. Start ${counted(TOLERANT_MEMBERS_MIN - present, 'more node')} with --join`;
+  const message = `NOT FAULT-TOLERANT: ${what}${remedy}`;
   return { severity: 'warning', kind: 'no_tolerance', message };
 }
 

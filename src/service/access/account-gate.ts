@@ -32,6 +32,8 @@ export interface AccountGateOptions {
   health?: Pick<NodeHealth, 'hasOutdatedAccounts'>;
   /** Other machines are admitted without accounts too: by `--insecure`, or because every port verifies certificates. */
   admitsOtherMachines?: boolean | undefined;
+  /** The control port's address, if a command on this machine must name it. */
+  controlAddress?: string | undefined;
 }
 
 /** The caller that credentials stand for, and until when. */
@@ -205,7 +207,18 @@ export class AccountGate implements Gate {
   #passWithoutAccounts(credentials: Credentials): Pass | RingfoldError {
     if (this.options.admitsOtherMachines || credentials.isLocal) return FREE_PASS;
     // The cluster may have accounts that a joining node does not know yet, so its refusal must not be final.
-    return this.isJoining ? stillJoining() : noAccounts();
+    return this.isJoining ? stillJoining() : noAccounts(this.closedNotice!);
+  }
+
+  /** Says why the node refuses other machines, and how to change that. Undefined if it does not. */
+  get closedNotice(): string | undefined {
+    const { admitsOtherMachines, controlAddress } = this.options;
+    if (admitsOtherMachines || this.callers.size > 0) return undefined;
+    const control = controlAddress === undefined ? '' : ` --control ${controlAddress}`;
+    return (
+      'the cluster has no accounts, so this node serves only its own machine. ' +
+      `Create the first account there: \`ringfold access grant ops --operate${control}\``
+    );
   }
 
   private passOfSession(text: string): Pass | RingfoldError {
@@ -259,13 +272,8 @@ function stillJoining(): RingfoldError {
 }
 
 /** Clients and the console recognise this refusal by its detail. */
-function noAccounts(): RingfoldError {
-  return new RingfoldError(
-    'UNAUTHENTICATED',
-    'the cluster has no accounts, so this node serves only its own machine. ' +
-      'Create the first account there: `ringfold access grant ops --operate`',
-    { details: { hasNoAccounts: true } },
-  );
+function noAccounts(message: string): RingfoldError {
+  return new RingfoldError('UNAUTHENTICATED', message, { details: { hasNoAccounts: true } });
 }
 
 function accountsOutdated(): RingfoldError {

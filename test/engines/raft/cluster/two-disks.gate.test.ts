@@ -81,9 +81,11 @@ describe('two nodes', () => {
     const [lost, left] = cluster.nodes as [MemoryNode, MemoryNode];
     await cluster.crash(lost);
     await sleep(cluster.clock, A_WHILE_MS);
-    expect((await findingsAt(left)).no_majority).toContain(
-      `\`ringfold recover --force-new-cluster\` on node ${shortId(left.id)}`,
-    );
+    const wayOut = `\`ringfold recover --force-new-cluster\` on node ${shortId(left.id)}`;
+    expect((await findingsAt(left)).no_majority).toContain(wayOut);
+    await cluster.stop(left);
+    await cluster.restart(left);
+    expect(Object.values(await findingsAt(left)).join()).toContain(wayOut);
     await cluster.crash(left);
     for (const { store } of cluster.nodes) {
       const alone = new HurtStore(undefined, store);
