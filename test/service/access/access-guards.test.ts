@@ -90,8 +90,11 @@ it.each([
   ['customer', 99],
   ['unknown', 1],
 ])('hides the data of an event of %s in version %i', (aggregateType, version) => {
-  const event = { aggregateType, version, type: 'registered', data: utf8Bytes('{"mail":"secret"}') };
-  expect(utf8Text(maskedEvent(event as RecordedEvent, model).data)).toBe('{}');
+  const secret = utf8Bytes('{"mail":"secret"}');
+  const event = { aggregateType, version, type: 'registered', data: secret, metadata: secret };
+  const { data, metadata } = maskedEvent(event as RecordedEvent, model);
+  expect(utf8Text(data)).toBe('{}');
+  expect(utf8Text(metadata)).not.toContain('secret');
 });
 
 it('hides a masked state that is a single text, also in explanations', async () => {
