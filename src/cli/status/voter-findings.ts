@@ -18,7 +18,8 @@ const LOSS = 'part of the data is unavailable';
  * voters are left to elect another.
  */
 export function withoutMajority(status: ClusterStatus): Finding[] {
-  const downIds = status.members.filter(isDown).map(({ member }) => member.nodeId);
+  const down = status.members.filter((view) => isDown(view) && view.member.status !== 'removed');
+  const downIds = down.map(({ member }) => member.nodeId);
   const numbers = status.partitions.flatMap((row) => {
     const all = currentVoters(row);
     const lost = all.filter((nodeId) => downIds.includes(nodeId));

@@ -75,10 +75,11 @@ describe('two nodes', () => {
   });
 
   it('lose no acknowledged write with either disk, and `status` names the way out', async () => {
-    await using cluster = await start(2);
-    await haveVoters(cluster.nodes[0]!, 2);
-    await order(cluster.nodes[0]!, '1');
-    const [lost, left] = cluster.nodes as [MemoryNode, MemoryNode];
+    await using cluster = await start(3);
+    const [lost, left, drained] = cluster.nodes as [MemoryNode, MemoryNode, MemoryNode];
+    await drain(left, drained);
+    await cluster.until(() => drained.removedBy !== undefined, 'the node has left');
+    await order(lost, '1');
     await cluster.crash(lost);
     await sleep(cluster.clock, A_WHILE_MS);
     const wayOut = `\`ringfold recover --force-new-cluster\` on node ${shortId(left.id)}`;
@@ -87,7 +88,7 @@ describe('two nodes', () => {
     await cluster.restart(left);
     expect(Object.values(await findingsAt(left)).join()).toContain(wayOut);
     await cluster.crash(left);
-    for (const { store } of cluster.nodes) {
+    for (const { store } of [lost, left]) {
       const alone = new HurtStore(undefined, store);
       alone.isNewCluster = true;
       await alone.accept();
