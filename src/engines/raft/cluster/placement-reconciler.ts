@@ -39,8 +39,8 @@ const POLL_INTERVAL_MS = 1000;
  */
 export class Reconciler {
   private readonly options: ReconcilerOptions;
-  /** The replica that should lead each group, and since when. */
-  private readonly preferred = new Map<number, { replica: ReplicaId; sinceMs: number }>();
+  /** The replica that should lead each group, and since when. The wait begins anew in each term. */
+  private readonly preferred = new Map<number, { replica: ReplicaId; term: number; sinceMs: number }>();
   /** The term in which this sick node has begun a transfer, by group. */
   private readonly transferredInTerm = new Map<number, number>();
   /** Groups led here with a replica that is catching up. */
@@ -136,7 +136,7 @@ export class Reconciler {
   private stepFor(replica: Replica, health: GroupView['health'], movesAllowed: boolean): Step | undefined {
     const view = this.viewOf(replica, health);
     if (view === undefined) return undefined;
-    const preferredSinceMs = this.preferredSince(replica.group, view, view.nowMs);
+    const preferredSinceMs = this.preferredSince(replica, view);
     return nextStep({ ...view, movesAllowed, preferredSinceMs });
   }
 
@@ -166,16 +166,17 @@ export class Reconciler {
     };
   }
 
-  private preferredSince(group: number, view: GroupView, nowMs: number): number | undefined {
+  private preferredSince({ group, log }: Replica, view: GroupView): number | undefined {
+    const { term } = log!.raft;
     const replica = preferredLeader(view);
     const known = this.preferred.get(group);
     if (replica === undefined || !this.options.judge.deservesLeaders(view.wanted.voters[0]!)) {
       this.preferred.delete(group);
       return undefined;
     }
-    if (known?.replica === replica) return known.sinceMs;
-    this.preferred.set(group, { replica, sinceMs: nowMs });
-    return nowMs;
+    if (known?.replica === replica && known.term === term) return known.sinceMs;
+    this.preferred.set(group, { replica, term, sinceMs: view.nowMs });
+    return view.nowMs;
   }
 
   private take({ group, log }: Replica, step: Step): void {
