@@ -139,6 +139,93 @@ it('a repeat of a finished restore does not claim to know later revocations', as
   expect(await target.json('restore', first)).toMatchObject({ wasComplete: true, knownUntil });
 });
 
+describe('a withdrawal of a customer that the backup lacks', () => {
+  let first: string;
+
+  beforeEach(async () => {
+    await source.subscribe('ana');
+    await source.client.values.put('visitor', 'cart', { items: ['tea'] });
+    first = await source.backUp(repository);
+  });
+
+  async function withdraw(...customerIds: string[]): Promise<void> {
+    for (const id of customerIds) {
+      await source.subscribe(id);
+      await source.client.append(id, WITHDRAWN);
+    }
+  }
+
+  it.each(['older', 'until', 'format 1'])('is stored alone, and ends an older consent: %s', async (kind) => {
+    const old = join(repository, 'old');
+    if (kind === 'format 1') await backUpInFormat1(connectAdmin(source.node.controlAddress), old);
+    const until = await aMomentBetween();
+    await withdraw('late', 'visitor', 'returned');
+    await source.client.remove('returned');
+    await withdraw('returned');
+    await source.subscribe('willing');
+    const second = await source.backUp(repository);
+    const words = kind === 'until' ? [second, '--until', until] : [kind === 'older' ? first : old];
+    const target = await aShop({ partitions: 3 });
+    expect((await target.must('restore', ...words)).stderr).not.toContain('could not store');
+    expect(await target.client.get('willing')).toMatchObject({ status: 'not_found' });
+    for (const id of ['late', 'visitor', 'returned']) {
+      const { type, data, occurredAt } = (await collect(source.client.read(id))).at(-1)!;
+      expect(await collect(target.client.read(id))).toMatchObject([{ type, data, occurredAt }]);
+      await target.subscribe(id);
+      expect(await target.consenting(id)).toEqual([]);
+    }
+  });
+
+  it('is left out with --ignore-ledger', async () => {
+    await withdraw('late');
+    await source.backUp(repository);
+    const target = await restored(first, '--ignore-ledger');
+    expect(await target.client.get('late')).toMatchObject({ status: 'not_found' });
+  });
+
+  it('brings back neither a removed id nor a redacted purpose', async () => {
+    await source.subscribe('heir');
+    await withdraw('logged', 'listed', 'late');
+    await source.client.link('late', 'heir');
+    await source.client.append('late', { ...WITHDRAWN, data: { purpose: 'secret-illness' } });
+    await source.backUp(repository);
+    await source.client.remove('logged');
+    await source.backUp(repository);
+    await source.client.remove('listed');
+    await source.client.redact('late', 3, 'purpose', { with: 'other' });
+    const target = await aShop();
+    const { stderr } = await target.must('restore', first, '--removals', await source.list());
+    expect(stderr).not.toContain('could not store');
+    for (const id of ['logged', 'listed'])
+      expect(await target.client.get(id)).toMatchObject({ status: 'removed' });
+    for (const id of ['late', 'heir'])
+      expect((await collect(target.client.read(id))).map(({ data }) => data)).toEqual([
+        WITHDRAWN.data,
+        { purpose: 'other' },
+      ]);
+  });
+
+  it('is not passed on to a linked customer who was removed after the newest backup', async () => {
+    await source.subscribe('heir');
+    await source.subscribe('late');
+    await source.client.link('late', 'heir');
+    await aMomentBetween();
+    await source.client.append('late', WITHDRAWN);
+    await source.backUp(repository);
+    await source.client.remove('heir');
+    const target = await restored(first, '--removals', await source.list());
+    expect(await target.client.get('heir')).toMatchObject({ status: 'removed' });
+  });
+
+  it('is counted if only a list knows it', async () => {
+    await withdraw('late', 'later', 'visitor');
+    const target = await aShop();
+    const { stderr } = await target.must('restore', first, '--removals', await source.list());
+    expect(stderr).toContain('could not store 2 opt-outs');
+    expect(await typesOf(target, 'visitor')).toEqual([WITHDRAWN.type]);
+  });
+});
+
 describe('a withdrawal after the backup', () => {
   let first: string;
 
@@ -190,7 +277,7 @@ describe('a withdrawal after the backup', () => {
     await source.backUp(repository);
     const target = await restored(first);
     expect(await target.consenting('ana', 'ben')).toEqual(['ben']);
-    expect(await target.client.get('new')).toMatchObject({ status: 'not_found' });
+    for (const id of ['new', 'between']) expect(await typesOf(target, id)).toEqual([WITHDRAWN.type]);
   });
 
   it('by address reaches a customer who gets that address back', async () => {

@@ -35,12 +35,14 @@ export interface Addition {
   readonly hash: number;
   readonly digest: string;
   /** Undefined if only the digest is known. Then a customer that the backup lacks gets nothing. */
-  readonly customerId?: string;
+  readonly customerId?: string | undefined;
   readonly aggregateType: string;
   /** Gets the restored events of the stream, in their order. */
   read(events: readonly DatedEvent[]): void;
   /** Returns the events to append, after all of the stream was read. */
   missing(heads: CustomerHeads): readonly AddedEvent[];
+  /** Gets the number of the events that were left out for want of the id. */
+  readonly onUnstored?: ((count: number) => void) | undefined;
 }
 
 /**
@@ -97,10 +99,14 @@ function appendedRows(addition: Addition, heads: CustomerHeads, backup: Backup):
   const customerId =
     addition.customerId ??
     (key && parseCustomerKey(storeKeyOf(backupRow('customer', key, NO_BYTES)))!.customerId);
-  if (customerId === undefined) return [];
+  const missing = addition.missing(heads);
+  if (customerId === undefined) {
+    addition.onUnstored?.(missing.length);
+    return [];
+  }
   const head = headOf(record, aggregateType);
   const before = head ?? goneOf(tombstone, aggregateType);
-  const events = appendedEvents({ ...addition, customerId }, addition.missing(heads), before, backup);
+  const events = appendedEvents({ ...addition, customerId }, missing, before, backup);
   if (events.length === 0) return [];
 
   const { revision: firstRevision, recordedAtMs, appendId } = events[0]!;

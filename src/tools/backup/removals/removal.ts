@@ -68,6 +68,8 @@ export const REMOVED_CUSTOMER = z.object({
 export type RemovedCustomer = z.infer<typeof REMOVED_CUSTOMER>;
 export type Removal = z.infer<typeof REMOVED_STREAM> | z.infer<typeof REMOVED_VALUES> | RedactedEvent;
 export type RemovedCustomers = AsyncIterable<RemovedCustomer>;
+/** A customer during a restore, which may have found the id in a newer backup. */
+export type RestoredCustomer = RemovedCustomer & { readonly customerId?: string | undefined };
 
 /** Returns a customer without removals. */
 export function namedCustomer(customerId: string): RemovedCustomer {

@@ -8,20 +8,21 @@ import { WRITE_KEYS_STREAM } from '../../../core/shop/write-keys.js';
 import { type Backup, ROW_FORMAT } from '../format/manifest.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
 import { type Access, LiveKeys } from '../removals/access.js';
-import type { RemovedCustomers } from '../removals/removal.js';
+import type { RestoredCustomer } from '../removals/removal.js';
 import type { RemovalsToApply } from '../removals/removals-to-apply.js';
 import type { SpillStore } from '../removals/spill-store.js';
 import { faultOf } from '../repository/check-chain.js';
 import { openChain } from '../repository/repository.js';
 import { reachOf } from './check-until.js';
 import { followLostChanges } from './lost-changes.js';
+import { withOptedOutIds } from './opted-out-ids.js';
 
 export interface PermissionsRequest {
   /** The backups to restore, the oldest first. */
   readonly chain: readonly Backup[];
   readonly untilMs: number | undefined;
   readonly ignoreLedger: boolean;
-  readonly removals: Pick<RemovalsToApply, 'suppressions' | 'newerBackups' | 'listedAccess'>;
+  readonly removals: Pick<RemovalsToApply, 'read' | 'suppressions' | 'newerBackups' | 'listedAccess'>;
   readonly spill: SpillStore;
   readonly signal: AbortSignal;
   readonly onWarning: (message: string) => void;
@@ -29,7 +30,7 @@ export interface PermissionsRequest {
 
 export interface Permissions extends Access {
   /** The suppressions and opt-outs that the restored cluster must have. Undefined: only those of the backup. */
-  readonly suppressions: RemovedCustomers | undefined;
+  readonly suppressions: AsyncIterable<RestoredCustomer> | undefined;
   /** The customers who get a former address back, which may have opted out since. */
   readonly movedIds: AsyncIterable<string> | undefined;
   /** Changes with everything that the restore may add to the rows. */
@@ -64,7 +65,7 @@ async function permissionsIn(
   request: PermissionsRequest,
   accounts: Access['accounts'] | undefined,
 ): Promise<Permissions> {
-  const { chain, untilMs, ignoreLedger, removals } = request;
+  const { chain, untilMs, ignoreLedger, removals, spill, signal } = request;
   const backedUp = await accessIn(newest, ignoreLedger ? untilMs : undefined, accounts);
   const { listedAccess } = removals;
   const access = listedAccess && listedAccess.knownUntilMs > backedUp.knownUntilMs ? listedAccess : backedUp;
@@ -73,10 +74,13 @@ async function permissionsIn(
   const customer = chain.at(-1)!.manifest.model?.find(({ type }) => type === CUSTOMER);
   if (customer && !hasBuiltInFields(customer) && (losesChanges || access === listedAccess))
     request.onWarning(OWN_CUSTOMER_NOTE);
-  const { suppressions, movedIds } =
-    losesChanges && removals.suppressions !== undefined
-      ? await followLostChanges(newest, removals.suppressions, request)
-      : { suppressions: removals.suppressions, movedIds: undefined };
+  let { suppressions } = removals;
+  let movedIds: Permissions['movedIds'];
+  if (losesChanges && suppressions !== undefined) {
+    ({ suppressions, movedIds } = await followLostChanges(newest, suppressions, request));
+    const live = { chain: newest, removals: removals.read?.() };
+    suppressions = await spill.keep(withOptedOutIds(suppressions, live, signal));
+  }
   const digest = createHash('sha256').update(JSON.stringify(access.keyEvents));
   for (const items of [suppressions, movedIds])
     for await (const item of items ?? []) digest.update(JSON.stringify(item));

@@ -27,6 +27,8 @@ export interface LoadOptions {
   /** The removals to apply. Each call starts from the beginning. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   permissions?: Permissions | undefined;
+  /** Gets numbers of opt-outs that are left out, because their customers' ids are unknown. */
+  onUnstored?: (count: number) => void;
   untilMs?: number | undefined;
   /**
    * Whether the caller has already checked the chain against the manifest's digests. It must if `removals` or `untilMs`
@@ -70,7 +72,7 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   };
   const addedTypes = new Set<string>();
   let pages: AsyncIterable<readonly BackupRow[]> = backedUp();
-  for (const additions of permissions ? additionsFor(permissions, source.takenAtMs) : [])
+  for (const additions of permissions ? additionsFor(permissions, source.takenAtMs, options) : [])
     pages = withAdditions(pages, additions, chain.at(-1)!, (type) => addedTypes.add(type));
   for await (const rows of pages) {
     const sizeBytes = rows.reduce((sum, row) => sum + packedSizeBytes(row), 0);
@@ -93,11 +95,11 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   return totals;
 }
 
-function additionsFor(permissions: Permissions, takenAtMs: number) {
+function additionsFor(permissions: Permissions, takenAtMs: number, { onUnstored }: LoadOptions) {
   const { suppressions, movedIds } = permissions;
   return [
     [writeKeyAddition(permissions)],
-    ...(suppressions ? [suppressionAdditions(suppressions)] : []),
+    ...(suppressions ? [suppressionAdditions(suppressions, onUnstored)] : []),
     ...(movedIds ? [markAdditions(movedIds, takenAtMs)] : []),
   ];
 }

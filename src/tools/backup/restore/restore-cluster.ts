@@ -154,15 +154,24 @@ async function restoreWithProgress(
   };
   const onNote = (note: string) => notes.prose(printable(note));
   let exitCode: ExitCode = EXIT.ok;
+  let unstored = 0;
+  const onUnstored = (count: number) => {
+    unstored += count;
+  };
   const conclude = async (restored: Restored) => {
     progress?.stop();
+    if (unstored > 0)
+      await onNote(
+        `Warning: the restore could not store ${counted(unstored, 'opt-out')} of customers that the newest backup ` +
+          'lacks, because their ids are unknown. Report your opt-outs again before you import consents.',
+      );
     const builds = await report(session, what, restored, startMs, () =>
       awaitIndexes(session, () => buildsAfter(restored, client, session)),
     );
     if (!isReady(builds)) exitCode = EXIT.degraded;
   };
   try {
-    const options = { ...what, callOptions, onProgress };
+    const options = { ...what, callOptions, onProgress, onUnstored };
     if (manifest.format === ROW_FORMAT) {
       await conclude(await restoreRows({ ...options, client, onNote }));
       return exitCode;

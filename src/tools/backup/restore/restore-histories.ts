@@ -5,10 +5,11 @@ import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
 import { hexText } from '../../../lib/binary/bytes.js';
 import type { ByteRate } from '../bandwidth-limit.js';
 import type { Backup } from '../format/manifest.js';
+import type { HashWindow } from '../format/read-part.js';
 import { appendedEvents } from '../merge/add-events.js';
 import { HistoryOptOuts } from '../merge/additions.js';
 import { mergedHistories } from '../merge/merged-histories.js';
-import { HashLookup, historyOf, type RemovedCustomers } from '../removals/removal.js';
+import { HashLookup, historyOf, type RestoredCustomer } from '../removals/removal.js';
 import { missingEvents } from '../removals/suppressions.js';
 import {
   HistoryWriter,
@@ -25,7 +26,9 @@ export interface RestoreOptions {
   chain: readonly Backup[];
   /** The removals to apply. Each call starts from the beginning. */
   removals: (() => AsyncIterable<CustomerHistory>) | undefined;
-  suppressions?: RemovedCustomers | undefined;
+  suppressions?: AsyncIterable<RestoredCustomer> | undefined;
+  /** Gets numbers of opt-outs that are left out, because their customers' ids are unknown. */
+  onUnstored?: (count: number) => void;
   untilMs: number | undefined;
   progress: RestoreProgress;
   rate: ByteRate;
@@ -82,17 +85,18 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
  * same partition.
  */
 async function restoreRange(
-  { client, chain, removals, suppressions, untilMs, rate, callOptions, onProgress }: RestoreOptions,
+  options: RestoreOptions,
   { end }: KeyRange,
   nextHashes: number[],
   at: number,
   totals: RestoredTotals,
 ): Promise<void> {
+  const { client, chain, removals, untilMs, rate, callOptions, onProgress } = options;
   const writer = new HistoryWriter(client, callOptions, totals);
   const window = { first: nextHashes[at]!, last: end - 1 };
   if (window.first > window.last) return;
   const merged = mergedHistories({ chain, removals: removals?.(), window, untilMs });
-  for await (const history of suppressions ? withOptOuts(merged, suppressions, chain.at(-1)!) : merged) {
+  for await (const history of withOptOuts(merged, window, options)) {
     await rate.take(sizeBytesOf(history), callOptions.signal);
     const isStored = await writer.add(history);
     if (!isStored) continue;
@@ -103,34 +107,38 @@ async function restoreRange(
   nextHashes[at] = end;
 }
 
-/** Adds the withdrawals that a customer lacks after the histories of its hash. */
+/** Adds the withdrawals that a customer lacks after the histories of its hash, if it has any. */
 async function* withOptOuts(
   histories: AsyncIterable<CustomerHistory>,
-  suppressions: RemovedCustomers,
-  backup: Backup,
+  window: HashWindow,
+  { suppressions, chain, onUnstored }: RestoreOptions,
 ): AsyncGenerator<CustomerHistory> {
+  if (suppressions === undefined) return yield* histories;
   const lookup = new HashLookup(suppressions);
   let open: { history: CustomerHistory; optOuts: HistoryOptOuts }[] = [];
-  const added = () =>
-    open.flatMap(({ history, optOuts }) => {
-      const events = optOuts.missing(backup);
-      return events.length === 0 ? [] : { ...history, customerId: events[0]!.customerId, events };
-    });
-  let hash = -1;
-  for await (const history of histories) {
-    if (history.customerHash !== hash) {
-      yield* added();
-      hash = history.customerHash;
+  let hash = window.first - 1;
+  async function* advanceTo(next: number) {
+    while (hash < next) {
+      for (const { history, optOuts } of open) {
+        const events = optOuts.missing(chain.at(-1)!, onUnstored);
+        if (events.length > 0) yield { ...history, customerId: events[0]!.customerId, events };
+      }
+      hash = Math.min(next, await lookup.firstFrom(hash + 1));
       open = (await lookup.at(hash)).map((customer) => ({
         history: historyOf(customer),
-        optOuts: new HistoryOptOuts(customer.optOuts ?? []),
+        optOuts: new HistoryOptOuts(customer.optOuts ?? [], customer.customerId),
       }));
     }
+  }
+  for await (const history of histories) {
+    if (history.customerHash !== hash) yield* advanceTo(history.customerHash);
     const digest = hexText(history.customerDigest);
-    open.find((one) => hexText(one.history.customerDigest) === digest)?.optOuts.read(history.events);
+    open
+      .find((one) => hexText(one.history.customerDigest) === digest)
+      ?.optOuts.read(history.events, history.removals);
     yield history;
   }
-  yield* added();
+  yield* advanceTo(window.last + 1);
 }
 
 /** Writes the hidden customers that store suppressions, which a backup of format 1 lacks. */
