@@ -38,6 +38,8 @@ export interface BackupMoment {
   readonly model: ModelSummary;
   readonly accounts: readonly Account[];
   readonly origins: readonly Origin[];
+  /** As in the cluster's record. */
+  readonly recoveredFromIds: readonly string[];
   readonly folds: readonly RecordedFolds[];
   /** In the order of their ranges, without a gap. */
   readonly parts: readonly OpenPart[];

@@ -72,13 +72,20 @@ export class NodeBackups implements BackupAdmin {
       await this.askOwners({ step: 'hold', momentId, digestsOnly }, owned, context);
       const parts = await this.askOwners({ step: 'open', momentId }, owned, context);
       await this.askOwners({ step: 'release', momentId }, owned, context);
-      const { foundedPartitionCount, accounts, origins = [], folds = [] } = this.recordOf(clusterId);
+      const {
+        foundedPartitionCount,
+        accounts,
+        origins = [],
+        folds = [],
+        recoveredFromIds = [],
+      } = this.recordOf(clusterId);
       return {
         momentId,
         foundedPartitionCount,
         model,
         accounts,
         origins,
+        recoveredFromIds,
         folds,
         parts: inOrder(parts, fromHash),
       };

@@ -141,6 +141,7 @@ const MANIFEST = z.object({
   model: MODEL.optional(),
   accounts: z.array(ACCOUNT).readonly().optional(),
   origins: z.array(ORIGIN).readonly().optional(),
+  recoveredFromIds: z.array(z.string()).readonly().optional(),
   folds: z.array(FOLDS).readonly().optional(),
   /** In the order of their ranges, which cover all hashes. */
   parts: z.array(PART).min(1),

@@ -15,7 +15,7 @@ import { withLock } from '../files/lock.js';
 import type { Backup } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
 import { momentOf, readRepository, repositoryOf } from '../repository/repository.js';
-import { type Removal, type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
+import { HashLookup, type Removal, type RemovedCustomer, type RemovedCustomers, union } from './removal.js';
 import { type RemovalLog, readRemovalLog, removalLogFile, writeRemovalLog } from './removal-log-file.js';
 import { type Kept, type SpillStore, withSpillStore } from './spill-store.js';
 import { onlySuppressions } from './suppressions.js';
@@ -116,8 +116,11 @@ export class RemovalLogs {
   /** Returns a successor's removals as they apply to the backups of the cluster that it has replaced. */
   async *handedBack(successorId: string, clusterId: string): AsyncGenerator<RemovedCustomer> {
     const { customers } = await this.completed(await this.read(successorId));
-    yield* forPredecessor(customers, this.backupsOf(clusterId));
+    const isRecovered = this.backupsOf(successorId).some(({ manifest }) => manifest.recoveredFromIds);
+    const former = isRecovered ? (await this.completed(await this.read(clusterId))).customers : undefined;
+    yield* forPredecessor(former ? withInherited(customers, former) : customers, this.backupsOf(clusterId));
     customers.drop();
+    former?.drop();
   }
 
   backupsOf(clusterId: string): Backup[] {
@@ -180,6 +183,26 @@ export async function recordRemovals(backup: Backup, options: RecordOptions): Pr
     const error = RingfoldError.from(thrown);
     if (error.code === 'CANCELLED') throw error;
     await onWarning(`The backup is complete, but its removals are not in the ledger: ${error.message}`);
+  }
+}
+
+/**
+ * Marks the removals that a recovered cluster has from the former one. Unlike a restore, a recovery leaves no such mark
+ * in the rows, and without it the values of a customer who has returned would be erased from the former backups.
+ */
+async function* withInherited(
+  customers: RemovedCustomers,
+  former: RemovedCustomers,
+): AsyncGenerator<RemovedCustomer> {
+  const lookup = new HashLookup(former);
+  for await (const customer of customers) {
+    const known = (await lookup.at(customer.hash)).find(({ digest }) => digest === customer.digest);
+    const values = customer.values.map((removal) =>
+      known?.values.some(({ lastVersion }) => lastVersion === removal.lastVersion)
+        ? { ...removal, isInherited: true as const }
+        : removal,
+    );
+    yield { ...customer, values };
   }
 }
 

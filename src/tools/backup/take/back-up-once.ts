@@ -118,9 +118,11 @@ async function recordBackup(
 async function otherClustersBeside(backup: Backup): Promise<string[]> {
   const repository = await repositoryOf(backup);
   if (repository instanceof RingfoldError) return [];
-  const ownId = backup.manifest.clusterId;
+  const { clusterId: ownId, recoveredFromIds = [] } = backup.manifest;
   const lineage = await Lineage.read(repository);
   return [...new Set(repository.backups.map(({ manifest }) => manifest.clusterId))]
-    .filter((id) => lineage.areRelated(ownId, id) && !lineage.owns(ownId, id))
+    .filter(
+      (id) => (lineage.areRelated(ownId, id) || recoveredFromIds.includes(id)) && !lineage.owns(ownId, id),
+    )
     .slice(-CLUSTER_LIMITS.backupOtherClustersMax);
 }

@@ -1,4 +1,5 @@
 import type { AdminClient } from '../../../client/admin-types.js';
+import { successionAdvice } from '../../../core/backup-admin.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { printable } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
@@ -191,8 +192,16 @@ class Schedule {
   }
 
   async #reportOtherCluster(previous: Backup, made: Backup): Promise<void> {
-    const { clusterId, origins = [] } = made.manifest;
+    const { clusterId, origins = [], recoveredFromIds = [] } = made.manifest;
     if (previous.manifest.clusterId === clusterId) return;
+    if (recoveredFromIds.includes(previous.manifest.clusterId)) {
+      const { directory, successorOf } = this.#options;
+      if (successorOf !== undefined) return;
+      return await this.#note(
+        `the cluster was recovered from cluster ${previous.manifest.clusterId}, whose backups keep the customers that ` +
+          `you remove from now on. ${successionAdvice(directory, previous.manifest.clusterId)}`,
+      );
+    }
     if (origins.some((origin) => origin.clusterId === previous.manifest.clusterId))
       return await this.#note(
         `the cluster was restored from cluster ${previous.manifest.clusterId}, whose last chain ends with ${previous.directory}. No --keep deletes that chain`,
