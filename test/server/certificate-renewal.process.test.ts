@@ -114,6 +114,8 @@ describe.skipIf(!hasProgram('openssl', 'version'))('renewed certificates', () =>
     const options = {
       ...optionsOf(await CertificateFiles.of(authority.issue())),
       listen: await freeAddress(7),
+      ephemeral: false,
+      dataDir: await temporaryDirectory(),
     };
     await using node = await startRealNode(options);
     const expiresAtMs = Date.now() + 5000;

@@ -73,7 +73,7 @@ describe('a changed replication factor', () => {
   it('survives a restart with the old option, and waits for enough nodes', async () => {
     await start(2, 1);
     await setFactor(3);
-    await expectVoters(1);
+    await expectVoters(2);
     for (const member of cluster.nodes) await cluster.stop(member);
     for (const member of cluster.nodes) await cluster.restart(member);
     await cluster.add();
