@@ -119,7 +119,8 @@ describe('the start', () => {
   }
 
   it.each([
-    [{}, ['TLS']],
+    // Without accounts, other machines reach no data.
+    [{}, []],
     [CERTIFICATE, []],
     [{ insecure: true }, ['access control', 'TLS']],
     [{ ...CERTIFICATE, insecure: true }, ['access control']],
@@ -136,6 +137,6 @@ describe('the start', () => {
       await using admin = connectAdmin(node.controlAddress);
       await admin.access.grant('ops', { operate: true });
     }
-    expect(await warnedOf({ ...store, insecure: true })).toEqual(['TLS']);
+    for (const insecure of [false, true]) expect(await warnedOf({ ...store, insecure })).toEqual(['TLS']);
   });
 });
