@@ -31,7 +31,8 @@ it('stores most new orders and webhooks while one of 48 partitions is down', LON
   await shop.send(webhook(1));
   await shop.takeDown(shop.ordinaryPartition);
   for (const statementOf of [report, webhook]) {
-    const answers = await forEach(200, (at) => shop.send(statementOf(1000 + at), shop.cluster.nodes[at % 6]));
+    // About 84 % of the webhooks are stored. With a smaller sample, some seeds fall below the bound by chance.
+    const answers = await forEach(800, (at) => shop.send(statementOf(1000 + at), shop.cluster.nodes[at % 6]));
     expect(answers.filter((answer) => answer?.startsWith('stored')).length / answers.length).toBeGreaterThan(
       0.8,
     );
