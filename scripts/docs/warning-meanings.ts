@@ -89,7 +89,7 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'site-unchecked': 'The [site](webhooks.md#sites) was not checked. A proxy may have dropped its header.',
     'too-many-items': 'The order was stored without its items.',
     'topic-unread':
-      'Ringfold does not read this topic. Subscribe to [those that it reads](webhook-vendors.md).',
+      'Ringfold does not read this topic. Subscribe to [the supported topics](webhook-vendors.md).',
   },
   vendors: {
     'balance-removed': 'A balance that is not due was subtracted from the total.',

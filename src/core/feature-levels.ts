@@ -16,7 +16,7 @@ export const FEATURE_LEVELS = {
   encryptedLinks: 12,
   /** Two nodes are two voters, and a node without a zone is in the zone of its host. */
   twoDisks: 12,
-  /** A restore adds the backup's accounts to those that the cluster has. */
+  /** A restore adds the backup's accounts to the cluster's own. */
   addedAccounts: 12,
 } as const;
 

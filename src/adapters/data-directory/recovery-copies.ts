@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export const DAMAGED_STORE_PREFIX = 'store-damaged-';
 export const SALVAGE_FILE_PREFIX = 'salvaged-';
 
-/** Returns the paths of the damaged stores and the salvage files, also of those that were packed in their place. */
+/** Returns the paths of the damaged stores and the salvage files. An archive that keeps the name's prefix counts too. */
 export async function recoveryCopiesIn(root: string): Promise<string[]> {
   return (await readdir(root))
     .filter((name) => name.startsWith(DAMAGED_STORE_PREFIX) || name.startsWith(SALVAGE_FILE_PREFIX))

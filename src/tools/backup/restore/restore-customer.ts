@@ -18,7 +18,7 @@ import { HistoryWriter, noTotals, type RestoredTotals, type RestoreTarget } from
 export interface RestoreCustomerOptions {
   /** The redactions since the backup. Unlike a removal, a redaction is never undone. */
   redactions?: readonly Redaction[];
-  /** The customer's withdrawals that the repository knows. Those that the restored events lack are added. */
+  /** The customer's withdrawals that the repository knows. The restore adds the missing ones. */
   optOuts?: readonly OptOut[];
   client: RestoreTarget;
   chain: readonly Backup[];
