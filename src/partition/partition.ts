@@ -23,6 +23,8 @@ import { PartitionConsumers } from './consumers/partition-consumers.js';
 import type { ReadAhead } from './consumers/read-ahead.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
+import { RemovalPreparation } from './erasure/removal-preparation.js';
+import { TotalsCatchUp } from './erasure/totals-catch-up.js';
 import { Feeds } from './feed/subscriber-feeds.js';
 import { Histories } from './history/histories.js';
 import type { Job, JobRunner } from './jobs.js';
@@ -92,6 +94,7 @@ export class Partition {
 
   readonly reads: CustomerReads;
   readonly writes: CustomerWrites;
+  readonly removals: RemovalPreparation;
   readonly redactions: Redactions;
   readonly feeds: Feeds;
   readonly histories: Histories;
@@ -131,8 +134,16 @@ export class Partition {
     const lookups = new Lookups(copy, foldCache, foldedStates);
     const positions = new Positions(copy, environment.sessionToken);
     this.reads = new CustomerReads(copy, model, positions, lookups);
-    this.writes = new CustomerWrites(environment, copy, positions, this.reads, (entries, writes) =>
-      this.views.pace(entries, writes),
+    this.views = new ViewsJob(copy, lookups, environment, (record) => this.consumers.isRunning(record));
+    const catchUp = new TotalsCatchUp(this.views);
+    this.removals = new RemovalPreparation(copy, model, catchUp);
+    this.writes = new CustomerWrites(
+      environment,
+      copy,
+      positions,
+      this.reads,
+      this.removals,
+      (entries, writes) => this.views.pace(entries, writes),
     );
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);
@@ -147,12 +158,11 @@ export class Partition {
     const splitting = new Splitting(copy, environment.splits, watchers);
     const eraser = new Eraser(digest, splitting, clock.monotonicMs());
     this.splitting = splitting;
-    this.views = new ViewsJob(copy, lookups, environment, (record) => this.consumers.isRunning(record));
     this.retention = new RetentionJob(environment, lookups, this.views);
     const hasSplitLeftovers = () => environment.hasSplitLeftovers(this.range);
     this.erasure = new ErasureJob(eraser, copy.checkpoints, erasureRounds, hasSplitLeftovers, logger);
     const { views, retention, erasure } = this;
-    this.redactions = new Redactions({ copy, positions, writes: this.writes, views }, environment);
+    this.redactions = new Redactions({ copy, positions, writes: this.writes, catchUp }, environment);
     this.machine = new PartitionStateMachine({
       copy,
       foldCache,

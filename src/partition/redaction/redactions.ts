@@ -26,6 +26,7 @@ import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead, Tombstone } from '../../core/stream/records.js';
 import { compareBytes, hexText, utf8SizeBytes } from '../../lib/binary/bytes.js';
 import { redactedCommit } from '../backup/redacted-commit.js';
+import type { TotalsCatchUp } from '../erasure/totals-catch-up.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Positions } from '../read/session-positions.js';
@@ -34,7 +35,6 @@ import { type CustomerAddress, customerAddress, parseDigestKey, parseStreamKey }
 import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import type { ViewEnvironment } from '../views/derive-step.js';
-import type { ViewsJob } from '../views/views-job.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
 import { checkedReplacement } from './check-replacement.js';
 import { redactedKeys } from './redacted-keys.js';
@@ -47,7 +47,7 @@ interface RedactionParts {
   copy: PartitionCopy;
   positions: Positions;
   writes: CustomerWrites;
-  views: ViewsJob;
+  catchUp: TotalsCatchUp;
 }
 
 /** Turns a request to redact an event into a log entry. The leader does all that needs the model or a scan. */
@@ -61,15 +61,16 @@ export class Redactions {
   }
 
   async redact(request: RedactRequest, hash: number, context: CallContext): Promise<RedactResult> {
-    const { copy, positions, writes, views } = this.parts;
+    const { copy, positions, writes, catchUp } = this.parts;
     copy.checkServing();
     checkRequest(request);
     this.environment.model.aggregate(request.aggregateType);
     const scope = new PartitionScope(copy);
     if (!scope.keys.has(hash)) throw movedOn();
-    // Let the projections catch up first. Otherwise a total would depend on whether its projection had reached the
-    // event yet.
-    await views.countTotals(request.aggregateType, await scope.readIndex(), context.deadlineMs);
+    const projections = this.environment.model.projections.filter(
+      ({ aggregateType }) => aggregateType === request.aggregateType,
+    );
+    await catchUp.reach(scope, projections, await scope.readIndex(), context.deadlineMs);
     const address = customerAddress('', request.customerId, hash);
     return await writes.alone(request.customerId, async () => {
       for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {

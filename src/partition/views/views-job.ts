@@ -11,8 +11,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
-import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
-import { isOutgoing } from '../../core/model/rollout.js';
 import type { Index, Key, Projection } from '../../core/model/view-types.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { andThen } from '../../lib/async/reply.js';
@@ -23,7 +21,7 @@ import type { Job } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
+import type { Derived, ViewEnvironment } from './derive-step.js';
 import type { IsConsumed } from './moved-sweep.js';
 import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
@@ -166,22 +164,14 @@ export class ViewsJob implements Job {
     });
   }
 
-  /** Lets the projections of an aggregate count up to `index`. It does not wait long for one that is being built. */
-  async countTotals(aggregateType: string, index: number, deadlineMs: number): Promise<void> {
-    const scope = new PartitionScope(this.copy);
-    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + COUNT_PATIENCE_MS);
-    for (const projection of this.environment.model.projections) {
-      if (projection.aggregateType !== aggregateType) continue;
-      const isStored = scope.checkpoints().keepers.some(({ id }) => id === idOf(projection));
-      if (!isStored && isBuiltInViewVersion(projection.version)) continue;
-      await scope
-        .read(() => this.deriver.reach(projection, index, untilMs))
-        .catch((thrown: unknown) => {
-          const { code, details } = RingfoldError.from(thrown);
-          const hasStopped = code === 'MODEL_OUTDATED' && isOutgoing(this.environment.model, projection);
-          if (details.isBeingBuilt !== true && !hasStopped) throw thrown;
-        });
-    }
+  /** As `Deriver.reach`. */
+  async reach(view: Derived, index: number, untilMs: number): Promise<void> {
+    await new PartitionScope(this.copy).read(() => this.deriver.reach(view, index, untilMs));
+  }
+
+  /** Whether the view is known to have counted all events up to `index`. */
+  hasCounted(view: Derived, index: number): boolean {
+    return this.latest?.isOpen === true && this.latest.counted(view, index) !== undefined;
   }
 
   /** Deletes the expired runs of these keys, and joins the runs that count together. */

@@ -44,6 +44,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { Random } from '../../ports/random.js';
 import { checkGuard, guardFailure } from '../erasure/check-removal-guard.js';
+import type { RemovalPreparation } from '../erasure/removal-preparation.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerReads } from '../read/customer-reads.js';
 import type { Positions } from '../read/session-positions.js';
@@ -77,6 +78,7 @@ export class CustomerWrites {
   private readonly copy: PartitionCopy;
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
+  readonly #removals: RemovalPreparation;
   /** Undefined if the model has no rules. */
   readonly rules: RuleCheckedWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
@@ -86,11 +88,13 @@ export class CustomerWrites {
     copy: PartitionCopy,
     positions: Positions,
     reads: CustomerReads,
+    removals: RemovalPreparation,
     pace: Pace,
   ) {
     this.environment = environment;
     this.copy = copy;
     this.positions = positions;
+    this.#removals = removals;
     const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
     this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined, pace);
     this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs) : undefined;
@@ -130,7 +134,12 @@ export class CustomerWrites {
       // nobody could find the events that a concurrent call has written.
       isOfCustomer: aggregateType === undefined || aggregateType === IDENTITY_AGGREGATE,
     };
-    this.runs.add(entry, call, this.answerRemove);
+    const prepare = async () => {
+      // An append that is still on its way will be acknowledged, so it must count too.
+      await this.runs.whenAppendsApplied();
+      await this.#removals.prepare(entry, call.context.deadlineMs);
+    };
+    this.runs.add(entry, call, this.answerRemove, this.#removals.concerns(entry) ? prepare : undefined);
   }
 
   /** Runs `work` in the customer's turn. The customer's later entries wait for it. */

@@ -47,6 +47,8 @@ export class EntryRuns {
   private readonly delayed = new ChurningMap<string, Promise<void>>();
   readonly #unanswered: UnansweredEntries | undefined;
   readonly #pace: Pace;
+  /** The outcomes of the runs with appends that the log is working on. */
+  readonly #appending = new ChurningMap<readonly Proposal[], Promise<unknown>>();
 
   /** @param unanswered needed only for `whenAnswered` */
   constructor(copy: PartitionCopy, unanswered: UnansweredEntries | undefined, pace: Pace) {
@@ -83,6 +85,13 @@ export class EntryRuns {
   /** In the customer's turn: resolves when its earlier entries are answered. Undefined if they are. */
   whenAnswered(customerId: string): Promise<void> | undefined {
     return this.#unanswered!.whenNone(customerId);
+  }
+
+  /** Resolves when the appends that were added so far, and are not delayed, have been applied or refused. */
+  async whenAppendsApplied(): Promise<void> {
+    // The run that is being gathered reaches the log first.
+    await AFTER_RUNNING_CODE;
+    await Promise.all(this.#appending.values());
   }
 
   /** In the customer's turn: adds an entry, and returns its answer instead of giving it to the call. */
@@ -141,7 +150,10 @@ export class EntryRuns {
     this.copy.countWrites(run.length);
     for (const { call } of run) call.context.trace?.beginWrite(this.copy.number, proposedAtMs);
     const [entries, contexts] = [run.map(entryOf), run.map(contextOf)];
-    void this.copy.log.proposeAll(entries, contexts).then((outcomes) => {
+    const proposed = this.copy.log.proposeAll(entries, contexts);
+    if (entries.some(isAppend)) this.#appending.set(run, proposed);
+    void proposed.then((outcomes) => {
+      this.#appending.delete(run);
       const appliedAtMs = clock.monotonicMs();
       for (const { call } of run) call.context.trace?.end('replicating', appliedAtMs);
       return andThen(this.#pace(entries, contexts), () => {
@@ -167,5 +179,6 @@ export class EntryRuns {
   }
 }
 
+const isAppend = ({ kind }: LogEntry) => kind === 'append';
 const entryOf = ({ entry }: Proposal) => entry;
 const contextOf = ({ call }: Proposal) => call.context;

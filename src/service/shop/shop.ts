@@ -91,7 +91,7 @@ export class Shop implements NodeFeatures {
     this.#unfinishedSales = new UnfinishedSalesJob(settler, people.consentMarks, parts.queries);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
-      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, digest, logger }));
+      local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, local, digest, logger }));
 
     this.#segments = new SegmentService(engine, local, people, settings);
     this.#directory = new Directory({

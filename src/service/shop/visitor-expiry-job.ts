@@ -30,6 +30,7 @@ import { claim, identity } from '../../features/identity/aggregates.js';
 import { deviceOfClaim, isVisitorIdentity, visitorStreamsOf } from '../../features/identity/visitors.js';
 import { type ReservedStreams, unchanged } from '../../features/reserved-streams.js';
 import { type Job, PROPOSAL_TIMEOUT_MS } from '../../partition/jobs.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
 import {
   type CustomerAddress,
@@ -69,6 +70,7 @@ interface Expired {
 
 interface ExpiryParts {
   readonly streams: Pick<ReservedStreams, 'lookUp' | 'append'>;
+  readonly local: Pick<LocalPartitions, 'ofCustomer'>;
   readonly digest: Digest;
   readonly logger: Logger;
 }
@@ -127,7 +129,7 @@ export class VisitorExpiryJob implements Job {
         const { deviceId } = expired;
         // Ask again, because a device can come back, as by `restore --customer`, without a change of its claim.
         if (deviceId !== undefined && !(await scope.wait(this.#isRemoved(scope, deviceId)))) return;
-        if ((await remove(scope, expired)) && deviceId === undefined) count++;
+        if ((await remove(scope, this.#parts.local, expired)) && deviceId === undefined) count++;
       });
       await Promise.all(removals);
     }
@@ -224,7 +226,11 @@ async function eventsOf(
 }
 
 /** Returns false if the customer has changed, or has left with a split. */
-async function remove(scope: PartitionScope, { address, what }: Expired): Promise<boolean> {
+async function remove(
+  scope: PartitionScope,
+  local: ExpiryParts['local'],
+  { address, what }: Expired,
+): Promise<boolean> {
   const { space, customerId } = address;
   const { clock } = scope;
   const entry: RemoveEntry = {
@@ -238,5 +244,8 @@ async function remove(scope: PartitionScope, { address, what }: Expired): Promis
     isOfCustomer: false,
     ...what,
   };
-  return (await scope.propose(entry, clock.monotonicMs() + PROPOSAL_TIMEOUT_MS)).kind === 'removed';
+  const deadlineMs = clock.monotonicMs() + PROPOSAL_TIMEOUT_MS;
+  const removals = local.ofCustomer(customerId)?.removals;
+  if (removals?.concerns(entry)) await scope.wait(removals.prepare(entry, deadlineMs));
+  return (await scope.propose(entry, deadlineMs)).kind === 'removed';
 }
