@@ -19,9 +19,8 @@ import { readStream } from '../read/stream-reader.js';
 import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { idOf, type ViewEnvironment } from '../views/derive-step.js';
+import { idOf } from '../views/derive-step.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
-import { indexesOf } from './apply-redaction.js';
 
 interface RedactedStream {
   readonly address: CustomerAddress;
@@ -29,26 +28,22 @@ interface RedactedStream {
 }
 
 /**
- * Returns the keys that a customer has in each stored index after a redaction. Keys from events may depend on the state
- * after each event, so the stream is folded twice: as it is, and as it will be. Keys from truncated events stay.
+ * Returns the keys that a customer has after a redaction, in each of these indexes that the model can compute. Keys from
+ * events may depend on the state after each event, so the stream is folded twice: as it is, and as it will be. Keys from
+ * truncated events stay.
  */
 export async function redactedKeys(
   scope: PartitionScope,
-  { model }: ViewEnvironment,
+  model: Model,
+  records: readonly CheckpointRecord[],
   stream: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
-  const records = indexesOf(scope.checkpoints().keepers, stream.head.aggregateType);
   const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
     keysUnder(scope, folding, some, stream, redaction);
   // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
   const { previous } = model;
-  const previousRecords = records.filter(({ id }) =>
-    previous?.indexes.some(
-      (index) => idOf(index) === id && index.aggregateType === stream.head.aggregateType,
-    ),
-  );
-  const done = previous === undefined ? [] : await keysBy(previous, previousRecords).catch(noneIfOutdated);
+  const done = previous === undefined ? [] : await keysBy(previous, records).catch(noneIfOutdated);
   const rest = records.filter(({ number }) => !done.some(({ checkpoint }) => checkpoint === number));
   return [...done, ...(await keysBy(model, rest))];
 }
@@ -67,11 +62,13 @@ async function keysUnder(
 ): Promise<RedactEntry['indexes']> {
   const { aggregateType } = head;
   const { customerId } = address;
-  if (records.length === 0) return [];
-  const aggregate = model.aggregate(aggregateType);
+  const checkpoints = new Map(records.map(({ id, number }) => [id, number]));
   const indexes = model.indexes.filter(
-    (index) => !isOutgoing(model, index) && records.some(({ id }) => id === idOf(index)),
+    (index) =>
+      index.aggregateType === aggregateType && !isOutgoing(model, index) && checkpoints.has(idOf(index)),
   );
+  if (indexes.length === 0) return [];
+  const aggregate = model.aggregate(aggregateType);
   const cut = await withRows(scope, () => stateBefore(scope, address, head));
   const start = () => (cut ? parseJsonBytes(inNewestVersion(cut, aggregate).state) : aggregate.initial);
   const [before, after] = [new KeyFold(aggregate, indexes, start), new KeyFold(aggregate, indexes, start)];
@@ -95,9 +92,7 @@ async function keysUnder(
     }
   }
 
-  const keysIn = (checkpoint: number, index: Index | undefined): Uint8Array[] => {
-    // If this node's model lacks the index, drop all the customer's keys, because any may come from the old value.
-    if (index === undefined) return [];
+  const keysIn = (checkpoint: number, index: Index): Uint8Array[] => {
     const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
     const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
     if (old === undefined || next === undefined) return keysOr(() => index.keysOf(state(), customerId));
@@ -107,13 +102,10 @@ async function keysUnder(
     return [...kept, ...next.values()].slice(-LIMITS.eventKeysPerCustomerMax);
   };
   return await withRows(scope, () =>
-    records.map(({ id, number }) => ({
-      checkpoint: number,
-      keys: keysIn(
-        number,
-        indexes.find((index) => idOf(index) === id),
-      ),
-    })),
+    indexes.map((index) => {
+      const checkpoint = checkpoints.get(idOf(index))!;
+      return { checkpoint, keys: keysIn(checkpoint, index) };
+    }),
   );
 }
 

@@ -5,6 +5,9 @@
  * The leader computes the new commit and the customer's index keys. Replicas apply them only if the rows that they were
  * computed from have not changed (`apply-redaction.ts`). The tombstone records the replacement, but never the old
  * value, so that older backups can be redacted too. The erasure job clears the old bytes.
+ *
+ * The leader cannot compute the keys of an index that its model lacks. Keeping the old keys would keep the value, and
+ * deleting them would hide the customer. So it drops that index first, and a model that has it builds it again.
  */
 
 import { decodeAppendRecord, decodeCommit } from '../../codec/rows.js';
@@ -36,6 +39,9 @@ import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import type { ViewEnvironment } from '../views/derive-step.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
+import { dropCheckpoints } from '../write/save-checkpoints.js';
+import { absentTotals } from './absent-totals.js';
+import { indexesOf } from './apply-redaction.js';
 import { checkedReplacement } from './check-replacement.js';
 import { redactedKeys } from './redacted-keys.js';
 
@@ -48,6 +54,12 @@ interface RedactionParts {
   positions: Positions;
   writes: CustomerWrites;
   catchUp: TotalsCatchUp;
+}
+
+interface PreparedRedaction {
+  entry: RedactEntry;
+  /** The ids of the views to drop before the entry is proposed. */
+  dropped: readonly string[];
 }
 
 /** Turns a request to redact an event into a log entry. The leader does all that needs the model or a scan. */
@@ -74,9 +86,11 @@ export class Redactions {
     const address = customerAddress('', request.customerId, hash);
     return await writes.alone(request.customerId, async () => {
       for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        const entry = await scope.read(() => this.prepare(scope, request, address, context));
-        if (entry === 'repeated') return { repeated: true, sessionToken: positions.sessionToken() };
-        if (entry === 'overtaken') continue;
+        const prepared = await scope.read(() => this.prepare(scope, request, address, context));
+        if (prepared === 'repeated') return { repeated: true, sessionToken: positions.sessionToken() };
+        if (prepared === 'overtaken') continue;
+        const { entry, dropped } = prepared;
+        if (dropped.length > 0) await dropCheckpoints(scope, dropped, context.deadlineMs);
         const outcome = await scope.propose(entry, context.deadlineMs);
         if (outcome.kind === 'refused') throw outcome.error;
         if (outcome.kind === 'redacted' && outcome.isApplied)
@@ -91,7 +105,7 @@ export class Redactions {
     request: RedactRequest,
     address: CustomerAddress,
     { principal }: CallContext,
-  ): Promise<RedactEntry | 'repeated' | 'overtaken'> {
+  ): Promise<PreparedRedaction | 'repeated' | 'overtaken'> {
     const { customerId, aggregateType, revision } = request;
     const readAtIndex = await scope.readIndex();
     const { head, tombstone } = await withRows(scope, () => streamWith(scope, address, request));
@@ -124,7 +138,11 @@ export class Redactions {
     if (isSame && earlier !== undefined && includesRedaction(earlier, { ...added, atMs: 0 }))
       return 'repeated';
     checkRoom([...all.filter((one) => one !== earlier), redaction], customerId);
-    return {
+    const stored = indexesOf(scope.checkpoints().keepers, aggregateType);
+    const indexes = await redactedKeys(scope, this.environment.model, stored, { address, head }, redaction);
+    const absent = stored.filter(({ number }) => !indexes.some(({ checkpoint }) => checkpoint === number));
+    absent.push(...(await absentTotals(scope, this.environment.model, aggregateType, customerId)));
+    const entry: RedactEntry = {
       kind: 'redact',
       space: '',
       customerId,
@@ -135,8 +153,9 @@ export class Redactions {
       readAtIndex,
       lastRevision: head.lastRevision,
       row: redactedCommit(row.value, { aggregateType, firstRevision }, [redaction]),
-      indexes: await redactedKeys(scope, this.environment, { address, head }, redaction),
+      indexes,
     };
+    return { entry, dropped: absent.map(({ id }) => id) };
   }
 
   /**

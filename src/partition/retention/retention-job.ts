@@ -8,14 +8,13 @@
  * erasure job then clears the events from disk.
  */
 
-import { encodeCursor } from '../../codec/checkpoint.js';
 import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Retain } from '../../core/model/aggregate.js';
 import { beginsUnasked } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
-import type { SetEntry, TruncationEntry } from '../../core/stream/log-entry.js';
+import type { TruncationEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
@@ -32,6 +31,7 @@ import {
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
 import type { ViewVersions } from '../views/view-versions.js';
+import { dropCheckpoints } from '../write/save-checkpoints.js';
 import { type DueTruncation, RetentionHolds } from './retention-holds.js';
 
 export interface RetentionEnvironment {
@@ -331,22 +331,13 @@ export class RetentionJob implements Job {
       behind.every((checkpoint) => !known.has(checkpoint.id) && consumerOf(checkpoint) === undefined);
     if (!isAbandoned) return false;
     // Drop the abandoned views. If a later model has them again, they are rebuilt from the remaining events.
-    await propose(scope, {
-      kind: 'set',
-      space: '',
-      customerId: '',
-      actor: '',
-      stampedAtMs: nowMs,
-      keepers: [],
-      derivedAtIndex: 0,
-      dropped: behind.map(({ id }) => id),
-      cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
-    });
+    const ids = behind.map(({ id }) => id);
+    await dropCheckpoints(scope, ids, scope.clock.monotonicMs() + PROPOSAL_TIMEOUT_MS);
     return true;
   }
 }
 
-async function propose(scope: PartitionScope, entry: TruncationEntry | SetEntry): Promise<void> {
+async function propose(scope: PartitionScope, entry: TruncationEntry): Promise<void> {
   const outcome = await scope.propose(entry, scope.clock.monotonicMs() + PROPOSAL_TIMEOUT_MS);
   if (outcome.kind === 'refused') throw outcome.error;
 }

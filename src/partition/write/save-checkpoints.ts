@@ -48,6 +48,27 @@ export async function saveCheckpoints(
   return outcome.isApplied;
 }
 
+/** Drops views with all their rows. A model that has them builds them again. */
+export async function dropCheckpoints(
+  scope: PartitionScope,
+  ids: readonly string[],
+  deadlineMs: number,
+): Promise<void> {
+  const entry: SetEntry = {
+    kind: 'set',
+    space: '',
+    customerId: '',
+    actor: '',
+    stampedAtMs: scope.clock.nowMs(),
+    keepers: [],
+    derivedAtIndex: 0,
+    dropped: ids,
+    cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
+  };
+  const outcome = await scope.propose(entry, deadlineMs);
+  if (outcome.kind === 'refused') throw outcome.error;
+}
+
 /**
  * A bulk load can fill the log's queue. If the save failed then, the views would be loaded anew, and nothing would slow
  * the load down meanwhile (`WritePacer`).
