@@ -27,6 +27,15 @@ export interface RestoreCustomerOptions {
   callOptions: CallOptions;
 }
 
+/** What a backup holds of one customer. Each method reads it again. */
+export interface BackedUpCustomer {
+  readonly takenAtMs: number;
+  histories(): AsyncIterable<CustomerHistory> | Iterable<CustomerHistory>;
+  appendIds(): AsyncIterable<CustomerHistory> | Iterable<CustomerHistory>;
+  /** The withdrawals to add, after `optOuts` has read the events. */
+  withdrawals(optOuts: HistoryOptOuts): RecordedEvent[];
+}
+
 /**
  * Restores one customer into a cluster that is in use, and keeps the existing data. Missing events are added, under
  * later revisions if the old ones were removed. A value is added unless one of its name exists. The log's removals are not
@@ -35,8 +44,21 @@ export interface RestoreCustomerOptions {
  * @returns undefined if the backup does not have the customer
  * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
  */
-export async function restoreCustomer(
-  options: RestoreCustomerOptions,
+export function restoreCustomer(options: RestoreCustomerOptions): ReturnType<typeof restoreBackedUp> {
+  const { chain, customerId } = options;
+  const backedUp: BackedUpCustomer = {
+    takenAtMs: backedUpAtMs(chain, customerId),
+    histories: () => historiesOf(options),
+    appendIds: () => rowsOf(options)?.appendIds() ?? [],
+    withdrawals: (optOuts) => optOuts.missing(chain.at(-1)!),
+  };
+  return restoreBackedUp(backedUp, options);
+}
+
+/** As `restoreCustomer`, without reading any file. */
+export async function restoreBackedUp(
+  backedUp: BackedUpCustomer,
+  options: Omit<RestoreCustomerOptions, 'chain' | 'untilMs'>,
 ): Promise<(RestoredTotals & Pick<RestoreResult, 'doubtfulSales' | 'undoneRemoval'>) | undefined> {
   const { client, customerId, callOptions, redactions = [] } = options;
   const present = await presentAppends(client, customerId, callOptions);
@@ -49,7 +71,7 @@ export async function restoreCustomer(
   const newer = new Map(present.counts);
   const optOuts = new HistoryOptOuts(options.optOuts ?? []);
   let isThere = false;
-  for await (const { events, values = [] } of historiesOf(options)) {
+  for await (const { events, values = [] } of backedUp.histories()) {
     isThere ||= events.length + values.length > 0;
     optOuts.read(events);
     for (const event of events) {
@@ -74,7 +96,7 @@ export async function restoreCustomer(
   const known = { repeatedEvents: 0, repeatedValues: 0, movedEvents: 0 };
   const isMoved = new Map<string, boolean>();
   const writer = new HistoryWriter(client, callOptions, totals);
-  for await (const history of historiesOf(options)) {
+  for await (const history of backedUp.histories()) {
     const events = history.events
       .filter(({ aggregateType, revision }) => revision > (knownRevisions.get(aggregateType) ?? -1))
       .map((event) => ({ ...redactedEvent(event, event, redactions), appendId: present.idOf(event) }));
@@ -88,24 +110,23 @@ export async function restoreCustomer(
   }
   await writer.flush();
   // A stream that has gone on since the backup has its own withdrawals.
-  const withdrawals = newer.get(CUSTOMER) ? [] : optOuts.missing(options.chain.at(-1)!);
+  const withdrawals = newer.get(CUSTOMER) ? [] : backedUp.withdrawals(optOuts);
   if (withdrawals.length > 0) {
     const events = withdrawals.map((event) => ({ ...event, appendId: present.idOf(event) }));
     await writer.add({ ...emptyHistory(customerId), events });
     await writer.flush();
   }
-  for await (const { values = [], ...history } of historiesOf(options)) {
+  for await (const { values = [], ...history } of backedUp.histories()) {
     if (values.length === 0) continue;
     known.repeatedValues += values.filter(({ name }) => present.valueNames.has(name)).length;
     await writer.add({ ...history, values, revivesValues: true });
   }
   await writer.flush();
-  for await (const history of rowsOf(options)?.appendIds() ?? [])
-    await writer.add(withoutDigests(history, redactions));
+  for await (const history of backedUp.appendIds()) await writer.add(withoutDigests(history, redactions));
   await writer.flush();
   await writer.add({
     ...emptyHistory(customerId),
-    undoesRemovalsSinceMs: backedUpAtMs(options.chain, customerId),
+    undoesRemovalsSinceMs: backedUp.takenAtMs,
     settlesSales: present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER),
   });
   await writer.flush();
