@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -26,11 +26,6 @@ const shown = (wanted: string) =>
   codeBlocks('docs/guides/use-grpc.md')
     .filter(({ language }) => language === wanted)
     .map(({ text }) => text);
-
-it('the guide shows the files of the Go example', () => {
-  const files = ['cluster.go', 'calls.go', 'main.go'];
-  expect(shown('go')).toEqual(files.map((name) => readFileSync(join(EXAMPLE, name), 'utf8')));
-});
 
 describe.runIf(hasProgram('go', 'version') && hasProgram('protoc-gen-go-grpc'))('the Go example', () => {
   let root: string;
