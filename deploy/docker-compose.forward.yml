@@ -4,7 +4,11 @@
 #   export FORWARD_ARGUMENTS='win-back --url https://example.com/in --segment lapsed'
 #   docker compose -f docker-compose.yml -f deploy/docker-compose.forward.yml up --detach
 #
-# Only `up` needs the variables. Without them the forwarder does not start, and its log says why.
+# No shell reads FORWARD_ARGUMENTS, so & ; | * and $ are plain characters. Put quotes around a value with spaces, and a
+# backslash before a literal quote.
+#
+# Each `up` needs the variables, so keep them in the file .env, in single quotes. Without them the forwarder does not
+# start. If nothing arrives, read the log of the service `forward`.
 
 services:
   forward:
