@@ -8,6 +8,10 @@
  * - an iterator's snapshot is released at once. `DBImpl::NewIterator` has copied its sequence number by then, and has
  *   pinned the tables and the memory of that moment;
  * - `getMany` needs its snapshot to the end, so writes and manual compactions wait for it.
+ *
+ * The release rests on the internals of classic-level and abstract-level, so both are pinned. A test fails when LevelDB
+ * no longer has the fault. The snapshot still exists for the microseconds in which an iterator is created. A compaction
+ * that begins just then keeps an old version only if a newer one was written and flushed within that time.
  */
 
 import { ClassicLevel, type OpenOptions } from 'classic-level';

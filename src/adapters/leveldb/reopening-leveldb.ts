@@ -21,6 +21,18 @@ const SCAN_WAIT_MS_MAX = 500;
  *
  * Callers do not notice. Writes and compactions wait, a `StandIn` answers reads, and open scans end first. If there is
  * no such moment, or the stand-in cannot be made, the next check tries again.
+ *
+ * The bound is needed because an open takes memory for every table that the file has ever named. Between two
+ * compactions, a reopen holds the writes and flushes LevelDB's memory into a table, while commits go on in our own log.
+ * It opens the stand-in, waits half a second at most for the earlier scans, and closes and opens LevelDB, which empties
+ * the block cache. The stand-in is deleted once its scans have ended, or by the next open. A kill at any step is an
+ * ordinary crash. Without hard links, free space or a pause in long scans, the file goes on growing, and `ringfold
+ * status` warns. A start reads the file in chunks, and replaces one of over 16 MiB with a list of the live tables
+ * before LevelDB reads it.
+ *
+ * Lookups cannot fail with a retryable error instead, because Raft and the state machines read through the same call.
+ * Fewer, larger tables do not help either. With 8 MiB an erasure wrote over twice as much. With 16 MiB, opening a table
+ * took over ten times as long, and most uncached lookups in a large store do that on the main thread.
  */
 export class ReopeningLevelDb implements LevelDatabase {
   /** The size of MANIFEST, while it is past twice its bound. */

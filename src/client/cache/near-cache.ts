@@ -2,6 +2,9 @@
  * The near cache answers lookups from the client's memory. A node watches each cached state, and reports its change on
  * the stream that delivered it. Silence proves nothing, so the client also asks for confirmations, and serves a state
  * only while it is known to be fresh within `maxStalenessMs`. The states of a stream are dropped when that stream ends.
+ *
+ * A state is parsed once, frozen and shared, because parsing costs several hits. After 1,024 hits in one turn, further
+ * hits wait for the event loop.
  */
 import { encodeConfirmRequest } from '../../codec/exchange-frame.js';
 import { RingfoldError } from '../../core/errors.js';

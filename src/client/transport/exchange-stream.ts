@@ -1,3 +1,16 @@
+/**
+ * The client sends its calls over one bidirectional stream for each node, because a unary gRPC call costs client and
+ * server many times as much CPU time as the lookup of a cached state.
+ *
+ * - The calls of one turn of the event loop share messages. At most two messages wait for the transport, while the next
+ *   one grows.
+ * - One timer serves all deadlines. An `AbortSignal` is created only on demand, because it costs more than a lookup.
+ * - A call that waits for new data, such as `TakeEvents`, stays separate. Here, its silence would look like a hung
+ *   node.
+ * - An answer that is too large for the stream needs a separate call.
+ * - A node learns the size of a state only when it answers. If the stream is then over its limit for unread answers,
+ *   the lookup is refused, and the client asks again.
+ */
 import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,

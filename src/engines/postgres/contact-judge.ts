@@ -1,7 +1,12 @@
 /**
  * Judges this node's contact with the database and with its peers, and decides whether it steps aside. It does that as a
  * stopping node does, so nodes of all releases agree on the owners. Time is counted in ticks, so a pause of the process
- * adds only one. docs/internals/decisions/0042-postgresql-keeps-rows.md has the reasons for the rules.
+ * adds only one.
+ *
+ * A lease does not show that other nodes can reach its holder, so nodes also exchange health reports. A peer is lost if
+ * it has renewed its lease twice without being heard. A dead node renews nothing, so it makes no other node sick. A
+ * node steps aside if it has lost half of the nodes or must yield for a broken link, provided that another node still
+ * has its peers (`lacksPeers`). It sets `is_leaving`, so safety rests on fences and leases alone.
  */
 
 import { RingfoldError } from '../../core/errors.js';

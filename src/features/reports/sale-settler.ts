@@ -1,4 +1,12 @@
-/** Finishes stored sales without their senders: docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. */
+/**
+ * Finishes stored sales without their senders: docs/internals/decisions/0072-the-cluster-finishes-a-sale.md.
+ *
+ * - A marked statement goes to `planSale` as if it had just arrived. Its copy is voided if a later statement has given
+ *   the order to a removed buyer.
+ * - A step is planned anew if another writer has changed the sale in that stream.
+ * - Several marked copies of a sale are settled in the order of their marks, and before a new statement is planned.
+ * - The model's rules are asked before a move, so a refused move writes nothing. The job keeps the mark, and backs off.
+ */
 
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';

@@ -1,4 +1,8 @@
-/** The verdict of a single condition, and the new events that leave it as it is. */
+/**
+ * The verdict of a single condition, and the new events that leave it as it is. An event keeps a verdict if it does not
+ * match the condition, or leaves a count on the same side of its only bound. Events of `customer` never keep one,
+ * because they can void each other.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Verdict } from './evaluate.js';

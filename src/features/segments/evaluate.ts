@@ -1,6 +1,22 @@
 /**
  * The evaluator. A verdict is a pure function of a condition and a person's facts. Two loaders give those:
  * `facts-at-hand.ts` from short streams in memory, and `reading-facts.ts` from a reading.
+ *
+ * If a fact is missing, the evaluator says which. Its caller fetches the fact, and calls it again. Waiting for each
+ * fact instead cost hundreds of promises, and far more time than the conditions. An evaluation pauses between two
+ * conditions in the same way when its time slice is over.
+ *
+ * - Short streams are folded in memory, also those of linked customers. A build takes a customer without links from its
+ *   scan. Otherwise the node asks each customer's owner twice: for the links, and then for the events. Equal heads in
+ *   both answers prove that all is of one moment. A condition on the built-in customer folds only the events that its
+ *   path depends on.
+ * - Everything else uses a reading, with its cached states and verdicts: a long stream, many customers, a fold that
+ *   fails or is slow, a person who changes meanwhile, and an export's member who may have a presumed link. So do
+ *   `segmentsOf` and `why`, and all but a build's scan on PostgreSQL.
+ *
+ * Both loaders use the same rules for merging, and a property test compares them with a reference evaluator. They
+ * differ in one case: a skipped event cannot fail a fold. If an earlier model has stored an order that the built-in
+ * fold cannot read, the lists still follow the tags of a short stream, while `segmentsOf` calls the segment stale.
  */
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';

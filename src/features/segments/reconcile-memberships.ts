@@ -1,4 +1,10 @@
-/** Brings one person's stored memberships up to date: it loads the facts, has them planned, and appends the plan. */
+/**
+ * Brings one person's stored memberships up to date: it loads the facts, has them planned, and appends the plan.
+ *
+ * It evaluates all segments, because evaluating only the ones that an event can change would leave a wrong membership
+ * unmended. It uses the ordinary write path. Proposing a page's memberships past that would save a twentieth of a build,
+ * and repeat the path's checks, metrics and pacing. Appends that begin in one time slice already share a run of the log.
+ */
 import { hasEvents, ofStream, type WantedStream } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { segmentEvents } from '../../core/model/segment-events.js';

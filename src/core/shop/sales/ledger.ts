@@ -24,6 +24,14 @@
  * - A decision is about one stream, and holds only at the revision that was read.
  *
  * Writers start at `planSale` and `decide`, and readers at `viewsOf`.
+ *
+ * Steps:
+ * - `stored-report.ts` and `ledger-entry.ts` read events as entries.
+ * - `match-orders.ts`, `match-payments.ts` and `possible-duplicates.ts` group the entries into orders and sales.
+ * - `order-value.ts`, `source-totals.ts` and `balances.ts` compare what a sale is worth with what its events have
+ *   counted.
+ * - `plan-sale.ts` and `decide.ts` choose a writer's stream, and return the difference as events.
+ * - `sales-view.ts` lists a reader's orders, and the events that a person's fold skips or adds.
  */
 
 import { derivedId, followingName, type Sha256 } from './derived-ids.js';
