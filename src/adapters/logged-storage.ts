@@ -9,6 +9,9 @@
  * Three layers stop writes after a failure, because each sees different ones. `WriteGate` sees the writes of a
  * compaction, `CheckedStorage` the batches of any backend, and this class the write-ahead log and its flushes.
  * `GroupCommit` then fails the waiting callers, and resumes when the store is reopened.
+ *
+ * A small record is synced on the main thread while syncs take under a millisecond and few lookups arrive. That saves a
+ * lone caller two switches of threads.
  */
 
 import { assert } from '../lib/assert.js';

@@ -7,6 +7,14 @@
  * - reverted/ undoes the fix of each scenario. The scenario must fail by an assertion, and in the thorough mode also
  *   with other timing (reverted-fixes.process.test.ts).
  * - timing.ts has harmless changes of constants. All scenarios must pass (reverted-fixes.process.test.ts).
+ *
+ * Patches are applied while the code is loaded, never to the working tree. A patch quotes the code that it replaces. If
+ * you change that code, `npm test -- mutants` fails and names the patch. Rewrite the patch so that it makes the same
+ * change to the new code.
+ *
+ * To hunt one planted bug, or to run tests with mutants, whose names are separated by semicolons:
+ * - `npx vitest run test/sim/planted-bugs.slow.test.ts -t 'a scan skips removals'`
+ * - `RINGFOLD_MUTANTS='batches wait a little longer' npx vitest run test/scenarios`
  */
 
 import { FEW_TRACKED_STREAMS } from './few-tracked-streams.js';

@@ -6,6 +6,10 @@
  * - A time that is not the machine's is carried on by the monotonic clock, so further steps do not move it.
  * - A node in doubt prefers to be late: it waits after a start, and keeps the earlier time after a step.
  * - Waits are counted in ticks, so a pause of the process does not use them up.
+ *
+ * A node that could be outvoted asks for votes at once, and waits up to three seconds for them. After its start, it
+ * meanwhile runs no jobs and holds calls other than lookups. A machine's sleep looks like a step of the clock, so
+ * leases read the raw clock, `Clock.wallMs`.
  */
 
 import { type ClockOffset, clockOffsetText } from '../../core/clock-offset.js';

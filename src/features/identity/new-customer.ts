@@ -1,6 +1,10 @@
 /**
  * The writes for a `Creation`. Their order is that of any claim and any link:
  * docs/internals/decisions/0043-links-have-two-halves.md.
+ *
+ * A new customer's first entry holds its first identifier and its half of one link. The claims come before that entry,
+ * and the partner's half after it. The entry expects a customer without events. If it is refused, `identify` continues
+ * with separate writes.
  */
 import type { Identifier } from '../../core/shop/people.js';
 import { CONTACT_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';

@@ -14,6 +14,9 @@
  *
  * Network faults need root, network namespaces and iptables. Disk faults need the right to mount. A clock that is wrong
  * from the start needs libfaketime. Without them these tests are skipped, with a message.
+ *
+ * The full run takes about 20 minutes, and needs root:
+ * `npm run test:thorough -- test/engines/raft/faults --no-file-parallelism`
  */
 
 import { expect } from 'vitest';
