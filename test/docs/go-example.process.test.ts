@@ -23,7 +23,7 @@ const BUILD_MS_MAX = 600_000;
 
 const run = promisify(execFile);
 const shown = (wanted: string) =>
-  codeBlocks('docs/guides/use-grpc.md')
+  codeBlocks('examples/go/README.md')
     .filter(({ language }) => language === wanted)
     .map(({ text }) => text);
 
@@ -31,7 +31,7 @@ describe.runIf(hasProgram('go', 'version') && hasProgram('protoc-gen-go-grpc'))(
   let root: string;
   let cwd: string;
 
-  // Debian's packages stand in for the guide's `go install` and `go mod`, which need the network.
+  // Debian's packages stand in for the README's `go install` and `go mod`, which need the network.
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'ringfold-go-'));
     cwd = join(root, 'src/notes');
