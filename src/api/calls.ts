@@ -1,7 +1,7 @@
 /**
  * The table of calls. A row says how a call is encoded, routed, authorized, masked and metered, and call.ts explains
  * its fields. The node and the client read the same rows, so this folder holds no handlers and no state. A call without
- * a right or a handler does not compile. docs/internals/extending.md shows how to add one.
+ * a right or a handler does not compile. The guide for contributors shows how to add one.
  *
  * `AppendBatch`, `BatchGet` and `Exchange` only carry other calls, so they have no row. The list of persons and the
  * search have a composite handler: it makes other calls as its caller, so their rights, masks and read log apply.

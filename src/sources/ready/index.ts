@@ -4,7 +4,7 @@
  * columns.
  *
  * A mapping is named `VENDOR-KIND`. Its name, its vendor and the keys of its events end up in stored events, so they
- * must not change after a release. docs/internals/add-a-vendor.md shows how to add one.
+ * must not change after a release. The guide for contributors shows how to add one.
  */
 import type { Columns, Names } from '../columns.js';
 import { type Mapping, READY_MAPPING } from '../mapping.js';
