@@ -60,6 +60,15 @@ it('each guarantee of the README has guards', () => {
   expect(Object.keys(GUARANTEES), ADVICE).toEqual(guarantees);
 });
 
+it('the page on correctness names a guard of each guarantee', () => {
+  const rows = readFileSync('docs/internals/correctness.md', 'utf8').split('\n');
+  const unnamed = Object.entries(GUARANTEES).filter(([guarantee, guards]) => {
+    const row = rows.find((line) => line.startsWith(`| ${guarantee} |`));
+    return !guards.some(([file]) => row?.includes(`/test/${file}.`));
+  });
+  expect(unnamed.map(([guarantee]) => guarantee)).toEqual([]);
+});
+
 it('each command of the README is run by .ci/run, or has guards', () => {
   const script = ciFunction('follow_readme');
   const commands = codeBlocks('README.md')
