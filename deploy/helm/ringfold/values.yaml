@@ -97,7 +97,7 @@ webhooks:
 #     replicas: 1
 forwarders: {}
 
-# The Service for clients and an Ingress.
+# The Service for clients and an Ingress, which may need annotations on it.
 service:
   annotations: {}
 # The Service that lists all pods, with their port for monitoring.
