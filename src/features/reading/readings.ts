@@ -1,11 +1,24 @@
 /**
- * A reading gives a call a consistent view of several customers, without locks
- * (docs/internals/decisions/0063-readings.md). The first use of a customer pins the heads of its streams, and later
- * reads stop at those heads. At the end, `observed-heads.ts` checks that the used heads were all current at one moment.
- * If not, the work runs again, so it must not write. `glance` skips that check.
+ * A reading gives a call a consistent view of several customers, without locks. The first use of a customer pins the
+ * heads of its streams, and later reads stop at those heads. At the end, `observed-heads.ts` checks that the used heads
+ * were all current at one moment. If not, the work runs again, so it must not write. `glance` skips that check.
  *
  * If several customers keep changing, the attempts run out, and the result may not be of one moment. A cached result
  * records the heads that it came from, and is checked against them before each use.
+ *
+ * - One call, `ReadCustomer`, returns all heads of a customer behind one read barrier, with the wanted states and
+ *   latest events. All parts of a call share one reading, but keep their own rights and masks.
+ * - Each head has a token: the partition's range and term mark, the stream's first revision and its last redaction.
+ *   While the token stays the same, the stream has only grown. A changed token starts the reading again, so an election
+ *   or a split makes a partition's cached results be computed again.
+ * - One customer may keep changing, because it can be read between two answers about the others. The segments' job
+ *   stores a result that is not of one moment only if a second reading agrees.
+ * - One cache keeps links, states, orders and verdicts. A state or ledger continues from the new events.
+ * - Values and consumers' states have no heads, so they are read at other moments. The scans for builds and for the
+ *   list of persons show one moment only for each customer.
+ *
+ * A snapshot across partitions would need a common clock and old versions of all rows. Locks would make writers wait
+ * for readers. Evaluating twice and comparing the verdicts costs twice as much, and proves nothing.
  */
 
 import type { CustomerReading, ReadCustomer, WantedCustomer } from '../../core/customer-reading.js';
