@@ -25,7 +25,7 @@ export interface KeysOptions extends PageOptions {
 }
 
 export interface StatesOption {
-  /** Look up the states as well, as `getMany` does. */
+  /** Look up the states as well, as `getMany` does: those of the index's aggregate, or of `customer` for `list`. */
   states: true;
 }
 

@@ -22,6 +22,8 @@ export interface FindPage {
   readonly customers: readonly FoundCustomer[];
   /** Empty: this was the last page. */
   readonly nextPageToken: string;
+  /** The index's aggregate. Undefined without an index. */
+  readonly aggregateType?: string | undefined;
 }
 
 export interface FoundCustomer {

@@ -27,6 +27,7 @@ const numbers = defineAggregate({
     reset: { schema: z.strictObject({}), fold: () => 0 },
   },
 });
+const byLastDrawn = defineIndex({ name: 'last-drawn', version: 1, of: numbers, keys: (last) => [last] });
 const sumByParity = defineProjection({
   name: 'sum-by-parity',
   version: 1,
@@ -48,7 +49,7 @@ const drawnSinceReset = defineProjection({
 let node: RunningNode;
 let client: Client;
 beforeAll(async () => {
-  const aggregates = [numbers, byCountry, sumByParity, drawnSinceReset];
+  const aggregates = [numbers, byCountry, byLastDrawn, sumByParity, drawnSinceReset];
   node = await startRealNode({ partitions: 4, aggregates });
   client = connect(node.address);
   const cities = ['Lyon', 'Paris', 'Nice'];
@@ -74,6 +75,14 @@ afterAll(async () => {
 const idsOf = (found: { customerId: string }[]) => found.map(({ customerId }) => customerId);
 
 describe('client.find', () => {
+  it("gives the states of the index's aggregate, also by the index's name", async () => {
+    await client.append('c1', { type: 'reset', data: {} }, { aggregate: 'numbers' });
+    for (const keys of [0, { from: 0 }])
+      expect(await client.find('last-drawn', keys, { states: true }).toArray()).toMatchObject([
+        { customerId: 'c1', state: 0 },
+      ]);
+  });
+
   it('finds a customer by email right after the append, however it is written', async () => {
     for (let number = 0; number < 100; number++) {
       await client.append(`new-${number}`, {

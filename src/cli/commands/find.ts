@@ -29,7 +29,7 @@ export function addFindCommand(program: Command, parts: ProgramParts): void {
     .argument('<index>', 'name, email, phone, tag, order, payment, last-order, or an index of your model')
     .argument('[key]', 'the key to find; omit it to list a range of keys, or all');
   addListOptions(addKeyOptions(command))
-    .option('--states', 'show the states as well')
+    .option('--states', "show the states of the index's aggregate")
     .addHelpText('after', FIND_EXAMPLES);
   setAction<FindCommandOptions, [string, string | undefined]>(command, parts, find);
 }

@@ -77,10 +77,11 @@ export class QueryClient {
     const pageItemsMax = states ? PAGE_STATES_MAX : LIMITS.pageItemsMax;
     return new PageReading(request, pageItemsMax, async (part) => {
       const encoded = find.requestSerialize({ index: name, ...part });
-      const { customers, nextPageToken } = await this.call('find', find, encoded, part, bounds);
+      const page = await this.call('find', find, encoded, part, bounds);
+      const { customers, nextPageToken, aggregateType = aggregate } = page;
       if (!states) return { items: customers, nextPageToken };
       const ids = customers.map(({ customerId }) => customerId);
-      const outcomes = await this.getMany(ids, { ...this.optionsWithin(bounds), aggregate });
+      const outcomes = await this.getMany(ids, { ...this.optionsWithin(bounds), aggregate: aggregateType });
       // Assign to the lookup's result, to keep the `toJSON` that it inherits.
       const items = customers.map((customer, at) => Object.assign(outcomes[at]!, customer));
       return { items, nextPageToken };

@@ -28,20 +28,22 @@ function findRequestToWire(request: FindRequest): ringfold.v1.IFindRequest {
   return { index: request.index, ...keysRequestToWire(request) };
 }
 
-function findPageToWire({ customers, nextPageToken }: FindPage): ringfold.v1.IFindResponse {
+function findPageToWire({ customers, nextPageToken, aggregateType }: FindPage): ringfold.v1.IFindResponse {
   return {
     customers: customers.map(({ customerId, key }) => ({ customerId, key: keyToWire(key) })),
     nextPageToken,
+    aggregateType,
   };
 }
 
-function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindResponse): FindPage {
+function findPageFromWire({ customers, nextPageToken, aggregateType }: ringfold.v1.FindResponse): FindPage {
   return {
     customers: customers.map(({ customerId, key }) => ({
       customerId: customerId ?? '',
       key: key == null || key.length === 0 ? undefined : (parseJsonBytes(key) as Key),
     })),
     nextPageToken,
+    aggregateType: aggregateType || undefined,
   };
 }
 

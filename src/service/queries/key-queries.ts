@@ -81,8 +81,8 @@ export class KeyQueries implements CustomerQueries {
 
   async find(request: FindRequest, context: CallContext): Promise<FindPage> {
     if (request.index === undefined) return await this.list(request, context);
-    const { customers, nextPageToken } = await this.#findIn(request.index, request, 'complete', context);
-    return { customers, nextPageToken };
+    const { missing: _, ...page } = await this.#findIn(request.index, request, 'complete', context);
+    return page;
   }
 
   /** See `FeatureCalls.findReachable`. */
@@ -105,12 +105,12 @@ export class KeyQueries implements CustomerQueries {
       coverage,
       context,
     );
-    const { shownKey = (stored: Key) => stored } = definition as Index;
+    const { aggregateType, shownKey = (stored: Key) => stored } = definition as Index;
     const customers = rows.map(({ key, who }) => ({
       customerId: customerOf(who),
       key: shownKey(decodeKey(key).key),
     }));
-    return { customers, nextPageToken, missing };
+    return { customers, nextPageToken, aggregateType, missing };
   }
 
   async readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage> {

@@ -600,7 +600,8 @@ class FindResponse(_Message):
         def __init__(self, *, customer_id: str | None = ..., key: bytes | None = ...) -> None: ...
     customers: Sequence[FindResponse.Found]
     next_page_token: str
-    def __init__(self, *, customers: Sequence[FindResponse.Found] | None = ..., next_page_token: str | None = ...) -> None: ...
+    aggregate_type: str
+    def __init__(self, *, customers: Sequence[FindResponse.Found] | None = ..., next_page_token: str | None = ..., aggregate_type: str | None = ...) -> None: ...
 
 class ReadProjectionRequest(_Message):
     projection: str
