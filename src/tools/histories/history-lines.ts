@@ -18,8 +18,9 @@ import { customerHash } from '../../core/hash.js';
 import { REDACTION } from '../../core/redaction-schema.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
-import { momentText, utcMoment } from '../../lib/time/moment.js';
+import { momentText, parseMoment, utcMoment } from '../../lib/time/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
+import { firstIssue } from '../input/event-input.js';
 import { jsonFields } from './split-json-object.js';
 
 /** The most append ids on one line, so that the whole line still fits into one request. */
@@ -157,15 +158,26 @@ function compact(json: string): string {
   return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\s+/g, (part) => (part.startsWith('"') ? part : ''));
 }
 
-/** A time as `toISOString` writes it, in any year. */
+/** An RFC 3339 time, because tools that edit an export write times in their own way. */
 const time = z.string().transform((text, context) => {
-  const usual = text.includes('.') ? utcMoment(text) : undefined;
-  if (usual !== undefined) return usual.getTime();
-  const timeMs = Date.parse(text);
-  if (!Number.isNaN(timeMs) && momentText(timeMs) === text) return timeMs;
-  context.addIssue('it is no time of an export');
+  const timeMs = utcMoment(text)?.getTime() ?? exactMomentMs(text);
+  if (timeMs !== undefined) return timeMs;
+  context.addIssue('it must be a time with a zone, like 2026-01-31T10:15:00Z');
   return z.NEVER;
 });
+
+function exactMomentMs(text: string): number | undefined {
+  // `toISOString` also writes years that `parseMoment` refuses.
+  const timeMs = Date.parse(text);
+  if (!Number.isNaN(timeMs) && momentText(timeMs) === text) return timeMs;
+  try {
+    // A day alone is no exact time.
+    return text.includes(':') ? parseMoment(text).getTime() : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 const revision = z.int().min(0);
 /**
  * A value's version. It has no upper bound: a line with too high a version is still an export line, and is refused as
@@ -288,6 +300,16 @@ export function parseHistoryLine(text: string): ParsedHistory | undefined {
   if (imported) event.isImported = true;
   if (stateBefore !== undefined) event.stateBefore = stateBefore;
   return historyOf(customerId, [event]);
+}
+
+/** Says why `parseHistoryLine` does not take this line for an event of an export. */
+export function exportEventProblem(line: Readonly<Record<string, unknown>>): string {
+  const { data: _data, metadata: _metadata, stateBefore: _stateBefore, ...fields } = line;
+  const { error } = EVENT.safeParse(fields);
+  if (error === undefined)
+    return 'stateBefore: it needs "state", "stateVersion" and "recordedAt", and no more';
+  const [name] = error.issues[0]!.path;
+  return name === undefined || name in fields ? firstIssue(error) : `${String(name)}: it is missing`;
 }
 
 function historyOf(customerId: string, events: RecordedEvent[]): ParsedHistory {

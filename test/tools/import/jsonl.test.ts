@@ -151,6 +151,41 @@ describe('the lines of an export', () => {
   };
   const otherId = { appendId: APPEND_ID.replace('7', '8') };
 
+  it.each([
+    '2024-03-01T10:00:00Z',
+    '2024-03-01T10:00:00.000000Z',
+    '2024-03-01T11:00:00+01:00',
+    '2024-03-01 10:00:00+00',
+  ])('keep their times if those are written as %s', (time) => {
+    const stateBefore = { stateVersion: 1, recordedAt: time, state: {} };
+    const atMs = Date.UTC(2024, 2, 1, 10);
+    expect(line(3, { recordedAt: time, occurredAt: time, stateBefore }).stored?.events).toMatchObject([
+      { recordedAtMs: atMs, occurredAtMs: atMs, stateBefore: { recordedAtMs: atMs } },
+    ]);
+  });
+
+  it.each([
+    [{ recordedAt: '2024-03-01T10:00:00' }, 'recordedAt: it must be a time with a zone'],
+    [{ recordedAt: '2024-03-01' }, 'recordedAt: it must be a time with a zone'],
+    [{ occurredAt: 1700000000 }, 'occurredAt: invalid input'],
+    [{ version: undefined }, 'version: it is missing'],
+    [{ appendId: undefined }, 'appendId: it is missing'],
+    [{ recordedAt: undefined }, 'recordedAt: it is missing'],
+    [{ expected: 'any' }, 'unrecognized key: "expected"'],
+    [{ stateBefore: {} }, 'stateBefore: it needs'],
+  ])('are refused if they cannot be restored exactly: %o', (difference, reason) => {
+    expect(() => line(3, difference)).toThrow(reason);
+  });
+
+  it.each([{ recordedAt: '2024-03-01T10:00:00Z' }, { revision: 3 }, { actor: 'ana' }, { imported: false }])(
+    'are the only lines that may have %j',
+    (field) => {
+      expect(() => parse({ customerId: 'alice', type: 'tagged', data: {}, ...field })).toThrow(
+        `only a whole line of an export can have "${Object.keys(field)[0]}"`,
+      );
+    },
+  );
+
   it('are put together to the append they were', () => {
     expect(group([line(3), line(4), line(5)])).toEqual([[4, 3]]);
   });
@@ -160,7 +195,7 @@ describe('the lines of an export', () => {
     ['another customer', { customerId: 'bob' }],
     ['another aggregate', { aggregate: 'cart' }],
     ['a gap in the revisions', { revision: 5 }],
-    ['no revision, as in a line written by hand', { revision: undefined }],
+    ['no revision, as in a line written by hand', { revision: undefined, recordedAt: undefined }],
   ])('stay apart at %s', (_, difference) => {
     expect(group([line(3), line(4, difference)])).toEqual([
       [4, 1],

@@ -6,6 +6,7 @@ import { uuidBytes } from '../../../lib/uuid/uuid.js';
 import { BadLine } from '../../../sources/bad-line.js';
 import type { DateRules } from '../../../sources/dates.js';
 import { parseRecord } from '../../../sources/json-record.js';
+import { exportEventProblem } from '../../histories/history-lines.js';
 import { EVENT_INPUT, EVENT_INPUT_SHAPE, firstIssue, newEventOf } from '../../input/event-input.js';
 import type { AppendIds } from '../append-ids.js';
 import type { ImportedAppend, LineParser } from '../imported-append.js';
@@ -50,17 +51,10 @@ const APPEND_LINE = z.compile(
     events: z.array(EVENT_INPUT).min(1, 'there are none'),
   }),
 );
-/** One event. Also accepts the fields that `export` writes. */
-const EVENT_LINE = z.compile(
-  z.strictObject({
-    ...APPEND_SHAPE,
-    ...EVENT_INPUT_SHAPE,
-    revision: revision.optional(),
-    recordedAt: z.string().optional(),
-    actor: z.string().optional(),
-    imported: z.boolean().optional(),
-  }),
-);
+/** One new event. */
+const EVENT_LINE = z.compile(z.strictObject({ ...APPEND_SHAPE, ...EVENT_INPUT_SHAPE }));
+/** The node sets these for a new event, so only a whole line of an export can state them. */
+const EXPORT_FIELDS = ['recordedAt', 'revision', 'actor', 'imported', 'isTimeGiven', 'stateBefore'];
 
 /** JSON lines: an append with its events, a single event, or a line of an export. docs/reference/import-formats.md describes them. */
 export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LineParser {
@@ -81,7 +75,7 @@ export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LinePa
       contentAppendId,
       expected: line.expected,
       events: line.events,
-      exportedRevision: line.exportedRevision,
+      exportedRevision: undefined,
       sizeBytes: text.length,
     };
   };
@@ -121,23 +115,23 @@ function identityOf(append: Unidentified, value: object, appendIds: AppendIds): 
 
 function fromAppendLine(value: object, dates: DateRules): Unidentified {
   const { customerId, aggregate, appendId, key, expected, events } = checked(APPEND_LINE, value, dates);
-  return {
-    customerId,
-    aggregate,
-    appendId,
-    key,
-    expected,
-    events: events.map(newEventOf),
-    exportedRevision: undefined,
-  };
+  return { customerId, aggregate, appendId, key, expected, events: events.map(newEventOf) };
 }
 
 function fromEventLine(value: object, dates: DateRules): Unidentified {
   const line = checked(EVENT_LINE, value, dates);
-  const { customerId, aggregate, appendId, key, expected, revision } = line;
-  // Without an append id this is not an export line, even if it has a revision.
-  const exportedRevision = appendId === undefined ? undefined : revision;
-  return { customerId, aggregate, appendId, key, expected, events: [newEventOf(line)], exportedRevision };
+  const { customerId, aggregate, appendId, key, expected } = line;
+  return { customerId, aggregate, appendId, key, expected, events: [newEventOf(line)] };
+}
+
+/** Explains the refusal of a line that is neither a new event nor a whole line of an export. */
+function partialExportReason(value: object): string | undefined {
+  const names = EXPORT_FIELDS.filter((name) => name in value).map((name) => `"${name}"`);
+  if (names.length === 0 || 'events' in value) return undefined;
+  return (
+    `only a whole line of an export can have ${names.join(', ')} (${exportEventProblem({ ...value })}). ` +
+    'Correct the line, or delete those fields to append a new event, whose time is "occurredAt"'
+  );
 }
 
 function checked<Schema extends z.ZodType>(
@@ -153,7 +147,7 @@ function checked<Schema extends z.ZodType>(
   const plain = coercedLine(value, dates);
   const again = schema.safeParse(plain);
   if (again.success) return again.data;
-  throw new BadLine(foreignJsonReason(value) ?? firstIssue(again.error));
+  throw new BadLine(foreignJsonReason(value) ?? partialExportReason(value) ?? firstIssue(again.error));
 }
 
 function contentOf(value: object): string {

@@ -121,18 +121,9 @@ export class FileTally {
   }
 
   /** Whether an earlier row had the same event, as when each order of a customer repeats the name. */
-  #isRepeat(
-    { isNamed, stored, exportedRevision, customerId, appendId }: NumberedAppend,
-    internalId: string,
-  ): boolean {
+  #isRepeat({ isNamed, stored, customerId, appendId }: NumberedAppend, internalId: string): boolean {
     // Export lines are never repeats, because the lines of one exported append share their id.
-    if (
-      !isNamed ||
-      stored !== undefined ||
-      exportedRevision !== undefined ||
-      this.#keyCount === this.#keysMax
-    )
-      return false;
+    if (!isNamed || stored !== undefined || this.#keyCount === this.#keysMax) return false;
     if (this.#keys.next(digestOf(`${customerId}\0${appendId}${internalId}`)) > 1) return true;
     this.#keyCount++;
     return false;

@@ -90,8 +90,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   }
 
   /** The lines of a Ringfold export keep their customer ids. */
-  appliesTo({ exportedRevision, stored }: NumberedAppend): boolean {
-    return exportedRevision === undefined && stored === undefined;
+  appliesTo({ stored }: NumberedAppend): boolean {
+    return stored === undefined;
   }
 
   async lookUp(window: readonly NumberedAppend[][]): Promise<Candidates<LookedUpRecord>> {

@@ -6,7 +6,6 @@ import { followingId } from '../append-ids.js';
 import type { ChangedLines } from '../compare/changed-lines.js';
 import type { WritePolicy } from '../compare/comparison.js';
 import { KnownAppends } from '../compare/known-appends.js';
-import { alreadyRecorded } from '../compare/stored-export-lines.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend } from '../imported-append.js';
@@ -35,7 +34,6 @@ export class DeduplicatingWriter {
   async append(batch: readonly NumberedAppend[]): Promise<Fates> {
     const underContentIds = await this.#known.underContentIds(batch);
     const { fates, known, reused } = await this.#send(batch.filter((append) => !underContentIds.has(append)));
-    if (reused.size > 0) await this.#compareExported(reused, fates);
     for (const [append, error] of reused) {
       const revision = firstRevisionOf({ ok: false, error });
       if (revision === undefined) continue;
@@ -138,14 +136,6 @@ export class DeduplicatingWriter {
   async #outcomesOfUsedIds(items: readonly AppendItem[]): Promise<(AppendOutcome | undefined)[]> {
     const checks = await this.#parts.store.checkAppends(items, this.#parts.callOptions);
     return checks.map((check) => (hasUsedId(check) ? check.outcome : undefined));
-  }
-
-  /** `--on-change` does not apply to the lines of an export, so they leave `reused`. They are repeats or bad lines. */
-  async #compareExported(reused: Map<NumberedAppend, RingfoldError>, fates: Fates): Promise<void> {
-    const { store, callOptions } = this.#parts;
-    const exported = [...reused.keys()].filter(({ exportedRevision }) => exportedRevision !== undefined);
-    for (const append of exported) reused.delete(append);
-    for (const append of await alreadyRecorded(store, exported, callOptions)) fates.set(append, 'repeated');
   }
 
   /**
