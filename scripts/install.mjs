@@ -10,7 +10,8 @@ export function installMissing() {
   // `npm ci` deletes node_modules first, and a running node may still load files from there.
   const command = existsSync(INSTALLED) ? ['install', '--no-save'] : ['ci'];
   console.error(`Installing dependencies with \`npm ${command[0]}\``);
-  const args = [...command, '--include=dev', '--no-audit', '--no-fund'];
+  // npm passes its settings on to scripts, so `npm pack --dry-run` would otherwise install nothing.
+  const args = [...command, '--include=dev', '--no-dry-run', '--no-audit', '--no-fund'];
   const env = { ...process.env, RINGFOLD_BUILDING: '1' };
   // The output of npm goes to stderr, because stdout belongs to the command that follows. Windows needs the shell.
   const options = { env, stdio: ['ignore', 2, 2], shell: true };

@@ -32,6 +32,16 @@ it('`npm run build` first installs the dependencies of a new clone', async () =>
   expect(stdout).toContain('Usage: ringfold');
 });
 
+it('`npm pack` installs and builds in a new clone, also in a dry run', async () => {
+  const cwd = await copySources();
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS };
+  const args = ['pack', '--dry-run', '--json', '--prefer-offline'];
+  const { stdout } = await promisify(execFile)('npm', args, { cwd, env });
+  const [{ files, bundled }] = JSON.parse(stdout);
+  expect(files).toContainEqual(expect.objectContaining({ path: 'dist/main.js' }));
+  expect(bundled).toContain('swim');
+});
+
 it('builds once for two commands, again after a change, and leaves a running node its own code', async () => {
   const clone = await copySources();
   await symlink(join(ROOT, 'node_modules'), join(clone, 'node_modules'));
