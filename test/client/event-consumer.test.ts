@@ -92,6 +92,12 @@ it('warns once of each time that no node answers', async () => {
 });
 
 describe('what a handler returns', () => {
+  it('sets a timer for now if its time has passed', async () => {
+    const scene = new Scene(() => ({ later: [{ name: 'due', afterMs: -1000 }] }));
+    await scene.deliver(['ana']);
+    expect(scene.outcomes).toMatchObject([{ kind: 'done', later: [{ name: 'due', afterMs: 0 }] }]);
+  });
+
   it.each([[new Response('')], [7], ['sent'], [null], [[1, 2]], [new Map()], [{}]])(
     'counts as done: %o',
     async (result) => {
@@ -124,7 +130,8 @@ describe('what a handler returns', () => {
     [{ appends: [] }, /did you mean append/],
     [{ state: 1, timers: [] }, /no member 'timers'/],
     [{ later: [{ name: 'a', afterMs: 1, date: 1 }] }, /did you mean data/],
-    [{ later: [{ name: 'a', afterMs: 1e300 }] }, /afterMs must be from 0 to/],
+    [{ later: [{ name: 'a', afterMs: 1e300 }] }, /afterMs must be a number up to/],
+    [{ later: [{ name: 'a', afterMs: Number.NaN }] }, /afterMs must be a number up to/],
   ])('fails: %j', async (result, message) => {
     const scene = new Scene(() => result as never);
     await scene.deliver(['ana']);

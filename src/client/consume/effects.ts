@@ -79,12 +79,13 @@ function checkedEffects(effects: Effects): DeliveryDone {
       const { name, afterMs, data } = timer;
       checkText(name, `later[${at}].name`);
       checkValueName(name);
-      if (!(Number.isFinite(afterMs) && afterMs >= 0 && afterMs <= LIMITS.valueTtlMsMax))
+      if (!(Number.isFinite(afterMs) && afterMs <= LIMITS.valueTtlMsMax))
         throw invalid(
-          `later[${at}].afterMs must be from 0 to ${LIMITS.valueTtlMsMax}, not ${shown(afterMs)}`,
+          `later[${at}].afterMs must be a number up to ${LIMITS.valueTtlMsMax}, not ${shown(afterMs)}`,
         );
       const bytes = data === undefined ? NO_BYTES : jsonBytes(data, `later[${at}].data`);
-      return { name, afterMs: Math.round(afterMs), data: bytes };
+      // For a late event, `dueAt - Date.now()` is negative. That timer is due now.
+      return { name, afterMs: Math.max(0, Math.round(afterMs)), data: bytes };
     }),
     cancelled: Array.from(cancel, (name, at) => {
       checkText(name, `cancel[${at}]`);
