@@ -5,6 +5,17 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { runTool } from './run-tool.mjs';
 
+const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`]);
+/** The globals that the built code imports from Node.js instead. */
+const IMPORTED_GLOBALS = {
+  // Node.js defines the global `Buffer` with a getter, which optimized code calls at every use.
+  Buffer: ['node:buffer', 'Buffer'],
+  // An application's tests may fake these globals. The client and the node wait for real sockets and disks, so they
+  // need real time. `Date` stays the global one, so that a test can choose the date.
+  ...Object.fromEntries(TIMERS.map((name) => [name, ['node:timers', name]])),
+  performance: ['node:perf_hooks', 'performance'],
+};
+
 /**
  * A running node loads some chunks late, such as the HTTP API at its first request. So a chunk's name follows from its
  * content, and `keepsOldChunks` leaves the chunks of earlier builds in place.
@@ -19,8 +30,7 @@ export async function bundle(target, project, entries, { keepsOldChunks = false 
     input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
     platform: 'node',
     external: (id) => !id.startsWith('.') && !isAbsolute(id),
-    // Node.js defines the global `Buffer` with a getter, which optimized code calls at every use.
-    transform: { inject: { Buffer: ['node:buffer', 'Buffer'] } },
+    transform: { inject: IMPORTED_GLOBALS },
     resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
   });
   const { output } = await build.generate({ chunkFileNames: 'chunks/[name]-[hash].js' });

@@ -4,6 +4,7 @@
 
 import { addPreviousModel, type Definition, isDefinition, loadModel } from './adapters/model-file.js';
 import { pinoLogger } from './adapters/pino-logger.js';
+import { checkRealTicks } from './client/transport/fake-timers.js';
 import { type Config, parseConfig } from './config.js';
 import { RingfoldError } from './core/errors.js';
 import type { Stage } from './core/model/index.js';
@@ -33,6 +34,7 @@ export interface StartNodeOptions extends Partial<Config> {
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   const { aggregates = [], intake = [], logger: givenLogger, ...flags } = options;
+  checkRealTicks();
   refuseMisplacedDefinitions(flags);
   const config = parseConfig({ flags });
   const logger = givenLogger ?? pinoLogger({ level: config.logLevel, format: config.logFormat });

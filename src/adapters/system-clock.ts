@@ -4,6 +4,9 @@ import { Scheduler } from '../ports/scheduler.js';
 /** The longest delay a timer of Node takes; it runs anything longer at once. */
 const TIMER_DELAY_MS_MAX = 2 ** 31 - 1;
 
+/** Read once, because a test may fake it later, and a lost tick would stop the node's scheduler for good. */
+const { nextTick } = process;
+
 /** The clocks of this machine. */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
@@ -25,7 +28,7 @@ function defer(task: () => void): void {
 
 /** Node.js runs a tick that a promise callback has queued only when no such callback is left. */
 export function afterPromises(task: () => void): void {
-  void Promise.resolve(task).then(process.nextTick);
+  void Promise.resolve(task).then(nextTick);
 }
 
 function schedule(delayMs: number, task: () => void): Cancel {

@@ -3,6 +3,7 @@ import { PEER_LINK_PATH } from '../../codec/peer-link.js';
 import { RingfoldError } from '../../core/errors.js';
 import { shortId } from '../../core/short-id.js';
 import { peerConnectionFailure } from '../../lib/network/connection-failure.js';
+import { grpcTarget } from '../../lib/network/grpc-target.js';
 import type { Cancel } from '../../ports/clock.js';
 import { OutgoingCalls } from './calls/outgoing-calls.js';
 import { asIs, PEER_CHANNEL_OPTIONS } from './grpc-options.js';
@@ -141,8 +142,7 @@ export class OutgoingLink {
     const { identity } = environment;
     this.keyTls = wire === 'key' ? new KeyTlsOpener(identity.keys.used!) : undefined;
     const credentials = this.keyTls?.credentials ?? environment.channelCredentials;
-    // Without the prefix `dns:`, gRPC would mistake a host named `dns` for a URI scheme.
-    this.client = new Client(`dns:${target.address}`, credentials, PEER_CHANNEL_OPTIONS);
+    this.client = new Client(grpcTarget(target.address), credentials, PEER_CHANNEL_OPTIONS);
     this.handshake = new OpenerHandshake(identity, wire, target.nodeId, target.carriesFrames);
     const stream = this.client.makeBidiStreamRequest(PEER_LINK_PATH, asIs, asIs, new Metadata(), {});
     const onEnd = (message: string) => {

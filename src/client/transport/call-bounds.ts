@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { invalid, shown } from '../check-arguments.js';
 import { activeTrace, type CallTrace } from '../tracing/call-trace.js';
+import { checkRealTicks } from './fake-timers.js';
 import { ON_RETRY, type WatchedOptions } from './watch-retries.js';
 
 /**
@@ -22,9 +23,10 @@ export interface CallBounds {
   trace?: CallTrace;
 }
 
-/** @throws INVALID_ARGUMENT */
+/** @throws INVALID_ARGUMENT, INVALID_CONFIGURATION */
 export function callBounds(options: WatchedOptions, defaultDeadlineMs: number): CallBounds {
   const { signal, deadlineMs = defaultDeadlineMs } = options;
+  checkRealTicks();
   checkDeadline(deadlineMs);
   if (signal !== undefined && !(signal instanceof AbortSignal)) {
     throw invalid(`signal must be an AbortSignal, not ${shown(signal)}`);

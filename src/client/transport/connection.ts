@@ -17,6 +17,7 @@ import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
 import { type CallOrigin, RingfoldError, withOrigin } from '../../core/errors.js';
 import { promised, type Reply } from '../../lib/async/reply.js';
+import { grpcTarget } from '../../lib/network/grpc-target.js';
 import { formatHostPort, type HostPort } from '../../lib/network/host-port.js';
 import { withoutSpans } from '../tracing/open-telemetry.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
@@ -364,8 +365,7 @@ export class Connection implements Pauses {
   }
 
   private newClient(): Client {
-    // Without the scheme, a host name like `dns` would be taken for one.
-    return new Client(`dns:${this.address}`, this.credentials, CHANNEL_OPTIONS);
+    return new Client(grpcTarget(this.address), this.credentials, CHANNEL_OPTIONS);
   }
 
   private clientForCall(): Client {
