@@ -150,7 +150,7 @@ export interface Effects {
   values?: readonly ({ customerId: string; expected?: never } & ValueChange)[] | undefined;
   /**
    * Timers that call `onTimer`. A timer replaces an earlier one of the same name. That includes a parked one. A stream
-   * can have 256 timers.
+   * can have 256 timers. With a negative `afterMs`, the timer is due now.
    */
   later?: readonly { name: string; afterMs: number; data?: unknown }[] | undefined;
   /** The names of timers to cancel, including parked ones. */
@@ -161,7 +161,10 @@ export interface Effects {
 export interface Consumer {
   /** Resolves when the consumer has ended. Rejects if the cluster refuses it, for example for an unknown event type. */
   readonly closed: Promise<void>;
-  /** Stops taking events, and waits for running handlers. Idempotent. */
+  /**
+   * Stops taking events, and waits for running handlers. Idempotent. A handler may await it: it then returns without
+   * waiting, and the consumer ends once the results are stored.
+   */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

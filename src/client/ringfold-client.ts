@@ -137,6 +137,7 @@ export class RingfoldClient implements Client {
   protected readonly nodes: ClusterConnections;
   protected readonly deadlineMs: number;
   readonly #call: UnaryCall;
+  readonly #runningConsumers = new Set<EventConsumer>();
   readonly values: CustomerValues;
   readonly consumers: ConsumerControl;
   readonly persons: Persons;
@@ -347,7 +348,10 @@ export class RingfoldClient implements Client {
   consume(name: string, options: ConsumeOptions, handler: EventHandler): Consumer;
   consume(name: string, ...[options, handler]: [EventHandler] | [ConsumeOptions, EventHandler]): Consumer {
     if (typeof options === 'function') return this.consume(name, {}, options);
-    return outsideTrace(() => new EventConsumer(this.nodes, name, options, handler!));
+    const consumer = outsideTrace(() => new EventConsumer(this.nodes, name, options, handler!));
+    this.#runningConsumers.add(consumer);
+    void consumer.ended.then(() => this.#runningConsumers.delete(consumer));
+    return consumer;
   }
 
   histories(options: HistoriesOptions = {}): AsyncIterable<CustomerHistory> {
@@ -409,7 +413,15 @@ export class RingfoldClient implements Client {
   }
 
   async close(): Promise<void> {
-    this.nodes.close();
+    const consumers = [...this.#runningConsumers];
+    const caller = consumers.find(({ isCaller }) => isCaller);
+    if (caller === undefined) return this.nodes.close();
+    // The calling handler needs the connections to store its result.
+    const closed = Promise.all(consumers.map(({ ended }) => ended)).then(() => this.nodes.close());
+    void Promise.allSettled(consumers.map((consumer) => consumer.close()));
+    await caller.close().catch(() => undefined);
+    // If that has returned early, the handler is still running and must not wait for itself.
+    if (!this.#runningConsumers.has(caller)) await closed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

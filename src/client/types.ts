@@ -228,7 +228,7 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   readonly nearCacheStatistics?: NearCacheStatistics;
   /**
    * Closes the client. Calls in flight fail with CLOSED. Idempotent. Without it, a program exits about a second after
-   * its last call.
+   * its last call. If one of its consumers' handlers calls this, the consumers close first and store their results.
    */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

@@ -4,6 +4,7 @@
  * so a process has nothing to save. If a result does not reach its node, the event is delivered again.
  */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/check-names.js';
 import {
   type ConsumerSettings,
@@ -32,6 +33,7 @@ import {
 } from '../check-arguments.js';
 import type { Attempt, ConsumeOptions, Consumer, EventHandler } from '../consume-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { checkRealTicks } from '../transport/fake-timers.js';
 import { checkResponse, outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { eventOrTimerOf, parkedWriteError, refusalOf } from './handler-arguments.js';
@@ -69,9 +71,19 @@ const OPTIONS = [
   ...Object.keys(NUMBERS),
 ];
 
+interface HandlerCall {
+  readonly consumer: EventConsumer;
+  isRunning: boolean;
+}
+
+/** The call of a handler that the running code stems from, also after an `await`. */
+const handlerCalls = new AsyncLocalStorage<HandlerCall>();
+
 /** Takes events from every node and runs the handler, for several customers at a time. */
 export class EventConsumer implements Consumer {
   readonly closed: Promise<void>;
+  /** Like `closed`, but it never rejects, so waiting for it does not hide a failure from the program. */
+  readonly ended: Promise<void>;
   private readonly nodes: ClusterConnections;
   private readonly consumer: ConsumerSettings;
   private readonly start: ConsumerStart;
@@ -91,9 +103,12 @@ export class EventConsumer implements Consumer {
   /** Aborted to stop taking new events. */
   private readonly closing = new AbortController();
   private failure: RingfoldError | undefined;
+  /** The running handlers that have called `close`, of this consumer or another, and may be waiting for it. */
+  private readonly closers = new Set<HandlerCall>();
 
   /** @throws INVALID_ARGUMENT */
   constructor(nodes: ClusterConnections, name: string, options: ConsumeOptions, handler: EventHandler) {
+    checkRealTicks();
     this.nodes = nodes;
     this.options = options;
     this.handler = handler;
@@ -108,12 +123,32 @@ export class EventConsumer implements Consumer {
     const { signal } = options;
     if (signal?.aborted) this.closing.abort();
     onAbort(signal, () => this.closing.abort());
-    this.closed = this.run();
+    this.ended = this.run();
+    this.closed = this.ended.then(() => {
+      if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
+    });
+  }
+
+  /** Whether the running code stems from one of this consumer's handlers. */
+  get isCaller(): boolean {
+    return handlerCalls.getStore()?.consumer === this;
   }
 
   close(): Promise<void> {
     this.closing.abort();
-    return this.closed;
+    const caller = handlerCalls.getStore();
+    return caller === undefined ? this.closed : this.closedFor(caller);
+  }
+
+  /** A handler must not wait for itself, nor for a handler that may be waiting for it. */
+  private async closedFor(caller: HandlerCall): Promise<void> {
+    // A handler that only starts a shutdown and returns is over after this turn, so that shutdown waits in full.
+    await new Promise((resolve) => setImmediate(resolve));
+    if (caller.isRunning) {
+      caller.consumer.closers.add(caller);
+      if (this.closers.size > 0) return;
+    }
+    await this.closed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -150,7 +185,6 @@ export class EventConsumer implements Consumer {
     await Promise.all(takers);
     if (this.pool.isBusy) await this.stayUntilIdle(sources);
     await Promise.all(sources.map((source) => source.leave()));
-    if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
   }
 
   /** Keeps calling the nodes while the last handlers run, or they would give those events to other processes. */
@@ -211,14 +245,18 @@ export class EventConsumer implements Consumer {
       return source.finish(delivery, this.failed(new RingfoldError('CANCELLED', message), delivery));
     }
     const controller = new AbortController();
+    const call: HandlerCall = { consumer: this, isRunning: true };
     let result: unknown;
     try {
-      result = this.call(delivery, controller);
+      result = handlerCalls.run(call, () => this.call(delivery, controller));
       if (isThenable(result)) result = await this.inTime(result, controller);
       checkResponse(result);
     } catch (thrown) {
       if (thrown instanceof HandBackEvent && this.closing.signal.aborted) return;
       return source.finish(delivery, this.failed(thrown, delivery));
+    } finally {
+      call.isRunning = false;
+      this.closers.delete(call);
     }
     source.finish(delivery, this.succeeded(result, delivery));
   }
