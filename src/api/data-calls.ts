@@ -17,6 +17,7 @@ import { ALL } from '../core/access/account.js';
 import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
@@ -226,6 +227,13 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: restoreCodec,
     route: { customer: ({ customerHash }) => customerHash, effect: () => 'idempotent' },
+    needs: [
+      {
+        level: FEATURE_LEVELS.returningEvents,
+        to: 'restore removed events',
+        when: ({ returningAppends }) => returningAppends !== undefined,
+      },
+    ],
     // Only operators may restore, because restored events bring their own actors and times, and skip schemas and
     // stages.
     right: (caller) => caller.needOperate(),

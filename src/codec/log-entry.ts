@@ -43,7 +43,9 @@ function contentToMessage(entry: Exclude<LogEntry, AppendEntry>): ringfold.inter
   switch (entry.kind) {
     case 'remove':
       if (entry.expectedStreams !== undefined)
-        return { removeUnchanged: { expectedStreams: [...entry.expectedStreams] } };
+        return {
+          removeUnchanged: { expectedStreams: [...entry.expectedStreams], counted: countsToMessage(entry) },
+        };
       return entry.isOfCustomer
         ? { removeCustomer: removeToMessage(entry) }
         : { remove: removeToMessage(entry) };
@@ -116,6 +118,12 @@ function entryFromMessage(message: ringfold.internal.CustomerCommand): LogEntry 
       aggregateType: aggregateType ?? undefined,
       expectedRevision: expectedRevision ?? undefined,
       isOfCustomer: message.remove == null,
+      ...(remove.counted != null && {
+        counted: (remove.counted.projections ?? []).map((projection) => ({
+          checkpoint: projection.checkpoint ?? 0,
+          endRevision: projection.endRevision ?? 0,
+        })),
+      }),
       ...(message.removeUnchanged != null && {
         expectedStreams: (remove.expectedStreams ?? []).map((stream) => ({
           aggregateType: stream.aggregateType ?? '',
@@ -190,6 +198,7 @@ function restoreToMessage(entry: RestoreEntry) {
     firstRevision: commit?.firstRevision,
     commit: commit && encodeCommit(commit.commit),
     afterAppendId: commit?.afterAppendId.length ? commit.afterAppendId : undefined,
+    earlierAppendIds: commit?.earlierAppendIds as Uint8Array[] | undefined,
     removals: removals as RestoredRemoval[],
     removedAppends: removedAppends as RemovedAppend[],
     knownAppends: entry.knownAppends as KnownAppend[] | undefined,
@@ -212,6 +221,7 @@ function restoreFromMessage(message: ringfold.internal.IRestoreCommand): Restore
             firstRevision: firstRevision ?? 0,
             commit: decodeCommit(commit),
             afterAppendId: message.afterAppendId ?? NO_BYTES,
+            ...(message.earlierAppendIds?.length && { earlierAppendIds: message.earlierAppendIds }),
           },
     removals: (message.removals ?? []).map((removal) => ({
       aggregateType: removal.aggregateType ?? '',
@@ -292,6 +302,11 @@ function redactFromMessage(message: ringfold.internal.IRedactCommand): Omit<Reda
   };
 }
 
-function removeToMessage({ aggregateType, expectedRevision }: RemoveEntry) {
-  return { aggregateType, expectedRevision };
+function removeToMessage(entry: RemoveEntry) {
+  const { aggregateType, expectedRevision } = entry;
+  return { aggregateType, expectedRevision, counted: countsToMessage(entry) };
+}
+
+function countsToMessage({ counted }: RemoveEntry) {
+  return counted && { projections: [...counted] };
 }

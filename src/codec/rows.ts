@@ -8,9 +8,11 @@
 import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import { BUILT_IN_FOLDS_VERSION, hasBuiltInFields } from '../core/model/built-in-versions.js';
+import type { CountedStream } from '../core/stream/counted-revisions.js';
 import type {
   AppendRecord,
   Commit,
+  CommitOrigin,
   CustomerRecord,
   FoldedState,
   RemovedStream,
@@ -44,6 +46,10 @@ export function encodeCommit(commit: Commit): Uint8Array {
   if (commit.actor) writer.lengthField(5).string(commit.actor);
   if (commit.isImported) writer.varintField(8).bool(true);
   if (commit.originIndex !== undefined) writer.varintField(9).uint64(commit.originIndex);
+  if (commit.origin !== undefined) {
+    const origin = { ...commit.origin, countedBy: [...commit.origin.countedBy] };
+    writer.lengthField(10).bytes(messages.Commit.Origin.encode(origin).finish());
+  }
   return writer.finish();
 }
 
@@ -64,7 +70,17 @@ export function decodeCommit(value: Uint8Array): Commit {
   const commit: Commit = { index, recordedAtMs, appendId, actor, events };
   if (message.isImported) commit.isImported = true;
   if (message.originIndex > 0) commit.originIndex = message.originIndex;
+  if (message.origin != null) commit.origin = commitOrigin(message.origin as ringfold.internal.Commit.Origin);
   return commit;
+}
+
+function commitOrigin({ appendId, firstRevision, countedBy }: ringfold.internal.Commit.Origin): CommitOrigin {
+  const counted = countedBy as ringfold.internal.Commit.Origin.Counted[];
+  return {
+    appendId,
+    firstRevision,
+    countedBy: counted.map(({ id, number, eventCount }) => ({ id, number, eventCount })),
+  };
 }
 
 /** Reads only the index, which is written first. For scans that skip most commits. */
@@ -150,6 +166,7 @@ export function encodeTombstone(tombstone: Tombstone): Uint8Array {
       index,
       originIndex,
     })),
+    counted: tombstone.counted?.map((stream) => ({ ...stream, ranges: [...stream.ranges] })),
   }).finish();
 }
 
@@ -168,6 +185,18 @@ export function decodeTombstone(value: Uint8Array): Tombstone {
     ...(customerRemovedVersion > 0 && { customerRemovedVersion }),
     ...(cuts.length > 0 && { cuts: cuts.map(removedStream) }),
     ...(redactions.length > 0 && { redactions }),
+    ...(message.counted.length > 0 && { counted: message.counted.map(countedStream) }),
+  };
+}
+
+function countedStream(message: ringfold.internal.TombstoneRow.ICounted): CountedStream {
+  const { aggregateType, start, end } = message as ringfold.internal.TombstoneRow.Counted;
+  const ranges = message.ranges as ringfold.internal.TombstoneRow.Counted.Range[];
+  return {
+    aggregateType,
+    start,
+    end,
+    ranges: ranges.map(({ id, number, start, end }) => ({ id, number, start, end })),
   };
 }
 

@@ -11,6 +11,7 @@ import type { RequestTrace } from '../lib/async/request-trace.js';
 import type { Semaphore } from '../lib/async/semaphore.js';
 import type { Redaction } from './redaction.js';
 import type { Budgeted } from './retry-budget.js';
+import type { ProjectionBuild } from './stream/counted-revisions.js';
 import type { RemovalGuarded } from './stream/removal-guard.js';
 /**
  * The data plane in domain types, shared by the gRPC services and the embedded node. Revisions are plain numbers, and
@@ -55,6 +56,8 @@ export interface RecordedEvent extends StoredEvent {
   actor?: string;
   /** An import appended it. */
   isImported?: boolean;
+  /** For an event that has returned after a removal: what it was when it was first stored. It is not sent to callers. */
+  origin?: { appendId: Uint8Array; revision: number; countedBy: readonly ProjectionBuild[] };
 }
 
 export interface StateBefore {
@@ -436,8 +439,20 @@ export interface CustomerHistory extends RemovalGuarded {
   settlesSales?: boolean;
   /** For `restore`: afterwards, lift the customer's suppressions by the removals of its person since this time. */
   undoesRemovalsSinceMs?: number;
+  /** For `restore`: the appends among `events` that return after a removal. */
+  returningAppends?: readonly ReturningAppend[];
   /** Only lists of removals have this field, so that the redactions can be applied to earlier backups. */
   redactions?: readonly Redaction[];
+}
+
+/** An append that keeps its time, its ids for consumers, and its place in totals. */
+export interface ReturningAppend {
+  appendId: Uint8Array;
+  /** What the append had when it was first stored. */
+  originAppendId: Uint8Array;
+  originRevision: number;
+  /** The ids under which this cluster has removed it. */
+  earlierAppendIds: readonly Uint8Array[];
 }
 
 /** Recognizes the retry of a write whose events cannot identify it, because it changed values or passed stages. */
@@ -489,6 +504,8 @@ export interface RestoreResult {
   undoneRemoval?: UndoneRemoval;
   /** With `settlesSales`: the sales that cannot move to their holder, or that a person's removal has suppressed. */
   doubtfulSales?: number;
+  /** Projections that may count returning appends twice, because their removal has not recorded what was counted. */
+  doubtfulProjections?: string[];
   /** Events written by this call. */
   events: number;
   /** Events that were already stored. */

@@ -18,6 +18,8 @@ export const FEATURE_LEVELS = {
   twoDisks: 12,
   /** A restore adds the backup's accounts to the cluster's own. */
   addedAccounts: 12,
+  /** A removal records what projections have counted, and restored events keep their times and their origins. */
+  returningEvents: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -11,6 +11,7 @@ import type { Digest } from '../ports/digest.js';
 import type { LogErasure, PartitionLog } from '../ports/partition-log.js';
 import type { RemoteRows } from '../ports/remote-rows.js';
 import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports/storage.js';
+import { CountFence } from './erasure/count-fence.js';
 import { Journal } from './feed/change-journal.js';
 import { Tail } from './feed/commit-tail.js';
 import { beingRestored, RestoreStatus } from './restore/restore-status.js';
@@ -68,6 +69,7 @@ export class PartitionCopy implements RowReader {
   readonly checkpoints: CheckpointRows;
   readonly restoration: RestoreStatus;
   readonly journal: Journal;
+  readonly countFence = new CountFence();
   /** The range that the copy had when it was opened. */
   openedRange: KeyRange;
   /** Requests that the copy has served. */

@@ -17,6 +17,7 @@ import type { Cancel, Clock } from '../ports/clock.js';
 import type { RemoteRows, RowHold } from '../ports/remote-rows.js';
 import type { ByteRange, ByteRanges, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
 import { TimeSlice } from '../ports/time-slice.js';
+import type { CountFence } from './erasure/count-fence.js';
 import type { Tail } from './feed/commit-tail.js';
 import type { Attempts } from './job-failures.js';
 import type { PartitionCopy } from './partition-copy.js';
@@ -165,6 +166,10 @@ export class PartitionScope implements RowReader {
   /** Where the partition's views and consumers stand. */
   checkpoints(): Checkpoints {
     return this.read(() => this.copy.checkpoints.published());
+  }
+
+  get countFence(): CountFence {
+    return this.copy.countFence;
   }
 
   /** The durable row with a customer's keys in an index. @param who as `customerPart` makes it */

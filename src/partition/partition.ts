@@ -23,7 +23,7 @@ import { PartitionConsumers } from './consumers/partition-consumers.js';
 import type { ReadAhead } from './consumers/read-ahead.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
-import { RemovalPreparation } from './erasure/removal-preparation.js';
+import { type RemovalEnvironment, Removals } from './erasure/removals.js';
 import { TotalsCatchUp } from './erasure/totals-catch-up.js';
 import { Feeds } from './feed/subscriber-feeds.js';
 import { Histories } from './history/histories.js';
@@ -57,6 +57,7 @@ import { PartitionStateMachine } from './write/state-machine.js';
 export interface PartitionEnvironment
   extends CopyEnvironment,
     ViewEnvironment,
+    RemovalEnvironment,
     RetentionEnvironment,
     RuleEnvironment {
   jobs: JobRunner;
@@ -94,7 +95,7 @@ export class Partition {
 
   readonly reads: CustomerReads;
   readonly writes: CustomerWrites;
-  readonly removals: RemovalPreparation;
+  readonly removals: Removals;
   readonly redactions: Redactions;
   readonly feeds: Feeds;
   readonly histories: Histories;
@@ -136,7 +137,7 @@ export class Partition {
     this.reads = new CustomerReads(copy, model, positions, lookups);
     this.views = new ViewsJob(copy, lookups, environment, (record) => this.consumers.isRunning(record));
     const catchUp = new TotalsCatchUp(this.views);
-    this.removals = new RemovalPreparation(copy, model, catchUp);
+    this.removals = new Removals(copy, environment, catchUp);
     this.writes = new CustomerWrites(
       environment,
       copy,

@@ -236,6 +236,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         viewVersions,
+        featureLevel: () => catalog.featureLevel,
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,
         onRestoration: () => this.handleRestoration(),

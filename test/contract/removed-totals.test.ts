@@ -1,10 +1,12 @@
 import { afterEach, expect, it } from 'vitest';
+import type { RecordedEvent } from '../../src/core/customer-store.js';
+import { customerHash } from '../../src/core/hash.js';
 import { createModel, defineAggregate, defineProjection, z } from '../../src/core/model/index.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
-import { anAppend, anEvent, aRemove, stateOf } from '../support/store-requests.js';
+import { anAppend, anEvent, appendIdOf, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { type NodeOptions, newDatabase, openNode } from './engine.js';
 import { SteppedClock } from './stepped-clock.js';
 import { all } from './view-model.js';
@@ -14,14 +16,15 @@ const charged = {
   fold: (state: object) => state,
 };
 const usage = defineAggregate({ type: 'usage', stateVersion: 1, initial: {}, events: { charged } });
-const modelOf = (aggregate: typeof usage) =>
+const modelOf = (aggregate: typeof usage, version = 1) =>
   createModel(
     [aggregate],
     [
       defineProjection({
         name: 'charges',
-        version: 1,
+        version,
         from: { aggregate },
+        // Reading the state makes the projection stop at an event that the model cannot fold.
         key: ({ state }) => JSON.stringify(state),
         initial: 0,
         add: (total, { data }) => total + data.cents,
@@ -101,22 +104,38 @@ it('a projection that has stopped prevents neither a redaction nor a removal', a
   expect(await node.store.remove(aRemove('ada'), anyCall)).toMatchObject({ removedStreams: 1 });
 });
 
-it('removals wait once for a projection that hangs, and again when it has caught up', async () => {
+/** Opens a node whose views stop before their next save. Returns the function that lets them go on. */
+async function openWithHeldSaves(): Promise<() => void> {
   let hold: Promise<void> | undefined;
-  let release = () => {};
   const observe = (job: string, _: number, operation: string) =>
     job === 'views' && operation === 'propose' ? hold : undefined;
   await open({ jobObserver: { observe } });
   await node.start({ client: 'localhost:1', control: 'localhost:2' });
   await clock.runUntil('the projection is built', async () => (await total()) === 0);
-  hold = new Promise((resolve) => {
+  const { released, release } = newHold();
+  hold = released;
+  return release;
+}
+
+function newHold() {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => {
     release = resolve;
   });
+  return { released, release };
+}
+
+async function removeInTime(customerId: string): Promise<void> {
+  const removal = node.store.remove(aRemove(customerId), anyCall);
+  await clock.runUntil('the removal goes on', async () => (await statusOf(customerId)) === 'removed');
+  await removal;
+}
+
+it('removals wait once for a projection that hangs, and again when it has caught up', async () => {
+  const release = await openWithHeldSaves();
   for (const customerId of ['ada', 'bob', 'cy']) await charge(customerId, 100);
 
-  const first = node.store.remove(aRemove('ada'), anyCall);
-  await clock.runUntil('the first removal goes on', async () => (await statusOf('ada')) === 'removed');
-  await first;
+  await removeInTime('ada');
   // These calls would never end if they waited for a timer.
   await node.store.remove(aRemove('bob'), anyCall);
   await redact('cy');
@@ -126,4 +145,97 @@ it('removals wait once for a projection that hangs, and again when it has caught
   await charge('dan', 7);
   await node.store.remove(aRemove('dan'), anyCall);
   expect(await total()).toBe(before + 7);
+});
+
+const stored = (customerId: string) => eventsOf(node.store, customerId, { aggregateType: 'usage' });
+
+/** Restores events as `ringfold restore --customer` does. Each was an append of its own. */
+function restore(events: readonly RecordedEvent[]) {
+  const { customerId } = events[0]!;
+  const returningAppends = events.map(({ appendId, revision }) => ({
+    appendId: appendIdOf(revision),
+    originAppendId: appendId,
+    originRevision: revision,
+    earlierAppendIds: [appendId],
+  }));
+  const history = {
+    customerId,
+    customerHash: customerHash('', customerId),
+    customerDigest: NO_BYTES,
+    removals: [],
+    removedAppends: [],
+    events: events.map((event) => ({ ...event, appendId: appendIdOf(event.revision) })),
+    returningAppends,
+  };
+  return node.store.restore(history, anyCall);
+}
+
+it('restored events have their times, and count once in each build of a projection', async () => {
+  const database = newDatabase();
+  await open({ database });
+  for (const cents of [1, 10, 100]) {
+    await charge('ada', cents);
+    clock.jump(1000);
+  }
+  const events = await stored('ada');
+  await node.store.remove(aRemove('ada'), anyCall);
+  expect(await restore(events)).not.toHaveProperty('doubtfulProjections');
+  expect((await stored('ada')).map((one) => one.recordedAtMs)).toEqual([1_000_000, 1_001_000, 1_002_000]);
+  expect(await total()).toBe(111);
+  // Version 2 drops version 1, which is then built again under its old id.
+  for (const version of [2, 1]) {
+    await node.close();
+    await open({ database, model: modelOf(usage, version) });
+    expect(await total()).toBe(111);
+  }
+});
+
+it('a projection that was not in the model at the removal gets the restored events that it lacks', async () => {
+  const database = newDatabase();
+  await open({ database });
+  await charge('ada', 1);
+  expect(await total()).toBe(1);
+  await node.close();
+  await open({ database, model: createModel([usage]) });
+  await charge('ada', 10);
+  const events = await stored('ada');
+  await node.store.remove(aRemove('ada'), anyCall);
+  await node.close();
+  await open({ database });
+  expect(await total()).toBe(1);
+  await restore(events);
+  expect(await total()).toBe(11);
+});
+
+it('a build that has read an event before its removal does not count it afterwards', async () => {
+  const database = newDatabase();
+  await open({ database, model: createModel([usage]) });
+  await charge('ada', 1);
+  const events = await stored('ada');
+  await node.close();
+  const hold = newHold();
+  let [hasScanned, hasRead] = [false, false];
+  const observe = (job: string, _: number, operation: string) => {
+    if (job !== 'views') return undefined;
+    hasScanned ||= operation === 'scan';
+    hasRead ||= hasScanned && operation === 'wait';
+    return hasRead ? hold.released : undefined;
+  };
+  await open({ database, jobObserver: { observe } });
+  await node.start({ client: 'localhost:1', control: 'localhost:2' });
+  await clock.runUntil('the build has read the event', async () => hasRead);
+  await removeInTime('ada');
+  hold.release();
+  expect(await total()).toBe(0);
+  await restore(events);
+  expect(await total()).toBe(1);
+});
+
+it('a restore names the projection whose save was still open at the removal', async () => {
+  const release = await openWithHeldSaves();
+  await charge('ada', 1);
+  const events = await stored('ada');
+  await removeInTime('ada');
+  release();
+  expect(await restore(events)).toMatchObject({ doubtfulProjections: ['charges'] });
 });

@@ -64,6 +64,7 @@ export const LAWS: Files = {
     'service/backup-restore',
     'tools/backup/backups',
     'tools/backup/restore-until',
+    'tools/backup/restored-customer',
     'tools/backup/restored-permissions',
     'tools/backup/row-backups',
     'tools/histories/merged-histories',

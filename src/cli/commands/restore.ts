@@ -140,9 +140,10 @@ async function restoreOne(
       `Check ${counted(totals.doubtfulSales, 'sale')} of ${name} against the shop. A person's removal keeps later ` +
         'records out, or the model refuses the move to a later buyer.',
     );
-  if (totals.movedEvents > 0)
+  if (totals.doubtfulProjections !== undefined)
     await notes.prose(
-      'Consumers, subscribers and projections treat these events as new. So consumers repeat their writes, such as transfers.',
+      `These projections may now count ${name}'s events twice, because the removal has not recorded what they had ` +
+        `counted: ${totals.doubtfulProjections.join(', ')}. To count again, raise their versions.`,
     );
   return exitCode;
 }

@@ -11,6 +11,7 @@ import type {
   KnownAppend,
   RemovedAppend,
   RestoreResult,
+  ReturningAppend,
   StreamRemoval,
   UndoneRemoval,
 } from '../../core/customer-store.js';
@@ -79,6 +80,10 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     revivesValues: history.revivesValues,
     settlesSales: history.settlesSales,
     undoesRemovalsSinceMs: history.undoesRemovalsSinceMs,
+    returningAppends: history.returningAppends?.map((one) => ({
+      ...one,
+      earlierAppendIds: [...one.earlierAppendIds],
+    })),
     redactions: history.redactions?.map(redactionToWire),
   };
 }
@@ -102,6 +107,9 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
     ...(message.settlesSales && { settlesSales: true }),
     ...(message.undoesRemovalsSinceMs != null && { undoesRemovalsSinceMs: message.undoesRemovalsSinceMs }),
+    ...(message.returningAppends.length > 0 && {
+      returningAppends: message.returningAppends.map(returningAppendFromWire),
+    }),
     ...(message.revivesValues && { revivesValues: true }),
     ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
   };
@@ -111,6 +119,12 @@ export function knownAppendFromWire(message: ringfold.v1.CustomerHistory.IKnownA
   const { appendId, requestDigest, valueVersion, hasNoEvents } =
     message as ringfold.v1.CustomerHistory.KnownAppend;
   return { appendId, requestDigest, valueVersion, hasNoEvents };
+}
+
+function returningAppendFromWire(message: ringfold.v1.CustomerHistory.IReturningAppend): ReturningAppend {
+  const { appendId, originAppendId, originRevision, earlierAppendIds } =
+    message as ringfold.v1.CustomerHistory.ReturningAppend;
+  return { appendId, originAppendId, originRevision, earlierAppendIds };
 }
 
 function earlierStateFromWire(message: ringfold.v1.CustomerHistory.IEarlierState): EarlierState {
@@ -159,6 +173,7 @@ function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreRe
     removedValues: message.removedValues ?? 0,
     ...(message.undoneRemoval && { undoneRemoval: undoneRemovalFromWire(message.undoneRemoval) }),
     ...(message.doubtfulSales ? { doubtfulSales: message.doubtfulSales } : {}),
+    ...(message.doubtfulProjections?.length && { doubtfulProjections: message.doubtfulProjections }),
     sessionToken: message.sessionToken ?? '',
   };
 }

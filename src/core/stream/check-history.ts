@@ -5,6 +5,7 @@ import type {
   KnownAppend,
   RecordedEvent,
   RemovedAppend,
+  ReturningAppend,
 } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import { customerHash } from '../hash.js';
@@ -13,6 +14,8 @@ import { APPEND_ID_BYTES, LIMITS } from '../limits.js';
 /** The first half of a SHA-256. */
 const DIGEST_BYTES = 16;
 const ACTOR_LENGTH_MAX = 1024;
+/** Each of these ids is looked up when the entry is applied, which blocks the node. */
+const EARLIER_APPEND_IDS_MAX = 1000;
 const VERSION_MAX = 2 ** 32 - 1;
 
 /**
@@ -36,6 +39,7 @@ export function checkHistory(history: CustomerHistory): void {
   }
   for (const append of removedAppends) checkRemovedAppend(append);
   for (const append of history.knownAppends ?? []) checkKnownAppend(append);
+  for (const append of history.returningAppends ?? []) checkReturningAppend(append);
   for (const event of events) checkEvent(event);
   for (const value of values) checkStoredValue(value);
   if (history.afterAppendId?.length) checkAppendId(history.afterAppendId);
@@ -53,6 +57,14 @@ function checkKnownAppend({ appendId, requestDigest, valueVersion }: KnownAppend
   checkValueVersion(valueVersion);
   if (requestDigest.length !== DIGEST_BYTES)
     throw invalidHistory(`request_digest has ${DIGEST_BYTES} bytes, this one has ${requestDigest.length}`);
+}
+
+function checkReturningAppend(append: ReturningAppend): void {
+  const { appendId, originAppendId, originRevision, earlierAppendIds } = append;
+  if (earlierAppendIds.length > EARLIER_APPEND_IDS_MAX)
+    throw invalidHistory(`an append can return after at most ${EARLIER_APPEND_IDS_MAX} removals`);
+  for (const id of [appendId, originAppendId, ...earlierAppendIds]) checkAppendId(id);
+  checkRevision(originRevision);
 }
 
 function checkValueVersion(version: number): void {

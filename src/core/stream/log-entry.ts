@@ -105,6 +105,11 @@ export interface RemoveEntry extends EntryBase {
    * on.
    */
   expectedStreams?: readonly { aggregateType: string; lastRevision: number }[];
+  /**
+   * For each projection with shared totals, the first revision that it has not counted. Undefined: that is not known.
+   * From feature level 12 on.
+   */
+  counted?: readonly { checkpoint: number; endRevision: number }[];
 }
 
 /** Replaces a commit by one with a redacted event. From feature level 7 on. */
@@ -166,6 +171,8 @@ export interface RestoredCommit {
   commit: Commit;
   /** The commit is refused unless the customer has this append. Empty if it needs none. */
   afterAppendId: Uint8Array;
+  /** For a commit with an origin: its append ids before each of its removals. From feature level 12 on. */
+  earlierAppendIds?: readonly Uint8Array[];
 }
 
 export interface RestoredRemoval {

@@ -1,5 +1,6 @@
 import type { KnownAppend, RemovalAudit, StoredEvent } from '../customer-store.js';
 import type { Redaction } from '../redaction.js';
+import type { CountedEvents, CountedStream } from './counted-revisions.js';
 
 /** A stored append. See `Commit` in proto/ringfold/internal/storage.proto. */
 export interface Commit {
@@ -13,6 +14,14 @@ export interface Commit {
   isImported?: boolean;
   /** For a restored commit, its index in the history that was backed up. */
   originIndex?: number;
+  /** For a commit that has returned after a removal: what it was when it was first stored. */
+  origin?: CommitOrigin;
+}
+
+export interface CommitOrigin {
+  appendId: Uint8Array;
+  firstRevision: number;
+  countedBy: readonly CountedEvents[];
 }
 
 /** A stream that has events. */
@@ -95,6 +104,8 @@ export interface Tombstone {
   customerRemovedVersion?: number;
   /** One for each redacted event. They go when their stream is removed. */
   redactions?: readonly StoredRedaction[];
+  /** What the projections had counted of the removed streams. */
+  counted?: readonly CountedStream[];
 }
 
 /** The index of the last redaction in a stream. 0: there was none. */

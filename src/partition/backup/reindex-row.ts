@@ -9,6 +9,7 @@ import {
   encodeStoredValue,
   encodeTombstone,
 } from '../../codec/rows.js';
+import { RESTORED_BUILD } from '../../core/stream/counted-revisions.js';
 import { type RemovedStream, removedValueVersion, valueVersionOf } from '../../core/stream/records.js';
 import type { BackupRow, BackupRowKind } from './backup-rows.js';
 
@@ -68,11 +69,15 @@ function reindexTombstone(
   originIndexOf: (removal: Pick<RemovedStream, 'index' | 'originIndex'>) => number | undefined,
 ): Uint8Array {
   const tombstone = decodeTombstone(value);
-  const { streams, cuts, redactions, customerRemovedIndex } = tombstone;
+  const { streams, cuts, redactions, counted, customerRemovedIndex } = tombstone;
   return encodeTombstone({
     streams: streams.map((stream) => ({ ...stream, index, originIndex: originIndexOf(stream) })),
     ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index })) }),
     redactions: redactions?.map((one) => ({ ...one, index, originIndex: originIndexOf(one) })),
+    counted: counted?.map((stream) => ({
+      ...stream,
+      ranges: stream.ranges.map((range) => ({ ...range, number: RESTORED_BUILD })),
+    })),
     ...(customerRemovedIndex && {
       customerRemovedIndex: index,
       customerRemovedVersion: removedValueVersion(tombstone),

@@ -59,7 +59,9 @@ export type WorkItem =
  */
 export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Array) => Uint8Array): string {
   if (item.kind === 'timer') return item.timer.refusal ? `${consumer}/${item.timer.key}` : item.timer.key;
-  const { appendId, revision, aggregateType, customerId } = item.event;
+  const { aggregateType, customerId } = item.event;
+  // A restored event has the key that it had before its removal, so that its writes are not repeated.
+  const { appendId, revision } = item.event.origin ?? item.event;
   const event = `${hexText(appendId)}/${revision}/${aggregateType}\0${customerId}`;
   return `${consumer}/${hexText(digest(utf8Bytes(event)))}`;
 }

@@ -2,6 +2,9 @@ import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isReserved, MARKS_AGGREGATE, PROFILE_AGGREGATE } from '../../core/reserved-names.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
+import { hasSharedTotals } from '../../core/stream/checkpoints-chunk.js';
+import { withCounted } from '../../core/stream/counted-revisions.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import {
@@ -12,6 +15,7 @@ import {
   type Tombstone,
 } from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
 import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
@@ -32,8 +36,7 @@ export function applyRemove(
   entry: RemoveEntry,
   address: CustomerAddress,
   index: number,
-  rows: CustomerRows,
-  keys: SlotKeys,
+  { rows, checkpoints, keys }: { rows: CustomerRows; checkpoints: CheckpointRows; keys: SlotKeys },
   batch: RowBatch,
 ): RemoveDecision {
   const customer = rows.latest(address);
@@ -88,6 +91,7 @@ export function applyRemove(
   rows.putTombstone(batch, address, {
     ...withRemoved(tombstone, streams, { index, ...audited, ...(isTakenBack && { isTakenBack }) }),
     ...ofCustomer,
+    ...countsAfter(entry, tombstone, removed, checkpoints.latest()),
   });
   if (!isThere) return { outcome, removed };
   for (const { aggregateType } of lone) batch.delete(keys.cut(address, aggregateType));
@@ -105,6 +109,32 @@ export function applyRemove(
     hasTombstone: true,
   });
   return { outcome, removed };
+}
+
+/** Returns the tombstone's record of what the projections have counted, if the entry changes it. */
+function countsAfter(
+  { counted }: RemoveEntry,
+  before: Tombstone | undefined,
+  removed: readonly StreamHead[],
+  { keepers }: Checkpoints,
+): Pick<Tombstone, 'counted'> | undefined {
+  // Reserved streams have no projections.
+  const heads = removed.filter(({ aggregateType }) => !isReserved(aggregateType));
+  if (counted === undefined || heads.length === 0) return undefined;
+  const streams = new Map((before?.counted ?? []).map((stream) => [stream.aggregateType, stream]));
+  for (const { aggregateType, lastRevision } of heads) {
+    const previous = before?.streams.find((stream) => stream.aggregateType === aggregateType);
+    const revisions = { aggregateType, start: (previous?.lastRevision ?? -1) + 1, end: lastRevision + 1 };
+    const projections = keepers
+      .filter((record) => hasSharedTotals(record) && record.aggregateType === aggregateType)
+      .map(({ id, number }) => ({
+        id,
+        number,
+        end: counted.find((one) => one.checkpoint === number)?.endRevision ?? 0,
+      }));
+    streams.set(aggregateType, withCounted(streams.get(aggregateType), revisions, projections));
+  }
+  return { counted: [...streams.values()] };
 }
 
 function hasOnly(

@@ -23,7 +23,7 @@ export class TotalsCatchUp {
   }
 
   /**
-   * Resolves when the projections have counted up to `index`, have failed, or have had their time.
+   * Waits until the projections have counted up to `index`, have failed, or have had their time. Returns the first kind.
    * @param deadlineMs of the erasure, which keeps half of its remaining time
    * @throws why the scope has ended
    */
@@ -32,12 +32,15 @@ export class TotalsCatchUp {
     projections: readonly Projection[],
     index: number,
     deadlineMs: number,
-  ): Promise<void> {
-    const awaited = projections.filter((one) => !this.#views.hasCounted(one, index) && this.#keepsUp(one));
-    if (awaited.length === 0) return;
-    const nowMs = scope.clock.monotonicMs();
-    const all = Promise.all(awaited.map((one) => this.#reachOne(scope, one, index)));
-    await scope.wait(within(scope.clock, Math.max(0, (deadlineMs - nowMs) / 2), all));
+  ): Promise<Projection[]> {
+    const hasCounted = (projection: Projection) => this.#views.hasCounted(projection, index);
+    const awaited = projections.filter((one) => !hasCounted(one) && this.#keepsUp(one));
+    if (awaited.length > 0) {
+      const patienceMs = Math.max(0, (deadlineMs - scope.clock.monotonicMs()) / 2);
+      const all = Promise.all(awaited.map((one) => this.#reachOne(scope, one, index)));
+      await scope.wait(within(scope.clock, patienceMs, all));
+    }
+    return projections.filter(hasCounted);
   }
 
   /** A projection that is far behind costs a bulk removal one wait, instead of one for each customer. */

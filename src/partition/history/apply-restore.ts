@@ -11,6 +11,7 @@ import {
   type Tombstone,
 } from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import {
@@ -22,6 +23,7 @@ import {
   removedStream,
 } from '../write/apply-append.js';
 import type { RestoredAs } from '../write/outcome.js';
+import { earlierCountsOf } from './returning-commit.js';
 
 /** The retry delay for a commit that has overtaken an earlier one. By then, the earlier one has been sent again. */
 const RETRY_TOO_EARLY_MS = 20;
@@ -42,7 +44,7 @@ export function applyRestore(
   entry: RestoreEntry,
   address: CustomerAddress,
   index: number,
-  rows: CustomerRows,
+  { rows, checkpoints }: { rows: CustomerRows; checkpoints: CheckpointRows },
   batch: RowBatch,
 ): AppendDecision {
   const customer = address.customerId === '' ? undefined : rows.latest(address);
@@ -55,6 +57,11 @@ export function applyRestore(
   if (lacksEarlier(entry, address, rows))
     return { outcome: { kind: 'refused', error: tooEarly() }, commits: [] };
   const { as, commit, removed, firstRevision } = decideCommit(entry, address, index, rows, customer, known);
+  const counts =
+    entry.commit?.commit.origin &&
+    earlierCountsOf(entry.commit, address, rows, before, checkpoints.latest().keepers);
+  if (commit?.commit.origin && counts)
+    commit.commit.origin = { ...commit.commit.origin, countedBy: counts.countedBy };
   const isRedacted = ({ appendId }: { appendId: Uint8Array }) =>
     isRedactedAppend(before?.redactions, appendId);
   const completed = (entry.knownAppends ?? []).flatMap((append) => {
@@ -86,7 +93,15 @@ export function applyRestore(
   if (commit !== undefined) putCommit(commit, address, rows, batch, advance(customer, tombstone, commits));
   else if (customer !== undefined && tombstone !== undefined && !customer.hasTombstone)
     rows.putCustomer(batch, address, { ...customer, hasTombstone: true });
-  const outcome = { kind: 'restored', commit: as, firstRevision, removals: removals.length, index } as const;
+  const doubts = counts?.doubtfulProjections.length && { doubtfulProjections: counts.doubtfulProjections };
+  const outcome = {
+    kind: 'restored',
+    commit: as,
+    firstRevision,
+    removals: removals.length,
+    index,
+    ...doubts,
+  } as const;
   const appends = [...(entry.knownAppends ?? []), ...(entry.commit ? [entry.commit.commit] : [])];
   const erasures = [
     ...(removed ? [removed] : []),
@@ -215,7 +230,9 @@ function decideCommit(
   const isInPlace =
     commit.firstRevision === next ||
     (headOf(customer, aggregateType) === undefined && commit.firstRevision > next);
-  const recordedAtMs = Math.max(commit.commit.recordedAtMs, last?.lastRecordedAtMs ?? 0);
+  // A returning commit keeps its time, unless that would put it before an event that can still be read.
+  const previous = commit.commit.origin === undefined ? last : headOf(customer, aggregateType);
+  const recordedAtMs = Math.max(commit.commit.recordedAtMs, previous?.lastRecordedAtMs ?? 0);
   const firstRevision = isInPlace ? commit.firstRevision : next;
   return {
     as: isInPlace ? 'written' : 'moved',

@@ -107,7 +107,7 @@ async function restoreCustomer(history: CustomerHistory, options: RestoreOptions
 
 function resultOf(counts: RestoredCounts, sessionToken: string): RestoreResult {
   const { events, repeatedEvents, movedEvents, removedEvents, removals } = counts;
-  const { values, repeatedValues, removedValues } = counts;
+  const { values, repeatedValues, removedValues, doubtfulProjections } = counts;
   return {
     events,
     repeatedEvents,
@@ -118,6 +118,7 @@ function resultOf(counts: RestoredCounts, sessionToken: string): RestoreResult {
     repeatedValues,
     removedValues,
     sessionToken,
+    ...(doubtfulProjections && { doubtfulProjections }),
   };
 }
 

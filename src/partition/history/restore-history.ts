@@ -14,7 +14,7 @@ import { redactionsAt } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import type { Commit } from '../../core/stream/records.js';
 import { batchesOf } from '../../lib/async/batches.js';
-import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { type CustomerAddress, customerAddress, customerDigest } from '../rows/keys.js';
@@ -134,6 +134,10 @@ function count(outcome: Outcome, events: number, result: RestoredCounts): void {
   else if (outcome.commit === 'removed') result.removedEvents += events;
   else result.events += events;
   if (outcome.commit === 'moved') result.movedEvents += events;
+  if (outcome.doubtfulProjections !== undefined)
+    result.doubtfulProjections = [
+      ...new Set([...(result.doubtfulProjections ?? []), ...outcome.doubtfulProjections]),
+    ];
 }
 
 /**
@@ -193,7 +197,9 @@ function parsed(json: Uint8Array): unknown {
 }
 
 /** Groups the events into their appends: consecutive events with one append id. */
-function* commitsOf({ events, afterAppendId = NO_BYTES }: CustomerHistory): Generator<RestoredCommit> {
+function* commitsOf(history: CustomerHistory): Generator<RestoredCommit> {
+  const { events, afterAppendId = NO_BYTES, returningAppends = [] } = history;
+  const returningById = new Map(returningAppends.map((one) => [latin1Text(one.appendId), one]));
   for (let start = 0; start < events.length; ) {
     const first = events[start]!;
     let end = start + 1;
@@ -203,7 +209,15 @@ function* commitsOf({ events, afterAppendId = NO_BYTES }: CustomerHistory): Gene
     const { aggregateType, revision: firstRevision, recordedAtMs, appendId } = first;
     const commit: Commit = { index: 0, recordedAtMs, appendId, actor: first.actor ?? '', events: own };
     if (first.isImported) commit.isImported = true;
+    const returning = returningById.get(latin1Text(appendId));
+    if (returning !== undefined)
+      commit.origin = {
+        appendId: returning.originAppendId,
+        firstRevision: returning.originRevision,
+        countedBy: [],
+      };
     yield {
+      ...(returning?.earlierAppendIds.length && { earlierAppendIds: returning.earlierAppendIds }),
       aggregateType,
       firstRevision,
       commit,

@@ -15,6 +15,7 @@ import type { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { cpuMsOf } from '../../ports/clock.js';
 import type { RowHold } from '../../ports/remote-rows.js';
+import { wasCountedBefore } from '../history/counted-before.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Found, Lookups } from '../read/lookup.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
@@ -173,7 +174,10 @@ export class DeriveStep {
    */
   add(event: RecordedEvent, commits: readonly PlacedCommit[]): Promise<void> | undefined {
     const { aggregateType, type } = event;
-    const counters = this.counters.filter(({ definition }) => takes(definition, aggregateType, type));
+    const counters = this.counters.filter(
+      ({ definition }) =>
+        takes(definition, aggregateType, type) && !wasCountedBefore(event, this.views.get(definition)),
+    );
     const counted = counters.length > 0 ? this.count(event, counters) : undefined;
     // A customer is indexed once per step, with the state after all of its commits.
     const indexes = this.indexes.filter(

@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { canRead, viewsOf } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { hasSharedTotals } from '../../core/stream/checkpoints-chunk.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
@@ -30,7 +31,7 @@ export class Track {
   readonly views: Map<Derived, CheckpointRecord | undefined>;
   /** All events up to this index are counted, and the rows that they changed are applied. */
   countedIndex: number;
-  /** Another leader has moved a checkpoint, so the track must be loaded again. */
+  /** Another leader has moved a checkpoint, or a removal has spoilt a step, so the track must be loaded again. */
   isOvertaken = false;
   /** Set when a step has met an event that this node's model does not know. */
   unknownEvent: { aggregateType: string; error: RingfoldError } | undefined;
@@ -119,8 +120,10 @@ export class Track {
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;
-    if (hasChanges || wasCaughtUp || this.unsavedSteps >= UNSAVED_STEPS_MAX)
-      await this.save(changes, derivedAtIndex);
+    const save = () => this.save(changes, derivedAtIndex);
+    if (changes.some((change) => hasSharedTotals(change) && changesRows(change))) {
+      if (!(await scope.countFence.save(scope, events, derivedAtIndex, save))) this.isOvertaken = true;
+    } else if (hasChanges || wasCaughtUp || this.unsavedSteps >= UNSAVED_STEPS_MAX) await save();
     if (!this.isOvertaken) this.countedIndex = this.readIndex;
     this.hasCaughtUp ||= !this.needsScan;
   }

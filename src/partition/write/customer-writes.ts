@@ -37,14 +37,14 @@ import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, goneOf, headOf } from '../../core/stream/records.js';
 import type { RemovalGuarded } from '../../core/stream/removal-guard.js';
 import { assert } from '../../lib/assert.js';
-import { promised } from '../../lib/async/reply.js';
+import { promised, relay } from '../../lib/async/reply.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { timedUuid } from '../../lib/uuid/uuid.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { Random } from '../../ports/random.js';
 import { checkGuard, guardFailure } from '../erasure/check-removal-guard.js';
-import type { RemovalPreparation } from '../erasure/removal-preparation.js';
+import type { Removals } from '../erasure/removals.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { CustomerReads } from '../read/customer-reads.js';
 import type { Positions } from '../read/session-positions.js';
@@ -78,7 +78,7 @@ export class CustomerWrites {
   private readonly copy: PartitionCopy;
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
-  readonly #removals: RemovalPreparation;
+  readonly #removals: Removals;
   /** Undefined if the model has no rules. */
   readonly rules: RuleCheckedWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
@@ -88,7 +88,7 @@ export class CustomerWrites {
     copy: PartitionCopy,
     positions: Positions,
     reads: CustomerReads,
-    removals: RemovalPreparation,
+    removals: Removals,
     pace: Pace,
   ) {
     this.environment = environment;
@@ -134,12 +134,24 @@ export class CustomerWrites {
       // nobody could find the events that a concurrent call has written.
       isOfCustomer: aggregateType === undefined || aggregateType === IDENTITY_AGGREGATE,
     };
-    const prepare = async () => {
-      // An append that is still on its way will be acknowledged, so it must count too.
-      await this.runs.whenAppendsApplied();
-      await this.#removals.prepare(entry, call.context.deadlineMs);
-    };
-    this.runs.add(entry, call, this.answerRemove, this.#removals.concerns(entry) ? prepare : undefined);
+    const complete = this.#removals.withoutTotals(entry);
+    if (complete !== undefined) this.runs.add(complete, call, this.answerRemove);
+    else
+      relay(
+        this.runs.alone(customerId, () => this.#removeCounted(entry, call)),
+        call,
+      );
+  }
+
+  async #removeCounted(
+    entry: RemoveEntry,
+    call: WriteCall<RemoveRequest, RemoveResult>,
+  ): Promise<RemoveResult> {
+    // An append that is still on its way will be acknowledged, so it must count too.
+    await this.runs.whenAppendsApplied();
+    return await this.#removals.run(entry, call.context.deadlineMs, (complete) =>
+      this.runs.addInTurn(complete, call, this.answerRemove),
+    );
   }
 
   /** Runs `work` in the customer's turn. The customer's later entries wait for it. */

@@ -27,8 +27,15 @@ export type Outcome =
       repeated: boolean;
       isUnchecked?: boolean;
     }
-  /** `firstRevision` is where the commit is now. */
-  | { kind: 'restored'; commit: RestoredAs; firstRevision: number; removals: number; index: number }
+  /** `firstRevision` is where the commit is now. `doubtfulProjections` is as in `RestoreResult`. */
+  | {
+      kind: 'restored';
+      commit: RestoredAs;
+      firstRevision: number;
+      removals: number;
+      index: number;
+      doubtfulProjections?: string[];
+    }
   /** A change of views or consumers. It is not applied if one of their checkpoints has changed since. */
   | { kind: 'set'; isApplied: boolean; index: number }
   /**

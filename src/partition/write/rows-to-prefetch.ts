@@ -29,6 +29,7 @@ export function expectRowsOfCustomer(
   const { commit, removedAppends, knownAppends = [] } = entry;
   for (const { appendId } of [...removedAppends, ...knownAppends, ...(commit ? [commit.commit] : [])])
     rows.expectAppend(address, appendId, hold);
+  for (const appendId of commit?.earlierAppendIds ?? []) rows.expectAppend(address, appendId, hold);
 }
 
 export function expectRowsOfSet(

@@ -173,7 +173,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
           ? applyAppend(entry, address, index, rows, batch)
           : entry.kind === 'cut'
             ? applyTruncation(entry, address, index, this.target, batch)
-            : applyRestore(entry, address, index, rows, batch);
+            : applyRestore(entry, address, index, this.target, batch);
       return this.putCommits(decision, address, index, entry.stampedAtMs, batch);
     } catch (error) {
       if (!(error instanceof RingfoldError)) throw error;
@@ -334,9 +334,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 
   private applyRemove(entry: RemoveEntry, address: CustomerAddress, index: number, batch: RowBatch): Outcome {
-    const { keys, rows } = this.target;
     const forget = keptOf(address, this.target);
-    const { outcome, removed } = applyRemove(entry, address, index, rows, keys, batch);
+    const { outcome, removed } = applyRemove(entry, address, index, this.target, batch);
     forget(
       removed.map(({ aggregateType }) => aggregateType),
       batch,

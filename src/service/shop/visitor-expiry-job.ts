@@ -246,6 +246,9 @@ async function remove(
   };
   const deadlineMs = clock.monotonicMs() + PROPOSAL_TIMEOUT_MS;
   const removals = local.ofCustomer(customerId)?.removals;
-  if (removals?.concerns(entry)) await scope.wait(removals.prepare(entry, deadlineMs));
-  return (await scope.propose(entry, deadlineMs)).kind === 'removed';
+  if (removals === undefined) return false;
+  const outcome = await scope.wait(
+    removals.run(entry, deadlineMs, (complete) => scope.propose(complete, deadlineMs)),
+  );
+  return outcome.kind === 'removed';
 }

@@ -163,15 +163,17 @@ describe.each(['owed', 'paid'] as const)('a transfer ends once if refunds are %s
   });
 });
 
-it('the restore of a removed sender warns of repeated transfers, which a handler can tell by their append ids', async () => {
-  const cluster = await afterTransfers('paid');
-  const backup = await cluster.backUp();
-  const debitId = async () => (await collect(cluster.client.for(wallet).read('ana')))[0]!.appendId;
-  const original = await debitId();
-  await cluster.client.remove('ana');
-  expect(await cluster.restore(backup, '--customer', 'ana', '--json')).toContain('repeat their writes');
-  expect(await debitId()).not.toBe(original);
-});
+it.each(['owed', 'paid'] as const)(
+  'a restored sender pays nobody twice, with refunds %s',
+  async (refunds) => {
+    const cluster = await afterTransfers(refunds);
+    await removeTargets(cluster);
+    const backup = await cluster.backUp();
+    await cluster.client.remove('ana');
+    await cluster.restore(backup, '--customer', 'ana');
+    await expectEachOnce(cluster);
+  },
+);
 
 it('retention keeps the event of an owed refund, and the voided append id', async () => {
   const cluster = await afterTransfers('owed', 1);

@@ -36,7 +36,8 @@ export function concernedBy(
     : definitions.isRelevant(event, nowMs);
   if (!isRelevant) return [];
   let backfill: Backfill | undefined;
-  if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
+  const isRestored = event.origin !== undefined || recordedAtMs < afterMs - RESTORED_AFTER_MS;
+  if (isRestored) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
   return (isLink ? endsOf(event) : [event.customerId]).map((id) => ({
     customerId: id,

@@ -22,6 +22,7 @@ import {
   NO_HEADS,
 } from './customer-heads.js';
 import { HashRowCursor, takeAppendIds } from './hash-row-cursor.js';
+import { LeftOutCounts, type RestoredProjections } from './left-out-counts.js';
 import {
   HashCursor,
   isWithin,
@@ -40,11 +41,13 @@ const PAGE_BYTES = 256 * 1024;
 export interface RowMergeOptions extends MergeOptions {
   /** Replaces the reading of a backup's files. It must return all rows of a hash, or none. */
   rowsOf?: (backup: Backup, window: HashWindow | undefined) => AsyncIterable<readonly BackupRow[]>;
+  /** For a restore: tombstones then record what these projections have counted of the streams that are left out. */
+  projections?: RestoredProjections;
 }
 
 /**
  * The rows that a chain of backups stands for, in the order of their hashes. Within a hash, the commits of a stream are in
- * their order. They follow the customer's row, unless there is an `untilMs`.
+ * their order. They follow the customer's row, unless there is an `untilMs`, or `projections` and a removal.
  */
 export async function* mergedRows(options: RowMergeOptions): AsyncGenerator<readonly BackupRow[]> {
   const { chain, removals, window, untilMs, rowsOf = rowsInFiles } = options;
@@ -92,7 +95,7 @@ async function* rowsOfHash(
   hash: number,
   cursors: readonly HashRowCursor[],
   removed: readonly CustomerHistory[],
-  { chain, untilMs }: MergeOptions,
+  { chain, untilMs, projections }: RowMergeOptions,
 ): AsyncGenerator<readonly BackupRow[]> {
   const holders = cursors.filter((cursor) => cursor.hash === hash);
   const headRows: BackupRow[][] = [];
@@ -119,14 +122,20 @@ async function* rowsOfHash(
       ? undefined
       : new PointInTimeRows(heads, generations, valuesBackupAt(chain, untilMs), untilMs);
   const { rows, live } = encodeHeads(hash, heads);
-  if (until === undefined) yield rows;
+  const leftOut = projections && new LeftOutCounts(hash, last, heads, projections);
+  const counts = leftOut?.isEmpty ? undefined : leftOut;
+  const areHeadsLast = until !== undefined || counts !== undefined;
+  if (!areHeadsLast) yield rows;
 
   const isKept = (row: BackupRow) => until?.keeps(row) ?? live.isLive(row);
   const redacted = redacting(heads);
   const isCommit = (row: BackupRow | undefined) => row?.kind === 'commit';
   for (const cursor of holders)
-    while (cursor.hash === hash && isCommit(cursor.next))
-      yield redacted((await cursor.takePage(hash, isCommit)).filter(isKept));
+    while (cursor.hash === hash && isCommit(cursor.next)) {
+      const commits = await cursor.takePage(hash, isCommit);
+      if (counts !== undefined) for (const row of commits) counts.read(row);
+      yield redacted(commits.filter(isKept));
+    }
 
   const removedAppends = removedAppendRows(hash, removed);
   // Take append ids with log index 0 only from the newest backup, because every backup repeats them.
@@ -137,7 +146,8 @@ async function* rowsOfHash(
     if (removedAppends.size > 0) for (const { key } of kept) removedAppends.delete(latin1Text(key));
     yield redacted(kept);
   }
-  if (until !== undefined) yield encodeHeads(hash, until.heads).rows;
+  const kept = until?.heads ?? heads;
+  if (areHeadsLast) yield encodeHeads(hash, counts?.addTo(kept) ?? kept).rows;
   yield [...removedAppends.values()];
 }
 

@@ -117,7 +117,13 @@ class CustomerUntil {
       ({ aggregateType, revision }) =>
         revision <= (headOf({ streams: kept }, aggregateType)?.lastRevision ?? -1),
     );
-    const tombstone = known && { ...known, redactions, cuts: cuts.map(({ stream }) => stream) };
+    // The projections come from an earlier backup or are rebuilt, so the record of what they had counted is void.
+    const tombstone = known && {
+      ...known,
+      redactions,
+      cuts: cuts.map(({ stream }) => stream),
+      counted: undefined,
+    };
     return {
       key: this.#newest.key ?? this.#values.key,
       record: {

@@ -56,6 +56,7 @@ export function noTotals(): RestoredTotals {
 export class HistoryWriter {
   /** See `RestoreResult`. */
   doubtfulSales = 0;
+  readonly doubtfulProjections = new Set<string>();
   undoneRemoval: UndoneRemoval | undefined;
   readonly #client: RestoreTarget;
   readonly #callOptions: CallOptions;
@@ -108,6 +109,7 @@ export class HistoryWriter {
       for (const outcome of outcomes) {
         if (outcome instanceof RingfoldError) continue;
         this.doubtfulSales += outcome.doubtfulSales ?? 0;
+        for (const name of outcome.doubtfulProjections ?? []) this.doubtfulProjections.add(name);
         this.undoneRemoval ??= outcome.undoneRemoval;
         for (const name of Object.keys(this.#totals) as (keyof RestoredTotals)[])
           this.#totals[name] += outcome[name];

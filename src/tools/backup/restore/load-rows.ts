@@ -61,8 +61,12 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   });
   const totals = noTotals();
   const digest = options.isVerified ? undefined : new RowDigest();
+  const projections = {
+    at: (hash: number) => options.checkpoints.projectionsAt(hash),
+    sourceIndexBase: source.indexBase,
+  };
   const backedUp = async function* () {
-    for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
+    for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs, projections })) {
       for (const row of rows) {
         digest?.add(row);
         count(row, totals);

@@ -105,6 +105,11 @@ export class CheckpointsRestore {
     return lines;
   }
 
+  /** The projections with shared totals, with their positions among the customers of a hash. */
+  projectionsAt(hash: number): BackedUpCheckpoint[] {
+    return this.plan.checkpointsOf({ start: hash, end: hash + 1 }).filter(hasSharedTotals);
+  }
+
   /**
    * Sends the views and consumers to the target, which must already have all rows of customers. It is safe to repeat
    * after an interruption.

@@ -1,7 +1,13 @@
-import type { CallOptions } from '../../../client/types.js';
+import type { CallOptions, Client } from '../../../client/types.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
-import type { CustomerHistory, RecordedEvent, RestoreResult } from '../../../core/customer-store.js';
+import type {
+  CustomerHistory,
+  RecordedEvent,
+  RestoreResult,
+  ReturningAppend,
+} from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { checkFeatureLevel, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
 import { isRedactedAppend, type Redaction, redactedEvent } from '../../../core/redaction.js';
 import { latin1Text, NO_BYTES } from '../../../lib/binary/bytes.js';
@@ -20,7 +26,7 @@ export interface RestoreCustomerOptions {
   redactions?: readonly Redaction[];
   /** The customer's withdrawals that the repository knows. The restore adds the missing ones. */
   optOuts?: readonly OptOut[];
-  client: RestoreTarget;
+  client: RestoreTarget & Pick<Client, 'featureLevel'>;
   chain: readonly Backup[];
   customerId: string;
   untilMs: number | undefined;
@@ -59,7 +65,10 @@ export function restoreCustomer(options: RestoreCustomerOptions): ReturnType<typ
 export async function restoreBackedUp(
   backedUp: BackedUpCustomer,
   options: Omit<RestoreCustomerOptions, 'chain' | 'untilMs'>,
-): Promise<(RestoredTotals & Pick<RestoreResult, 'doubtfulSales' | 'undoneRemoval'>) | undefined> {
+): Promise<
+  | (RestoredTotals & Pick<RestoreResult, 'doubtfulSales' | 'doubtfulProjections' | 'undoneRemoval'>)
+  | undefined
+> {
   const { client, customerId, callOptions, redactions = [] } = options;
   const present = await presentAppends(client, customerId, callOptions);
   const missing = new Set<string>();
@@ -71,6 +80,7 @@ export async function restoreBackedUp(
   const newer = new Map(present.counts);
   const optOuts = new HistoryOptOuts(options.optOuts ?? []);
   let isThere = false;
+  let hasReturning = false;
   for await (const { events, values = [] } of backedUp.histories()) {
     isThere ||= events.length + values.length > 0;
     optOuts.read(events);
@@ -79,6 +89,7 @@ export async function restoreBackedUp(
       const found = present.find(event);
       if (found === 'missing') {
         missing.add(aggregateType);
+        hasReturning ||= present.isReturning(event);
         continue;
       }
       missing.delete(aggregateType);
@@ -91,6 +102,13 @@ export async function restoreBackedUp(
     const count = newer.get(aggregateType) ?? 0;
     if (count > 0) throw wouldComeAfter(customerId, aggregateType, count);
   }
+  // A node of the previous release would ignore `returningAppends`, and store the events as new ones.
+  if (hasReturning)
+    checkFeatureLevel(
+      await client.featureLevel(callOptions),
+      FEATURE_LEVELS.returningEvents,
+      'restore removed events',
+    );
   const totals = noTotals();
   /** Counted here, because a node answers the retry of a stored write with "already there". */
   const known = { repeatedEvents: 0, repeatedValues: 0, movedEvents: 0 };
@@ -99,21 +117,20 @@ export async function restoreBackedUp(
   for await (const history of backedUp.histories()) {
     const events = history.events
       .filter(({ aggregateType, revision }) => revision > (knownRevisions.get(aggregateType) ?? -1))
-      .map((event) => ({ ...redactedEvent(event, event, redactions), appendId: present.idOf(event) }));
+      .map((event) => redactedEvent(event, event, redactions));
     known.repeatedEvents += history.events.length - events.length;
     for (const event of events) {
       // If a stream's first restored event moves, all later ones do.
       if (!isMoved.has(event.aggregateType)) isMoved.set(event.aggregateType, !present.hasPlaceFor(event));
       if (isMoved.get(event.aggregateType)) known.movedEvents++;
     }
-    if (events.length > 0) await writer.add({ ...history, events });
+    if (events.length > 0) await writer.add({ ...history, ...placed(events, present) });
   }
   await writer.flush();
   // A stream that has gone on since the backup has its own withdrawals.
   const withdrawals = newer.get(CUSTOMER) ? [] : backedUp.withdrawals(optOuts);
   if (withdrawals.length > 0) {
-    const events = withdrawals.map((event) => ({ ...event, appendId: present.idOf(event) }));
-    await writer.add({ ...emptyHistory(customerId), events });
+    await writer.add({ ...emptyHistory(customerId), ...placed(withdrawals, present) });
     await writer.flush();
   }
   for await (const { values = [], ...history } of backedUp.histories()) {
@@ -130,12 +147,29 @@ export async function restoreBackedUp(
     settlesSales: present.counts.has(CUSTOMER) || isMoved.has(CUSTOMER),
   });
   await writer.flush();
-  const { doubtfulSales, undoneRemoval } = writer;
+  const { doubtfulSales, doubtfulProjections, undoneRemoval } = writer;
   return {
     ...withOwnRetries(totals, known),
     ...(doubtfulSales > 0 && { doubtfulSales }),
+    ...(doubtfulProjections.size > 0 && { doubtfulProjections: [...doubtfulProjections] }),
     ...(undoneRemoval && { undoneRemoval }),
   };
+}
+
+/** Gives a backup's events the append ids that they get in the cluster, and lists the appends that return. */
+function placed(
+  events: readonly RecordedEvent[],
+  present: PresentAppends,
+): Pick<CustomerHistory, 'events' | 'returningAppends'> {
+  const returning = new Map<string, ReturningAppend>();
+  const renamed = events.map((event) => {
+    const { appendId, earlierAppendIds } = present.idsOf(event);
+    const { appendId: originAppendId, revision: originRevision } = event.origin ?? event;
+    if (present.isReturning(event) && !returning.has(latin1Text(appendId)))
+      returning.set(latin1Text(appendId), { appendId, originAppendId, originRevision, earlierAppendIds });
+    return { ...event, appendId };
+  });
+  return { events: renamed, ...(returning.size > 0 && { returningAppends: [...returning.values()] }) };
 }
 
 function backedUpAtMs(chain: readonly Backup[], customerId: string): number {
@@ -204,8 +238,10 @@ interface PresentAppends {
    * includes it.
    */
   find(event: RecordedEvent): 'there' | 'cut' | 'missing';
-  /** Returns the append id that a backup's event has in the cluster, or a new one if its own was removed. */
-  idOf(event: RecordedEvent): Uint8Array;
+  /** Whether the event follows a removal of its stream, here or where it was backed up. */
+  isReturning(event: RecordedEvent): boolean;
+  /** Returns the append id that a backup's event has in the cluster, or a new one, and the ids that were removed. */
+  idsOf(event: RecordedEvent): Pick<ReturningAppend, 'appendId' | 'earlierAppendIds'>;
 }
 
 async function presentAppends(
@@ -238,14 +274,20 @@ async function presentAppends(
   const isTruncated = (id: Uint8Array, aggregateType: string) =>
     truncatedStreams.has(aggregateType) &&
     (goneAppends.get(latin1Text(id)) ?? -1) > (removals.get(aggregateType) ?? -1);
-  const idOf = ({ appendId, aggregateType }: RecordedEvent) => {
-    let id = appendId;
-    for (let number = 1; goneAppends.has(latin1Text(id)) && !isTruncated(id, aggregateType); number++)
-      id = uuidBytes(followingId(uuidText(appendId), 'restored', number))!;
-    return id;
+  const idsOf = ({ appendId: own, aggregateType, origin }: RecordedEvent) => {
+    const isRemoved = (id: Uint8Array) => goneAppends.has(latin1Text(id)) && !isTruncated(id, aggregateType);
+    // All copies of an append take their ids from the first one, so any backup leads to all that were removed.
+    const first = origin?.appendId ?? own;
+    const earlierAppendIds: Uint8Array[] = [];
+    let id = first;
+    while (isRemoved(id))
+      id = uuidBytes(followingId(uuidText(first), 'restored', earlierAppendIds.push(id)))!;
+    return { appendId: isRemoved(own) ? id : own, earlierAppendIds };
   };
+  const isReturning = ({ aggregateType, origin }: RecordedEvent) =>
+    origin !== undefined || removals.has(aggregateType);
   const find = (event: RecordedEvent) => {
-    const id = idOf(event);
+    const id = idsOf(event).appendId;
     if (streams.get(event.aggregateType)?.has(latin1Text(id))) return 'there';
     return isTruncated(id, event.aggregateType) ? 'cut' : 'missing';
   };
@@ -253,7 +295,7 @@ async function presentAppends(
     const last = lastRevisions.get(aggregateType);
     return last === undefined ? revision > (removals.get(aggregateType) ?? -1) : revision === last + 1;
   };
-  return { counts, valueNames, hasPlaceFor, find, idOf };
+  return { counts, valueNames, hasPlaceFor, find, isReturning, idsOf };
 }
 
 function wouldComeAfter(customerId: string, aggregateType: string, newer: number): RingfoldError {
