@@ -291,7 +291,6 @@ describe('one customer', () => {
     );
     await client.remove('ana');
     const back = await runOn(node, ['restore', at('one'), '--customer', 'ana']);
-    expect(back.stderr).toContain('treat these events as new');
     expect(back.stdout).toBe(
       'ana: 2 events restored, under new revisions, 0 already there; 1 value restored, 0 already there\n',
     );

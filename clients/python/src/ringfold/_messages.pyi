@@ -449,6 +449,12 @@ class CustomerHistory(_Message):
         value_version: int
         has_no_events: bool
         def __init__(self, *, append_id: bytes | None = ..., request_digest: bytes | None = ..., value_version: int | None = ..., has_no_events: bool | None = ...) -> None: ...
+    class ReturningAppend(_Message):
+        append_id: bytes
+        origin_append_id: bytes
+        origin_revision: int
+        earlier_append_ids: Sequence[bytes]
+        def __init__(self, *, append_id: bytes | None = ..., origin_append_id: bytes | None = ..., origin_revision: int | None = ..., earlier_append_ids: Sequence[bytes] | None = ...) -> None: ...
     class EarlierState(_Message):
         aggregate_type: str
         revision: int
@@ -478,7 +484,8 @@ class CustomerHistory(_Message):
     not_removed_after: int
     settles_sales: bool
     undoes_removals_since_ms: int
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ..., undoes_removals_since_ms: int | None = ...) -> None: ...
+    returning_appends: Sequence[CustomerHistory.ReturningAppend]
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ..., undoes_removals_since_ms: int | None = ..., returning_appends: Sequence[CustomerHistory.ReturningAppend] | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
@@ -512,7 +519,8 @@ class RestoredHistory(_Message):
     removed_values: int
     doubtful_sales: int
     undone_removal: UndoneRemoval
-    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ..., undone_removal: UndoneRemoval | None = ...) -> None: ...
+    doubtful_projections: Sequence[str]
+    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ..., undone_removal: UndoneRemoval | None = ..., doubtful_projections: Sequence[str] | None = ...) -> None: ...
 
 class UndoneRemoval(_Message):
     removed_ids: Sequence[str]
