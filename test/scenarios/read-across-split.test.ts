@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import { Semaphore } from '../../src/lib/async/semaphore.js';
+import { NO_BYTES } from '../../src/lib/binary/bytes.js';
+import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, aRead, stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
@@ -66,4 +68,13 @@ test('lookups that wait during a whole split are answered, in both halves', asyn
     { status: 'found', revision: APPENDS - 1 },
     { status: 'found', revision: 1 },
   ]);
+});
+
+test('the old partition refuses to export a customer who has left it, instead of finding nothing', async () => {
+  const { cluster, a, splitAndClear } = await startWithLongStream();
+  await splitAndClear();
+  // After a restart, a node's map can be older than its partitions, and then sends the export here.
+  const { histories } = a.node.partitions.find(({ number }) => number === 0)!;
+  const exported = collect(histories.export({ customerId: CUSTOMER, after: NO_BYTES }));
+  await expect(cluster.run(exported)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });

@@ -16,6 +16,7 @@ import type {
   RestoreResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { Digest } from '../../ports/digest.js';
 import { checkGuard } from '../erasure/check-removal-guard.js';
@@ -54,6 +55,7 @@ export class Histories {
     const { partition, range } = scope;
     const lastIndex = await scope.readIndex();
     if (lastHash !== undefined && range.end !== lastHash + 1) throw movedOn();
+    if (customerId !== undefined && !scope.keys.has(customerHash('', customerId))) throw movedOn();
     const cursor = after.length === 0 ? undefined : decodeExportCursor(after);
     // The cursor of another partition means that all of this one is wanted.
     const start = cursor?.partition === partition ? cursor : undefined;
