@@ -10,7 +10,7 @@ const root = JSON.parse(readFileSync('package.json', 'utf8'));
 
 rmSync(target, { recursive: true, force: true });
 mkdirSync(target);
-await bundle(join(target, 'dist'), 'tsconfig.client.json', ['client/index', 'core/model/index']);
+await bundle(join(target, 'dist'), 'tsconfig.client.json', ['client/index', 'model']);
 
 /** Packages that the compiled files name. */
 const packages = new Set(
@@ -43,7 +43,7 @@ writeFileSync(
       files: ['dist', 'CHANGELOG.md'],
       exports: {
         '.': { types: './dist/client/index.d.ts', default: './dist/client/index.js' },
-        './model': { types: './dist/core/model/index.d.ts', default: './dist/core/model/index.js' },
+        './model': { types: './dist/model.d.ts', default: './dist/model.js' },
         './package.json': './package.json',
       },
       dependencies: Object.fromEntries([...packages].sort().map((name) => [name, root.dependencies[name]])),

@@ -59,7 +59,7 @@ async function buildCodec() {
 async function buildPackage() {
   const { bundle } = await import('./bundle.mjs');
   const { buildConsole } = await import('./build-console.mjs');
-  const entries = ['main', 'client/index', 'embedded', 'core/model/index'];
+  const entries = ['main', 'client/index', 'embedded', 'model'];
   await bundle('dist', 'tsconfig.build.json', entries, { keepsOldChunks: isOnlyIfNeeded });
   await buildConsole('dist/console');
 }

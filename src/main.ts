@@ -14,6 +14,12 @@ const HEAP_GROWTH_FLAG = /^--?heap[-_]growing[-_]percent=/;
 
 const launchNode = processLauncher(fileURLToPath(import.meta.url));
 
+async function loopGuards() {
+  const guards = await import('./wiring/loop-guards.js');
+  guards.allowWatchdog();
+  return guards;
+}
+
 // Client, node and recovery are loaded lazily: loading all three takes longer than most commands run.
 process.exitCode = await runCommandLine(
   {
@@ -22,9 +28,18 @@ process.exitCode = await runCommandLine(
     connectAdmin: connectOrFailFast(async (options) =>
       (await import('./client/connect.js')).connectAdmin(options),
     ),
-    startNode: async (config) => (await import('./embedded.js')).startNode(config),
-    startWatchedNode: async (config) => (await import('./wiring/watched-node.js')).startWatchedNode(config),
-    loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
+    startNode: async (config) => {
+      await loopGuards();
+      return (await import('./embedded.js')).startNode(config);
+    },
+    startWatchedNode: async (config) => {
+      await loopGuards();
+      return (await import('./wiring/watched-node.js')).startWatchedNode(config);
+    },
+    loadModel: async (files) => {
+      const model = await (await import('./adapters/model-file.js')).loadModel(files);
+      return (await loopGuards()).guardedModel(model);
+    },
     loadSegmentCheck: async () => (await import('./features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
     setHeapGrowth: (percent) => {

@@ -5,7 +5,7 @@ import type { BackupAdmin } from './backup-admin.js';
 import type { ClockOffset } from './clock-offset.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/cluster-record.js';
 import type { CallContext } from './customer-store.js';
-import type { ChangedFold, FailedFold } from './fold-problems.js';
+import type { ChangedFold, FailedFold, LoopingFunction } from './fold-problems.js';
 import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
 import type { Sickness } from './sickness.js';
@@ -188,6 +188,7 @@ export interface ModelStatus {
   readonly faults: readonly ModelFault[];
   readonly changedFolds: readonly ChangedFold[];
   readonly failedFolds: readonly FailedFold[];
+  readonly loopingFunctions: readonly LoopingFunction[];
 }
 
 /** Code of the model that fails on the webhooks or tracked messages which this node receives for one write key. */

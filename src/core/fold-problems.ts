@@ -20,6 +20,22 @@ export interface FailedFold {
   readonly event: string;
 }
 
+/** A function of the model that was stopped because it did not return. */
+export interface LoopingFunction {
+  /** Like `the fold of aggregate 'cart'`. */
+  readonly name: string;
+  /** The event's type. Empty if the function gets no event. */
+  readonly event: string;
+}
+
+export function loopingFunctionText({ name, event }: LoopingFunction): string {
+  return (
+    `${name} did not return${event === '' ? '' : ` for ${eventText(event)}`}, and was stopped. ` +
+    'Each new input that makes it loop can stall the node for seconds, so correct it. For stored events, ' +
+    '`ringfold rehearse` with your model files finds the customers'
+  );
+}
+
 export function changedFoldText({ aggregate, stateVersion, isInitialChanged, events }: ChangedFold): string {
   const parts = [...(isInitialChanged ? ['initial state'] : []), ...events.map(eventText)];
   const more = parts.length > NAMED_PARTS_MAX ? ` and ${parts.length - NAMED_PARTS_MAX} more` : '';

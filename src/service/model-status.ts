@@ -8,10 +8,15 @@ import { lossesText } from '../core/model/model-summary.js';
 import { isOutgoing } from '../core/model/rollout.js';
 import type { ChangedFolds } from './folds/changed-folds.js';
 import type { FailedFolds } from './folds/failed-folds.js';
+import type { LoopingFunctions } from './folds/looping-functions.js';
 import type { NodeFeatures } from './node-features.js';
 import type { ModelFailures } from './routing/model-failures.js';
 
-type Folds = { readonly changed: ChangedFolds; readonly failed: FailedFolds };
+type Folds = {
+  readonly changed: ChangedFolds;
+  readonly failed: FailedFolds;
+  readonly looping: LoopingFunctions;
+};
 
 /** What a node reports about its model, for `ringfold status` and the metrics. */
 export class ModelReport {
@@ -58,6 +63,7 @@ export class ModelReport {
       ...this.#features.modelStatus,
       changedFolds: this.#folds.changed.status,
       failedFolds: this.#folds.failed.status,
+      loopingFunctions: this.#folds.looping.status,
     };
   }
 

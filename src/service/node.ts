@@ -13,6 +13,7 @@ import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { ReadCustomer } from '../core/customer-reading.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
+import type { LoopGuard } from '../core/model/loop-guard.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
@@ -49,6 +50,7 @@ import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch
 import { ErasureReports } from './erasure/erasure-reports.js';
 import { ChangedFolds } from './folds/changed-folds.js';
 import { FailedFolds, RECHECK_INTERVAL_MS } from './folds/failed-folds.js';
+import { LoopingFunctions } from './folds/looping-functions.js';
 import { handlersOf, withoutReserved } from './handlers.js';
 import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
@@ -97,6 +99,8 @@ export interface NodeSettings extends FeatureSettings {
 /** What a node needs besides its engine. */
 export interface NodeParts {
   model: Model;
+  /** Default: nothing stops a function of the model. */
+  loopGuard?: LoopGuard | undefined;
   /** The machine's clock. The node's services get the engine's, which is built on it. */
   clock: Clock;
   random: Random;
@@ -177,10 +181,12 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     settings: NodeSettings,
   ) {
     const failedFolds = new FailedFolds(this, engine.clock, given.logger);
+    const looping = new LoopingFunctions(engine.clock, given.logger);
+    const userModel = looping.guard(given.model, given.loopGuard);
     const parts = {
       ...given,
       clock: engine.clock,
-      model: featureSet.modelFor(failedFolds.watch(given.model)),
+      model: featureSet.modelFor(failedFolds.watch(userModel)),
     };
     const { nodeId, catalog, ownership, peers } = engine;
     const { clock, logger, random, digest } = parts;
@@ -318,7 +324,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     this.readCustomer = routedHandler(PEER_CALLS.readCustomer, readCustomer, this.router);
     const featureParts = {
       ...parts,
-      userModel: given.model,
+      userModel,
       localStore: this.localStore,
       queries,
       ownerWatch,
@@ -343,6 +349,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     this.modelReport = new ModelReport(given.model, builtInModel, failures, features, {
       changed: this.#changedFolds,
       failed: failedFolds,
+      looping,
     });
     this.admin = new NodeAdmin({
       engine,

@@ -60,6 +60,7 @@ import {
   requiredHttpAddresses,
   startHttpPorts,
 } from './http-ports.js';
+import { loopGuardFor } from './loop-guards.js';
 import type { RunningNode } from './running-node.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
@@ -154,6 +155,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     digest: sha256Digest,
     logger,
     model,
+    loopGuard: await loopGuardFor(model),
     publicPorts: publicPortsOf(config, security),
     admitsOtherMachines: config.insecure || security.tls?.isMutual === true,
     controlAddress: namedControlAddress(config),

@@ -72,7 +72,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
 const CONSENSUS = 'engines/raft/consensus/';
 
 /** They wire everything, so they may see everything in src, one another too. */
-export const COMPOSITION_ROOTS: readonly string[] = ['main.ts', 'embedded.ts', 'wiring'];
+export const COMPOSITION_ROOTS: readonly string[] = ['main.ts', 'embedded.ts', 'model.ts', 'wiring'];
 
 /** A backup holds rows, so the code that reads and writes backups knows their formats. */
 const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$))/;

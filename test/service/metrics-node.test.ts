@@ -87,6 +87,7 @@ const NUMBERS: Numbers = {
       faults: [],
       changedFolds: [],
       failedFolds: [],
+      loopingFunctions: [],
     },
     outdatedLookups: { answered: 72, failed: 73 },
   },

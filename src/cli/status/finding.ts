@@ -51,6 +51,7 @@ export type FindingKind =
   | 'model_failing'
   | 'fold_changed'
   | 'fold_failed'
+  | 'function_looping'
   | 'customer_replaced'
   | 'segment_failed'
   | 'derived_being_built'

@@ -1,5 +1,5 @@
 import type { UnreadableData } from '../../core/cluster-admin.js';
-import { changedFoldText, failedFoldText } from '../../core/fold-problems.js';
+import { changedFoldText, failedFoldText, loopingFunctionText } from '../../core/fold-problems.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
 import { shortId } from '../../core/short-id.js';
@@ -142,13 +142,18 @@ function failedSegments(members: Members, name: NameNodes): Finding[] {
   }));
 }
 
-/** Both kinds are warnings, because their remedy is a rolling restart, which waits until no problem is left. */
+/** These are warnings, because their remedy is a rolling restart, which waits until no problem is left. */
 function folds(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap((view) => {
-    const { changedFolds, failedFolds } = statusOf(view);
+    const { changedFolds, failedFolds, loopingFunctions } = statusOf(view);
     return [
       ...changedFolds.map((fold) => ({ view, kind: 'fold_changed' as const, text: changedFoldText(fold) })),
       ...failedFolds.map((fold) => ({ view, kind: 'fold_failed' as const, text: failedFoldText(fold) })),
+      ...loopingFunctions.map((loop) => ({
+        view,
+        kind: 'function_looping' as const,
+        text: loopingFunctionText(loop),
+      })),
     ];
   });
   return [...groupBy(reports, ({ text }) => text)].map(([text, parts]) => ({

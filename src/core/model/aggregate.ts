@@ -12,6 +12,8 @@ export interface Aggregate {
   readonly hooks?: AggregateHooks;
   /** Set by the node, for `ringfold status`. Call it with the error if stored events cannot be folded. */
   readonly reportFailure?: (thrown: unknown, owner: StateOwner) => void;
+  /** Set by the node if it guards the folds against loops. See `LoopGuard.batch`. */
+  readonly batch?: <Result>(work: () => Result) => Result;
   /** Absent for a built-in aggregate. */
   readonly foldFingerprints?: FoldFingerprints;
   /** The most events between two stored folded states. */

@@ -3,7 +3,9 @@ import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import type { DefinedProjection } from './define-projection.js';
+import { GuardedDefinitions } from './guard-definitions.js';
 import { isSameJson } from './json-value.js';
+import type { LoopGuard } from './loop-guard.js';
 import { compareKeys } from './ordered-key.js';
 import { projectedEvent } from './projected-event.js';
 import { occurredAtMsOf, TEST_CUSTOMER_ID, type TestEvent, testTimeMs } from './simulated-stream.js';
@@ -38,7 +40,19 @@ export function checkProjection<Total>(
   projection: DefinedProjection<Total>,
   events: readonly GivenEvent[],
 ): { key: Key; value: Total }[] {
-  const byKey = countedByKey(projection, projectedEvents(projection.aggregate, events));
+  return checkGuardedProjection(undefined, projection, events);
+}
+
+/** Implements `checkProjection`. With a guard, a function that does not return fails the test. */
+export function checkGuardedProjection<Total>(
+  guard: LoopGuard | undefined,
+  defined: DefinedProjection<Total>,
+  events: readonly GivenEvent[],
+): { key: Key; value: Total }[] {
+  const guarded = guard && new GuardedDefinitions(guard);
+  const projection = guarded?.view(defined) ?? defined;
+  const aggregate = guarded?.aggregate(defined.aggregate) ?? defined.aggregate;
+  const byKey = countedByKey(projection, projectedEvents(aggregate, events));
   const totals = byKey.map((counted) => ({ ...counted, value: totalOf(projection, counted.events) }));
   const checkAdd = () => {
     for (const { key, events, value } of totals) {
@@ -47,7 +61,10 @@ export function checkProjection<Total>(
     }
   };
   checkAdd();
-  if (!projection.isByCustomer) for (const counted of byKey) checkMerge(projection, counted);
+  for (const counted of projection.isByCustomer ? [] : byKey) {
+    if (guard === undefined) checkMerge(projection, counted);
+    else guard.batch(() => checkMerge(projection, counted));
+  }
   // Check again: if `add` reads a clock, the time has moved on by now.
   checkAdd();
   return totals

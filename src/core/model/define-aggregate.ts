@@ -1,7 +1,5 @@
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { jsonPath } from '../../lib/json/json-path.js';
-import { shorten } from '../../lib/text/shorten.js';
-import { RingfoldError } from '../errors.js';
 import type { Aggregate, FoldFingerprints } from './aggregate.js';
 import type {
   AggregateDefinition,
@@ -13,6 +11,7 @@ import type {
 import { BUILT_IN_STATE_VERSIONS_FROM } from './built-in-versions.js';
 import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
+import { upgradeFailed } from './fold-errors.js';
 import { foldEvent } from './fold-event.js';
 import { fingerprintsOfDefinition } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
@@ -129,19 +128,13 @@ function upgradedState(
   } catch (thrown) {
     const reason =
       thrown instanceof NotJsonError ? notJsonReason(thrown) : String(Object(thrown).message ?? thrown);
-    throw new RingfoldError(
-      'FOLD_FAILED',
-      `upgradeState of '${aggregate}' failed for a state of stateVersion ${fromVersion}: ${shorten(reason, REASON_LENGTH_MAX)}`,
-      { details: { aggregate, stateVersion: fromVersion }, cause: thrown },
-    );
+    throw upgradeFailed(aggregate, fromVersion, reason, thrown);
   }
 }
 
 function notJsonReason({ path, message }: NotJsonError): string {
   return `in what it returned, ${jsonPath(['state', ...path])} ${message}`;
 }
-
-const REASON_LENGTH_MAX = 300;
 
 const definedAggregates = new WeakSet<object>();
 

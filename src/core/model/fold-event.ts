@@ -1,11 +1,9 @@
 import { z } from 'zod';
-import { shorten } from '../../lib/text/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { FoldedEvent } from './aggregate.js';
+import { foldFailed } from './fold-errors.js';
 import { NotJsonError, toJson } from './json.js';
 import { type KnownEvent, type KnownEvents, knownEvent, upcast } from './known-events.js';
-
-const REASON_LENGTH_MAX = 300;
 
 /** Implements `Aggregate.fold`. The event is already stored, so its data is upcast but not checked again. */
 export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEvent): unknown {
@@ -29,13 +27,14 @@ export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEven
     next = known.fold(state, current);
   } catch (thrown) {
     const reason = guard ? guard.reasonFor(thrown, known, state, current) : reasonOf(thrown);
-    throw foldFailed(events, event, reason, thrown);
+    throw foldFailed(events.aggregateType, event, reason, thrown);
   }
-  if (next === undefined) throw foldFailed(events, event, 'it returned undefined instead of a state');
+  if (next === undefined)
+    throw foldFailed(events.aggregateType, event, 'it returned undefined instead of a state');
   if (next instanceof Promise)
-    throw foldFailed(events, event, 'it returned a promise; folds are synchronous');
+    throw foldFailed(events.aggregateType, event, 'it returned a promise; folds are synchronous');
   const fault = guard?.faultOf(next, known, state, current);
-  if (fault !== undefined) throw foldFailed(events, event, fault);
+  if (fault !== undefined) throw foldFailed(events.aggregateType, event, fault);
   return next;
 }
 
@@ -49,7 +48,7 @@ function upcastEvent(events: KnownEvents, known: KnownEvent, event: FoldedEvent)
     const reason = isNotJson
       ? `in what an upcaster returned, ${z.core.toDotPath(['data', ...thrown.path])} ${thrown.message}`
       : reasonOf(thrown);
-    throw foldFailed(events, event, reason, thrown);
+    throw foldFailed(events.aggregateType, event, reason, thrown);
   }
 }
 
@@ -64,16 +63,5 @@ function modelOutdated(events: KnownEvents, event: FoldedEvent, what: string, or
     `revision ${event.revision} of '${aggregate}' is event '${event.type}' version ${event.version},` +
       ` and the node's model ${what}: start the node with the model that wrote it${orElse}`,
     { details: { aggregate, revision: event.revision, eventType: event.type, version: event.version } },
-  );
-}
-
-function foldFailed(events: KnownEvents, event: FoldedEvent, why: string, cause?: unknown): RingfoldError {
-  const aggregate = events.aggregateType;
-  const reason = shorten(why, REASON_LENGTH_MAX);
-  return new RingfoldError(
-    'FOLD_FAILED',
-    `the model's fold of '${aggregate}' failed at revision ${event.revision}, event '${event.type}'` +
-      ` version ${event.version}: ${reason}`,
-    { details: { aggregate, revision: event.revision, eventType: event.type, reason }, cause },
   );
 }

@@ -5,8 +5,10 @@ import { type ErrorCode, RingfoldError } from '../errors.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
 import type { EventOf, StateOf } from './aggregate-definition.js';
+import { GuardedDefinitions } from './guard-definitions.js';
 import { NotJsonError, toJson } from './json.js';
 import { fieldOf, isJsonObject } from './json-value.js';
+import type { LoopGuard } from './loop-guard.js';
 import { rulesOf } from './rules.js';
 import {
   occurredAtMsOf,
@@ -54,7 +56,7 @@ export interface Outcome<State> {
  * rule or stage fails the test, and so does an invalid `history`. None of these counts as a refusal.
  *
  * The first event is recorded at 2026-01-01T00:00:00Z, and each further one a second later. The customer id is
- * `customer`. Size limits and timeouts do not apply. A `when` without an assertion causes an unhandled rejection.
+ * `customer`. Size limits and the timeouts of stages do not apply. A `when` without an assertion causes an unhandled rejection.
  *
  * @param history the events that are stored already. The upcasters convert an event of an older `version`, but the
  *   schema does not check it, as on a node. They pass no stages and no rules.
@@ -65,10 +67,22 @@ export function given<Defined extends Aggregate>(
   history: NoInfer<TestEventOf<Defined> | readonly TestEventOf<Defined>[]> = [],
   options: { readonly intake?: StageList } = {},
 ): Given<Defined> {
-  const adopted = adoptAggregate(aggregate);
-  if (adopted === undefined) throw misuse('given() takes an aggregate first: given(aggregate, [event, …])');
+  return guardedGiven(undefined, aggregate, history, options);
+}
+
+/** Implements `given`. With a guard, a function that does not return fails the test. */
+export function guardedGiven<Defined extends Aggregate>(
+  guard: LoopGuard | undefined,
+  aggregate: Defined,
+  history: unknown = [],
+  options: unknown = {},
+): Given<Defined> {
+  const defined = adoptAggregate(aggregate);
+  if (defined === undefined) throw misuse('given() takes an aggregate first: given(aggregate, [event, …])');
+  const guarded = guard && new GuardedDefinitions(guard);
+  const adopted = guarded?.aggregate(defined) ?? defined;
   const stored = eventList(history, 'given');
-  const intake = intakeOf(options);
+  const intake = intakeOf(options).map((stage) => guarded?.stage(stage) ?? stage);
   return {
     when: (events) => {
       const appended = eventList(events, 'when');

@@ -1,4 +1,4 @@
-/** `ringfold/model`: what a model file needs, and nothing that needs a node. */
+/** The pure part of `ringfold/model`: what a model file needs, and nothing that needs a node. */
 
 // Re-exported so that a model file works where only ringfold is installed, and with the zod that checks it.
 export { z } from 'zod';

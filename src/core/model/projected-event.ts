@@ -30,6 +30,8 @@ class EventWithState implements ProjectedEvent {
   readonly recordedAtMs: number;
   readonly #stateAfter: () => unknown;
   #state: unknown;
+  /** Set while a guarded function has the event. See `StateReader`. */
+  #hold: Hold | undefined;
 
   constructor(aggregate: Aggregate, event: FoldedEvent, stateAfter: () => unknown) {
     const { version, data } = aggregate.newest(event.type, event.version, event.data);
@@ -47,7 +49,65 @@ class EventWithState implements ProjectedEvent {
   }
 
   get state(): unknown {
+    const hold = this.#hold;
+    if (hold !== undefined) {
+      hold.isAsked = true;
+      if (this.#state === undefined) throw hold.failure;
+    }
     this.#state ??= deepFreeze(this.#stateAfter());
     return this.#state;
+  }
+
+  static hold(event: EventWithState, hold: Hold | undefined): void {
+    event.#hold = hold;
+  }
+
+  static hasState(event: EventWithState): boolean {
+    return event.#state !== undefined;
+  }
+}
+
+interface Hold {
+  isAsked: boolean;
+  /** What `state` throws if it is not folded. */
+  failure: unknown;
+}
+
+const NOT_FOLDED = new Error('the state is not folded yet');
+
+/**
+ * Folds `event.state` outside the calls of one function. A guarded call can be stopped anywhere, which the node's own
+ * code would not survive, and a long history must not count as the function's time. So a call that asks for a state
+ * that is not folded yet is given up, and repeated after the fold.
+ */
+export class StateReader {
+  /** A function that has read the last event's state will probably read the next one too. */
+  #readsState = false;
+
+  run<Result>(event: ProjectedEvent, call: () => Result): Result {
+    if (!(event instanceof EventWithState)) return call();
+    const hold: Hold = { isAsked: false, failure: this.#readsState ? failureOfState(event) : NOT_FOLDED };
+    const needsFold = () => hold.isAsked && hold.failure === NOT_FOLDED && !EventWithState.hasState(event);
+    EventWithState.hold(event, hold);
+    try {
+      const result = call();
+      if (!needsFold()) return result;
+    } catch (thrown) {
+      if (!needsFold()) throw thrown;
+    } finally {
+      EventWithState.hold(event, undefined);
+      this.#readsState = hold.isAsked;
+    }
+    return this.run(event, call);
+  }
+}
+
+/** Folds the state, and returns the error if that fails. */
+function failureOfState(event: ProjectedEvent): unknown {
+  try {
+    void event.state;
+    return undefined;
+  } catch (thrown) {
+    return thrown;
   }
 }

@@ -2,6 +2,7 @@ import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, EventRule, FoldedEvent } from './aggregate.js';
 import { FoldGuard, type Folding, FROZEN } from './fold-guard.js';
+import { LoopError } from './loop-guard.js';
 import { type RuledEvent, ruleError } from './rule-errors.js';
 
 /** An event that a request would add to a stream. */
@@ -104,6 +105,7 @@ export class Rules {
 }
 
 function thrownText(thrown: unknown): string {
+  if (thrown instanceof LoopError) return thrown.message;
   if (thrown instanceof TypeError && FROZEN.test(thrown.message)) return CHANGES_ARGUMENT;
   if (thrown instanceof Error) return `it threw ${thrown.name}: ${thrown.message}`;
   return typeof thrown === 'string' ? `it threw: ${thrown}` : 'it threw';

@@ -13,6 +13,8 @@ import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '.
 
 /** Commits that are read from a remote store at a time. */
 const FETCHED_COMMITS_MAX = 128;
+/** Commits are read ahead until they have this many events, because each batch of an author's folds has a fixed cost. */
+const BATCH_EVENTS = 32;
 
 /** Where a fold ends: at a revision, or before the first event recorded after a time. */
 export interface FoldTarget {
@@ -56,8 +58,9 @@ export class StreamFold {
   readonly slice: TimeSlice;
   nextRevision: number;
   foldedEvents = 0;
-  /** The commit that is being folded, and how many of its events are done. */
-  #commit: Commit | undefined;
+  /** The commits that were read last, the position of the one that is being folded, and how many of its events are done. */
+  #commits: readonly Commit[] = [];
+  #commitAt = 0;
   #doneCount = 0;
   /** The next commits from a remote store, the last one first. */
   #fetched: Row[] = [];
@@ -87,16 +90,31 @@ export class StreamFold {
   /** Folds until the time slice is over. @throws FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
   advance(): FoldProgress {
     while (this.nextRevision <= this.target.lastRevision) {
-      if (this.#commit === undefined) {
-        const row = this.#nextRow();
-        if (typeof row === 'string') return row;
-        const commit = decodeCommit(row);
-        if (commit.recordedAtMs > this.target.recordedAtMsMax) return 'done';
-        this.#commit = commit;
-      }
-      if (!this.#foldCommit(this.#commit)) return 'more';
+      const obstacle = this.#commitAt === this.#commits.length ? this.#readCommits() : undefined;
+      if (obstacle !== undefined) return obstacle;
+      if (!this.#foldTraced()) return 'more';
     }
     return 'done';
+  }
+
+  /** Reads at least one commit, or returns the reason why there is none. */
+  #readCommits(): FoldProgress | undefined {
+    const { lastRevision, recordedAtMsMax } = this.target;
+    const aheadCount = this.aggregate.batch === undefined ? 1 : BATCH_EVENTS;
+    const endRevision = Math.min(lastRevision + 1, this.nextRevision + aheadCount);
+    const commits: Commit[] = [];
+    this.#commits = commits;
+    this.#commitAt = 0;
+    for (let revision = this.nextRevision; revision < endRevision; ) {
+      const row = this.#rowAt(revision);
+      if (typeof row === 'string') return commits.length === 0 ? row : undefined;
+      const commit = decodeCommit(row);
+      if (commit.recordedAtMs > recordedAtMsMax) return commits.length === 0 ? 'done' : undefined;
+      this.#fetched.pop();
+      commits.push(commit);
+      revision += commit.events.length;
+    }
+    return undefined;
   }
 
   /** Moves the target. The further work counts for the request with this trace. */
@@ -109,7 +127,7 @@ export class StreamFold {
 
   /** The last revision of the commit that is being folded, or was folded last. */
   get commitEndRevision(): number {
-    return this.nextRevision - 1 + (this.#commit?.events.length ?? 0) - this.#doneCount;
+    return this.nextRevision - 1 + (this.#commits[this.#commitAt]?.events.length ?? 0) - this.#doneCount;
   }
 
   /** Reads the next commits with one scan of a remote store. */
@@ -121,12 +139,12 @@ export class StreamFold {
     return this.#fetched.length === 0 ? 'missing' : 'more';
   }
 
-  #nextRow(): Uint8Array | 'missing' | 'unloaded' {
-    const fetched = this.#fetched.pop();
+  #rowAt(revision: number): Uint8Array | 'missing' | 'unloaded' {
+    const fetched = this.#fetched.at(-1);
     if (fetched !== undefined)
-      return firstRevisionOfCommitKey(fetched.key) === this.nextRevision ? fetched.value : 'missing';
-    this.key ??= this.keys.commit(this.address, this.aggregate.type, this.nextRevision);
-    this.keys.moveCommit(this.key, this.nextRevision);
+      return firstRevisionOfCommitKey(fetched.key) === revision ? fetched.value : 'missing';
+    this.key ??= this.keys.commit(this.address, this.aggregate.type, revision);
+    this.keys.moveCommit(this.key, revision);
     if (this.storage.remote?.isLoaded(this.key) === false) return 'unloaded';
     return this.storage.getSync(this.key) ?? 'missing';
   }
@@ -163,30 +181,58 @@ export class StreamFold {
    * @throws FOLD_FAILED, MODEL_OUTDATED
    */
   add(commit: Commit): boolean {
-    this.recordedAtMs = commit.recordedAtMs;
-    while (this.#doneCount < commit.events.length) {
-      try {
-        this.#foldEvent(commit.events[this.#doneCount++]!);
-      } catch (thrown) {
-        this.#reportFailure(thrown);
-        throw thrown;
-      }
-      if (this.nextRevision > this.target.lastRevision) break;
-      if (this.slice.isOver) return false;
+    if (this.#commitAt === this.#commits.length) {
+      this.#commits = [commit];
+      this.#commitAt = 0;
     }
-    this.#commit = undefined;
-    this.#doneCount = 0;
-    return true;
+    return this.#foldBatch();
   }
 
-  #foldCommit(commit: Commit): boolean {
+  #foldTraced(): boolean {
     const foldedBefore = this.foldedEvents;
     this.trace?.beginFold(this.#traced);
     try {
-      return this.add(commit);
+      return this.#foldBatch();
     } finally {
       this.trace?.endFold(this.#traced, this.foldedEvents - foldedBefore);
     }
+  }
+
+  /** A batch can be stopped anywhere and run again, so each run begins from the same position. */
+  #foldBatch(): boolean {
+    try {
+      if (this.aggregate.batch === undefined) return this.#foldCommits();
+      const { state, nextRevision, foldedEvents } = this;
+      const commitAt = this.#commitAt;
+      const doneCount = this.#doneCount;
+      return this.aggregate.batch(() => {
+        this.state = state;
+        this.nextRevision = nextRevision;
+        this.foldedEvents = foldedEvents;
+        this.#commitAt = commitAt;
+        this.#doneCount = doneCount;
+        return this.#foldCommits();
+      });
+    } catch (thrown) {
+      this.#reportFailure(thrown);
+      throw thrown;
+    }
+  }
+
+  /** Returns false if the time slice is over. */
+  #foldCommits(): boolean {
+    while (this.#commitAt < this.#commits.length) {
+      const { events, recordedAtMs } = this.#commits[this.#commitAt]!;
+      this.recordedAtMs = recordedAtMs;
+      while (this.#doneCount < events.length) {
+        this.#foldEvent(events[this.#doneCount++]!);
+        if (this.nextRevision > this.target.lastRevision) return true;
+        if (this.slice.isOver) return false;
+      }
+      this.#commitAt++;
+      this.#doneCount = 0;
+    }
+    return true;
   }
 
   #reportFailure(thrown: unknown): void {

@@ -63,7 +63,7 @@ export class StageRunner {
     for (const giveUp of this.calls) giveUp(error);
   }
 
-  /** Nothing can interrupt a synchronous function: its time is judged when it returns. */
+  /** The time of a synchronous function is judged when it returns. Only a loop is stopped before that. */
   private apply(stage: FilterStage | SanitizeStage, event: IncomingEvent): IncomingEvent | undefined {
     const startedAtMs = this.clock.monotonicMs();
     const result = applyStage(stage, event);

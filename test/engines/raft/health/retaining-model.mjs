@@ -1,5 +1,5 @@
 // Visits are retained for ten minutes. The short age of the glances makes the sweep for old events come round every 15 s.
-import { createModel, customer, defineAggregate, z } from '../../../../dist/core/model/index.js';
+import { createModel, customer, defineAggregate, z } from '../../../../dist/model.js';
 
 const counting = (type, maxAgeMs) =>
   defineAggregate({
