@@ -111,6 +111,7 @@ export const FURTHER_GUARDS: Files = {
     'contract/retention-export',
     'partition/retention',
   ],
+  'A function of the model that does not return stops no node': ['scenarios/looping-fold'],
   'A change of the model or of the feature level causes no wrong answer': [
     'client/old-cluster',
     'contract/shop/segment-models',

@@ -30,13 +30,15 @@ interface History {
 /** Stops calls with a timer, and remembers them. So one input stalls a node once, and many inputs stall it briefly. */
 export class RememberingGuard implements LoopGuard {
   readonly #timer: CallTimer;
+  readonly #cpuMsMax: number;
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
   #isInBatch = false;
   /** Identifies the call in progress. It stays set if a batch is stopped in that call. */
   #running: (() => CallIdentity) | undefined;
 
-  constructor(timer: CallTimer, nowMs = () => performance.now()) {
+  constructor(timer: CallTimer, { cpuMsMax = CALL_CPU_MS_MAX, nowMs = () => performance.now() } = {}) {
+    this.#cpuMsMax = cpuMsMax;
     this.#timer = timer;
     this.#nowMs = nowMs;
   }
@@ -45,8 +47,7 @@ export class RememberingGuard implements LoopGuard {
     if (this.#running !== undefined) return work();
     const history = this.#histories.size === 0 ? undefined : this.#histories.get(identify().functionName);
     const input = history && this.#checkUnknown(history, identify());
-    const cpuMsMax =
-      history === undefined ? CALL_CPU_MS_MAX : CALL_CPU_MS_MAX / 2 ** this.#halvingsOf(history);
+    const cpuMsMax = history === undefined ? this.#cpuMsMax : this.#cpuMsMax / 2 ** this.#halvingsOf(history);
     this.#running = identify;
     try {
       return this.#isInBatch ? this.#timer.runInBatch(work, cpuMsMax) : this.#timer.run(work, cpuMsMax);
