@@ -9,11 +9,11 @@ import type { LoopGuard } from './core/model/loop-guard.js';
 
 export * from './core/model/index.js';
 
-/** Tests an aggregate without a node: `given(cart, history).when(event).then(state)`. See docs/guides/testing.md. */
+/** Tests an aggregate without a node: `given(cart, history).when(event).then(state)`. See docs/guides/test-a-model.md. */
 export const given: typeof pure.given = (aggregate, history, options) =>
   guardedGiven(guardOfTest(), aggregate, history, options);
 
-/** Runs a projection in a test, and returns the total of each key. See docs/guides/testing.md. */
+/** Runs a projection in a test, and returns the total of each key. See docs/guides/test-a-model.md. */
 export const checkProjection: typeof pure.checkProjection = (projection, events) =>
   checkGuardedProjection(guardOfTest(), projection, events);
 
